@@ -17,7 +17,7 @@ from raftlab.cli.options import Number, format_option
 from raftlab.cli.output import print_json, progress_bar, say
 from raftlab.lab.bench import text
 from raftlab.lab.bench.rows import ARTICLE, ARTICLE_CPUS, LINEARIZABLE, PUT, SERIALIZABLE, Load, Row
-from raftlab.language import tr
+from raftlab.language import tr, tr_count
 
 if TYPE_CHECKING:
     from raftlab.lab.bench.generator import LoadGenerator
@@ -174,9 +174,10 @@ def _given_cluster(loads: Sequence[Load], options: dict[str, Any]) -> Iterator[t
     say(tr("The benchmark can slow down other clients of {endpoints}.", endpoints=options["endpoints"]), err=True)
     if puts:
         say(
-            tr(
-                "It writes up to {puts:,} keys ({size_mb:,.1f} MB). Each key begins with `{prefix}`.",
-                puts=puts,
+            tr_count(
+                "It writes up to {count:,} key ({size_mb:,.1f} MB). The key begins with `{prefix}`.",
+                "It writes up to {count:,} keys ({size_mb:,.1f} MB). Each key begins with `{prefix}`.",
+                puts,
                 size_mb=size_mb,
                 prefix=generator.prefix,
             ),

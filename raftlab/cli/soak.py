@@ -105,13 +105,14 @@ def command(
     else:
         hours = simulated_us / 3.6e9
         say(
-            tr(
-                "{done} runs, {events:,} events, {hours:.1f} simulated hours in {seconds:.0f} s: {count} failed",
-                done=done,
+            tr_count(
+                "{count} run, {events:,} events, {hours:.1f} simulated hours in {seconds:.0f} s: {failed} failed",
+                "{count} runs, {events:,} events, {hours:.1f} simulated hours in {seconds:.0f} s: {failed} failed",
+                done,
                 events=events,
                 hours=hours,
                 seconds=seconds,
-                count=len(failed),
+                failed=len(failed),
             )
         )
         for run in failed:

@@ -8,7 +8,7 @@ from typing import Any
 from raftlab.cli.output import say, shown_time
 from raftlab.core.events import BecameCandidate, BecameLeader, CommitAdvanced, Event, InvariantBroken, NodeObserved
 from raftlab.core.log import UNKNOWN
-from raftlab.language import shown, tr, tr_as
+from raftlab.language import shown, tr, tr_as, tr_count
 
 
 class Summary:
@@ -72,8 +72,9 @@ def broken_line(broken: dict[str, Any]) -> str:
 def print_summary(document: dict[str, Any], more: Iterable[str] = ()) -> None:
     """Print a summary as text. The lines in `more` come before the problems."""
     trace = document["trace"]
-    text = tr("{events} events over {time}, written to {trace}") if trace else tr("{events} events over {time}")
-    say(text.format(events=document["events"], time=shown_time(document["duration_us"], "us"), trace=trace))
+    events = tr_count("{count} event", "{count} events", document["events"])
+    text = tr("{events} over {time}, written to {trace}") if trace else tr("{events} over {time}")
+    say(text.format(events=events, time=shown_time(document["duration_us"], "us"), trace=trace))
     leaders = "; ".join(
         tr("term {term}: {names}", term=tr("unknown") if term == "unknown" else term, names=", ".join(names))
         for term, names in document["leaders"].items()
@@ -94,11 +95,11 @@ def print_summary(document: dict[str, Any], more: Iterable[str] = ()) -> None:
         )
         say(
             tr(
-                "{file} ({kind}): {lines} lines, {events} events",
+                "{file} ({kind}): {lines}, {events}",
                 file=file["file"],
                 kind=file["kind"],
-                lines=file["lines"],
-                events=file["events"],
+                lines=tr_count("{count} line", "{count} lines", file["lines"]),
+                events=tr_count("{count} event", "{count} events", file["events"]),
             )
         )
         if skipped:

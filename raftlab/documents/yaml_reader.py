@@ -225,17 +225,13 @@ class Reader:
             self.wrong(tr("{name} must be a whole number, not {shown}", name=self._name(), shown=self._shown()))
             return low or 0
         if (low is not None and value < low) or (high is not None and value > high):
-            self.wrong(
-                tr(
-                    "{name} must be from {low} to {high}, not {value}",
-                    name=self._name(),
-                    low=low,
-                    high=high,
-                    value=value,
-                )
-                if low is not None and high is not None
-                else tr("{name} must be at least {low}, not {value}", name=self._name(), low=low, value=value)
-            )
+            if high is None:
+                text = tr("{name} must be at least {low}, not {value}")
+            elif low is None:
+                text = tr("{name} must be at most {high}, not {value}")
+            else:
+                text = tr("{name} must be from {low} to {high}, not {value}")
+            self.wrong(text.format(name=self._name(), low=low, high=high, value=value))
             return low or 0
         return value
 

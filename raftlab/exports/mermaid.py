@@ -13,7 +13,7 @@ from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.errors import RaftlabError
 from raftlab.core.events import TURN
-from raftlab.language import tr
+from raftlab.language import tr, tr_count
 from raftlab.trace import Timeline
 from raftlab.view.describe import describe
 from raftlab.view.message_words import is_heartbeat, is_reply, message_label
@@ -144,7 +144,11 @@ class _Diagram:
                 label = tr("{message} (under way)", message=escaped(message_label(sent.message)))
                 lines.append(f"{self._people[str(sent.node)]}-){self._people[sent.to]}: {label}")
         if self._hidden:
-            hidden = tr("{count} heartbeats and answers to them aren't drawn", count=self._hidden)
+            hidden = tr_count(
+                "{count} heartbeat or answer to a heartbeat isn't drawn",
+                "{count} heartbeats and answers to them aren't drawn",
+                self._hidden,
+            )
             lines.append(self._note_line(None, hidden))
         return "\n".join([lines[0], *(f"    {line}" for line in lines[1:])]) + "\n"
 

@@ -111,6 +111,6 @@ def read_objects(
         try:
             found = decode(raw)
         except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
-            report.skip(lacks if isinstance(error, msgspec.ValidationError) else "not JSON")
+            report.skip(lacks if isinstance(error, msgspec.ValidationError) else stored("not JSON"))
         else:
             yield count, found

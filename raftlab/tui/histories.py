@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, ClassVar, Final
 from textual.binding import BindingType
 
 from raftlab.core.linearizability import History, Outcome, Verdict, check, partitions
-from raftlab.language import tr
+from raftlab.language import tr, tr_count
 from raftlab.scene.cells import BOLD
 from raftlab.tui.fitting import wrap
 from raftlab.tui.keys import shown
@@ -44,7 +44,12 @@ def inspect(timeline: Timeline, verdicts: list[Verdict]) -> Iterator[str]:
         at += len(news)
     keys = [operations for _, operations in partitions(history.operations())]
     for operations in keys:
-        yield tr("looking for an order: {done} of {count} keys", done=len(verdicts), count=len(keys))
+        yield tr_count(
+            "looking for an order: {done} of {count} key",
+            "looking for an order: {done} of {count} keys",
+            len(keys),
+            done=len(verdicts),
+        )
         verdicts += check(operations, STEPS, when=history.when)
     yield histories_line(verdicts, history.left_out(), len(history.serializable))
 

@@ -72,7 +72,9 @@ class Playing(Clock):
     def words(self) -> str:
         """The speed as a text, such as "plays at 1/4 of the speed"."""
         speed = self._session.speed
-        if speed >= 1:
+        if speed == 1:
+            return tr("plays at normal speed")
+        if speed > 1:
             return tr("plays at {speed:g} times the speed", speed=speed)
         return tr("plays at 1/{factor} of the speed", factor=round(1 / speed))
 

@@ -27,7 +27,7 @@ from typing import TYPE_CHECKING
 from msgspec import Struct
 
 from raftlab.core.errors import LessonError
-from raftlab.language import tr
+from raftlab.language import tr, tr_count
 from raftlab.tutor.lesson import GENERAL
 
 if TYPE_CHECKING:
@@ -191,10 +191,11 @@ class _Check:
             place = f"{self._lesson.file}:{step.line}"
             self._wrong(
                 section.line,
-                tr(
+                tr_count(
+                    "'{id}' has {count} hint here, but {hints} in {place}",
                     "'{id}' has {count} hints here, but {hints} in {place}",
+                    len(hints),
                     id=step.id,
-                    count=len(hints),
                     hints=step.hints,
                     place=place,
                 ),

@@ -70,7 +70,7 @@ def entry_text(entry: Entry) -> str:
     if entry.kind == "config":
         return tr_as("entry", "joint") if "outgoing" in entry.text.split() else tr_as("entry", "config")
     if entry.text.endswith(" bytes") and (size := entry.text.removesuffix(" bytes")).isdecimal():
-        return tr("{size} bytes", size=size)
+        return tr("1 byte") if size == "1" else tr("{size} bytes", size=size)
     return entry.text or (tr_as("entry", "no-op") if entry.kind == "noop" else "")
 
 

@@ -50,7 +50,7 @@ def test_a_failure_is_shrunk_and_can_be_played_again(tmp_path: Path) -> None:
     result = soak("--off", VARIANT, "--save", str(folder), code=1)
 
     summary, failed, shrunk, again = result.stdout.splitlines()
-    assert summary.startswith("1 runs, ")
+    assert summary.startswith("1 run, ")
     assert summary.endswith("1 failed")
     assert failed.startswith("seed 12: Vote Once at event ")
     assert shrunk.startswith("  shrunk to ")

@@ -258,7 +258,7 @@ def test_a_search_that_gives_up_in_words() -> None:
     swaps = [swapped("5", str(number), None, 2, None) for number in range(9)]
 
     assert only(added(1, "1", 0, 1), *swaps, added(1, "2", 3, 4), steps=1).words == (
-        "x: no result after 1 steps. The first 0 answers fit one order. It is not known if the next one does. "
+        "x: no result after 1 step. It is not known if the first answer fits one order. "
         "c3 added 1 to x and got the answer 1. The request ran from 0 to 1"
     )
 

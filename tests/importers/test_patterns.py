@@ -205,7 +205,7 @@ def test_mistakes_are_told_with_their_place(text: str, message: str, tmp_path: P
 
 
 def test_a_missing_file_of_patterns(tmp_path: Path) -> None:
-    with pytest.raises(TraceError, match=r"there is no such file\. --kind needs"):
+    with pytest.raises(TraceError, match=r"there is no such file\. Name a log format"):
         read(paths(tmp_path), str(tmp_path / "none.yaml"))
 
 
@@ -262,3 +262,11 @@ def test_the_group_pre_makes_a_message_a_pre_vote(word: str, kinds: list[type], 
     events = read([log], patterns(tmp_path, text)).events
 
     assert [type(it.message) for it in events if isinstance(it, MessageSent)] == kinds
+
+
+def test_a_very_long_line_of_json_is_still_read_as_json(tmp_path: Path) -> None:
+    fields = f'"@level":"info","@message":"entering leader state","@module":"raft","@timestamp":"{TIME}"'
+    path = tmp_path / "a.log"
+    path.write_text(f'{{{fields},"leader":"Node at 10.0.0.1:8300 [Leader]","more":"{"x" * 9000}"}}\n')
+
+    assert BecameLeader in map(type, read([path], "hashicorp-raft").events)

@@ -65,6 +65,12 @@ async def test_a_large_trace_is_shown_before_its_diagnosis(
         assert app.screen.front == front  # type: ignore[attr-defined]
 
 
+async def test_a_trace_that_is_too_large_for_a_diagnosis_says_so(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("raftlab.tui.debug.screen.LONGEST", 10)
+    async with showing(etcd, WIDE) as (app, _):
+        assert "raftlab diagnose" in words_in(app, "KeyLine")
+
+
 async def test_a_run_without_a_diagnosis_shows_no_empty_details() -> None:
     async with showing(debugger, WIDE) as (app, _):
         assert words_in(app, "#tabs").split() == ["why", "node", "diff", "line"]

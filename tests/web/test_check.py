@@ -45,3 +45,13 @@ def test_a_recorder_can_be_downloaded():
     reader.use("recorder for Go")
 
     assert "RaftlabMutex" in reader.now["downloads"]["raftlab.go"]
+
+
+def test_the_page_counts_the_errors_that_it_does_not_show(tmp_path):
+    for number in range(5):
+        (tmp_path / f"{number}.txt").write_text("hello\n")
+    reader = Reader("#/check")
+
+    reader.use("Choose recordings", "files", [str(it) for it in tmp_path.glob("*.txt")])
+
+    assert "raftlab can't check 2 more files." in reader.view.text

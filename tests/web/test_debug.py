@@ -542,3 +542,12 @@ def test_a_crash_that_another_node_logs_gives_the_picture_its_sentence():
 
     assert texts(reader, "sentence")[0].startswith("The next leader, n5, ends.")
     assert "unexpected EOF" in texts(reader, "raw")[0]
+
+
+@pytest.mark.parametrize(("count", "notes"), [(15, []), (17, ["2 more nodes aren't shown"])])
+def test_the_time_scale_counts_the_nodes_that_it_does_not_show(count, notes):
+    timeline = open_traces([str(LOGS[0])]).timeline
+
+    view = TimeScale(Browser(), timeline, {f"n{it}": True for it in range(count)}, []).view((), 0, print)
+
+    assert [it.text for it in view.walk() if it.tag == "span" and "more node" in it.text] == notes

@@ -17,7 +17,7 @@ from msgspec import UNSET, Struct
 from raftlab.core.linearizability.evidence import Overwritten, answered_at, held, left, overwritten
 from raftlab.core.linearizability.operation import ADD, DELETE, READ, SWAP, TRANSACTION, WRITE, Operation, Value
 from raftlab.core.linearizability.unique_values import Contradiction
-from raftlab.language import tr, tr_as
+from raftlab.language import sentences, tr, tr_as, tr_count
 
 When = Callable[[int], str]
 """A function that returns a moment as text."""
@@ -94,17 +94,30 @@ def operation_words(operation: Operation) -> str:
 
 def agrees(keys: Sequence[str], count: int) -> str:
     """Return the sentence for a linearizable history."""
-    return tr("{keys}: all {count} operations fit one order", keys=", ".join(keys), count=count)
+    return tr_count(
+        "{keys}: the only operation is linearizable",
+        "{keys}: all {count} operations fit one order",
+        count,
+        keys=", ".join(keys),
+    )
 
 
 def gave_up(keys: Sequence[str], steps: int, explained: int, place: Operation, when: When) -> str:
     """Return the sentence for a search that needed too many steps. The search stopped at the operation `place`."""
-    result = tr(
-        "{keys}: no result after {steps} steps. The first {explained} answers fit one order. It is not "
-        "known if the next one does",
-        keys=", ".join(keys),
-        steps=steps,
-        explained=explained,
+    result = sentences(
+        tr_count(
+            "{keys}: no result after {count} step.",
+            "{keys}: no result after {count} steps.",
+            steps,
+            keys=", ".join(keys),
+        ),
+        tr_count(
+            "The first answer fits one order. It is not known if the next one does",
+            "The first {count} answers fit one order. It is not known if the next one does",
+            explained,
+        )
+        if explained
+        else tr("It is not known if the first answer fits one order"),
     )
     return _joined(result, _timed(operation_words(place), place, when))
 
@@ -207,7 +220,7 @@ def _shown(value: object) -> str:
 
 def _either(values: Sequence[Value], most: int = 4) -> str:
     shown = [_shown(value) for value in values]
-    if len(shown) > most:
+    if len(shown) > most + 1:  # A single value is shorter than "and 1 other".
         return tr("one of {shown} and {count} others", shown=", ".join(shown[:most]), count=len(shown) - most)
     *others, last = shown
     return tr("{others} or {last}", others=", ".join(others), last=last) if others else last

@@ -7,6 +7,10 @@ signs:
   leader-missing: ['^dropped proposal, no leader']
 
 advice:
-  returning-node: [{text: Set `PreVote` and `CheckQuorum` for the shard., reason: Restart one node after the other.}]
-  empty-disk: &replace [{text: "Remove {node}, then add it with a new replica id.", reason: With its old id it could vote twice in a term.}]
+  returning-node:
+    - text: Turn on `PreVote` and `CheckQuorum` for this shard on every node. Restart one node after the other.
+      reason: With PreVote, a node that is cut off doesn't raise its term.
+  empty-disk: &replace
+    - text: Remove {node} from the shard. Then add it again with a new replica ID.
+      reason: With its old ID, this node could vote twice in one term.
   old-data: *replace

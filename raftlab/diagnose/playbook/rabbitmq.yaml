@@ -6,7 +6,9 @@ signs:
   error: ['(?P<start>error|fail|was not found on this node)']
 
 advice:
-  other: [{text: Look at the nodes of the queue., command: rabbitmq-queues quorum_status QUEUE}]
+  other: [{text: Check which node leads the queue., command: rabbitmq-queues quorum_status QUEUE}]
   many-groups:
-    - {text: Check if a node was down or cut off., command: rabbitmq-diagnostics cluster_status}
-    - {text: Spread the leaders over the nodes again., command: rabbitmq-queues rebalance quorum, reason: "Risk: short pauses."}
+    - {text: Check that all nodes run and can reach each other., command: rabbitmq-diagnostics cluster_status}
+    - text: When all nodes run, spread the leaders of the queues evenly over the nodes.
+      command: rabbitmq-queues rebalance quorum
+      reason: "Risk: a queue pauses for a short time when its leader changes."

@@ -13,7 +13,9 @@ advice:
   one-way-network: &region [{text: Ask PD which node leads this region., command: pd-ctl region ID}]
   leader-missing: *region
   empty-disk: &replace
-    - text: Remove this store in PD, then add it again with an empty directory.
-      reason: "Risk: a region can lose its majority. Check all regions first."
+    - text: Check that each region has a majority without this store. Then remove the store in PD, and add a new, empty store.
+      reason: "Risk: if a region has no majority without this store, you can lose its data."
   old-data: *replace
-  stranger: [{text: Check that `--pd` names the right cluster., reason: "Don't delete TiKV's data. If PD is new, this is your only copy."}]
+  stranger:
+    - text: Check that `--pd` names the PD nodes of this TiKV cluster. Don't delete TiKV's data.
+      reason: If PD has lost its own data, it has a new cluster ID. Your keys are still in TiKV.

@@ -107,7 +107,7 @@ def read_format(path: Path | str) -> Format:
     try:
         text = read_text_file(path, TraceError)
     except FileNotFoundError:
-        message = tr("there is no such file. --kind needs a log format, or a YAML file with patterns")
+        message = tr("there is no such file. Name a log format, or a YAML file with patterns")
         raise TraceError(message, file=file) from None
     except OSError as error:
         raise TraceError(tr("this file can't be read: {error}", error=error.strerror or error), file=file) from None

@@ -291,6 +291,8 @@ class DebugScreen(Screen[None]):
                 if timeline.header.source == LIVE_ETCD and self._follow is None and self.session.position <= 0:
                     # Skip the start of the nodes, and go to the user's first command.
                     self.session.seek(min(timeline.postings("CommandGiven"), default=self.session.position))
+            elif self._opened is not None and len(timeline) > LONGEST and not self._said:
+                self._said = tr("Too many events for a diagnosis here. Use `raftlab diagnose`.")
             if moved := workbench.notes.settle(timeline):
                 self._said = tr_count(
                     "{count} note moved, because the events have changed.",
@@ -349,7 +351,7 @@ class DebugScreen(Screen[None]):
         notes = (
             self._follow.words if self._follow is not None else "",
             clock_note(header.clocks),
-            tr("{skipped:,} lines skipped", skipped=skipped) if skipped else "",
+            tr_count("{count:,} line skipped", "{count:,} lines skipped", skipped) if skipped else "",
             timeline.cut_short and tr("cut short"),
         )
         broken = len(self._opened.broken_until(view.position)) if self._opened and self._opened.broken else 0
@@ -360,7 +362,7 @@ class DebugScreen(Screen[None]):
         right = (
             tr("event {position:,} of {count:,}", position=view.position, count=len(timeline))
             if view.position >= 0
-            else tr("{count:,} events", count=len(timeline))
+            else tr_count("{count:,} event", "{count:,} events", len(timeline))
         )
         label = modified_label(variants_of(timeline, view.cluster))
         self.query_one(TitleLine).show(self._title, join(notes), right, join(alarm), label)

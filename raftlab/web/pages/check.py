@@ -13,7 +13,7 @@ from raftlab.content import RECORDERS, data_path
 from raftlab.core.errors import TraceError
 from raftlab.core.origin import OWN_RAFT
 from raftlab.core.screen_text import screen_text
-from raftlab.language import shown, tr
+from raftlab.language import shown, tr, tr_count
 from raftlab.own_raft.answer import Answer, Finding, Step, check, join_nodes
 from raftlab.scene.scene import Scene
 from raftlab.session import Lane, open_traces
@@ -99,6 +99,11 @@ class Check(Page):
 
     def view(self) -> Element:
         errors = [tag("p.remarks", marked(it)) for it in self._errors[:3]]
+        if left_out := len(self._errors) - len(errors):
+            text = tr_count(
+                "raftlab can't check {count} more file.", "raftlab can't check {count} more files.", left_out
+            )
+            errors.append(tag("p.remarks", text))
         if self._reading or self._chosen is None:
             return tag("div.debug.check", header(menu("check")), tag("main", self._notice(errors), id="notice"))
         answer, stepper = self._chosen

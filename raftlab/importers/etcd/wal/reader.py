@@ -53,12 +53,9 @@ def gather(
         why = trouble.text
         reading.take(trouble)
         if frames.unread:
-            reading.take(
-                Trouble(
-                    stored("segments after damage"),
-                    stored("{unread} later segments of the WAL aren't used", unread=frames.unread),
-                )
-            )
+            one = stored("1 later segment of the WAL isn't used")
+            many = stored("{unread} later segments of the WAL aren't used", unread=frames.unread)
+            reading.take(Trouble(stored("segments after damage"), many if frames.unread > 1 else one))
     if reading.node:
         return [Stream(reading.finish(), clock=None, node=reading.node)]
     nothing = stored("raftlab can't read any part of this WAL: {why}", why=why)

@@ -9,7 +9,7 @@ from typing import Final
 from raftlab.core.widths import cells
 from raftlab.diagnose.answer import Step
 from raftlab.diagnose.periods import Period
-from raftlab.language import tr
+from raftlab.language import tr, tr_count
 from raftlab.scene.colours import term_colour, term_line, text_on_term
 from raftlab.session.clock import round_times, scale_time, short_time
 from raftlab.trace import Timeline
@@ -42,6 +42,7 @@ class TimeScale:
     def __init__(self, browser: Browser, timeline: Timeline, lanes: dict[str, bool], periods: list[Period]) -> None:
         self._browser, self._timeline = browser, timeline
         self._lanes = dict(list(lanes.items())[:_MOST_LANES])
+        self._left_out = len(lanes) - len(self._lanes)
         self._y = {name: _TOP + _LANE * place + _LANE // 2 for place, name in enumerate(self._lanes)}
         self._bottom = _TOP + _LANE * len(self._lanes)
         self._periods = [it for kind in _KINDS for it in periods if it.kind == kind and it.node in ("", *self._y)]
@@ -98,7 +99,9 @@ class TimeScale:
         )  # fmt: skip
         kinds = dict.fromkeys(it.kind for it in shown)
         signs = (tag(f"span.is-{it}", self._words[it]) for it in kinds if it != "leads")
-        legend = tag("div.legend", signs, not all(self._lanes.values()) and tag("span.is-missing", tr("no log file")))
+        missing = not all(self._lanes.values()) and tag("span.is-missing", tr("no log file"))
+        more = tr_count("{count} more node isn't shown", "{count} more nodes aren't shown", self._left_out)
+        legend = tag("div.legend", signs, missing, self._left_out > 0 and tag("span", more))
         zooms = (
             button(label, partial(self._zoom, now_us, length_us), data_keys=keys)
             for label, length_us, keys in (
