@@ -36,7 +36,7 @@ def test_each_rule_protects_a_guarantee_that_its_variant_breaks() -> None:
         assert rule.protects in content().symptoms
 
 
-@pytest.mark.parametrize(("guess", "verdict"), [("two leaders", "You were right"), ("old value", "perhaps")])
+@pytest.mark.parametrize(("guess", "verdict"), [("two leaders", "You were right"), ("old value", "another run")])
 def test_a_reader_predicts_watches_and_checks_the_true_rule(guess: str, verdict: str) -> None:
     reader = Reader("#/break/double-vote")
     reader.use(guess)
