@@ -117,31 +117,46 @@ def find_parts(what: str | None, kind: str | None, first: str | None, last: str 
 
     Raises:
         RaftlabError: The name is unknown, or the file can't be read.
+        click.UsageError: `first` or `last` is given, but `what` is not a scenario, a trace or logs.
     """
     from raftlab.session import parts
     from raftlab.session.opening import scenario_names
     from raftlab.tutor.library import STRUCTURE, lesson_names, own_course
 
     if what is None:
+        _refuse_range(first, last)
         return [parts.scenario_part(name) for name in parts.FAMOUS]
     path = Path(what)
     if (path / STRUCTURE).is_file() or (own_course() and what in lesson_names()):
+        _refuse_range(first, last)
         return parts.lesson_parts(what)
     if path.exists():
         if path.suffix not in (".yaml", ".yml"):
             return [parts.trace_part([what], kind, first, last)]
-        is_lecture = any(line.startswith("scenes:") for line in read_text_file(path, ScenarioError).splitlines())
-        return parts.lecture_parts(path, short=short) if is_lecture else [parts.scenario_part(what, first, last)]
+        if not any(line.startswith("scenes:") for line in read_text_file(path, ScenarioError).splitlines()):
+            return [parts.scenario_part(what, first, last)]
+        _refuse_range(first, last)
+        return parts.lecture_parts(path, short=short)
     if what in scenario_names():
         return [parts.scenario_part(what, first, last)]
     if what in lesson_names():
+        _refuse_range(first, last)
         return parts.lesson_parts(what)
     if what == "lecture":
+        _refuse_range(first, last)
         return parts.lecture_parts(data_path("lessons", "lecture", "lecture.yaml"), short=short)
     names = ", ".join(["lecture", *scenario_names(), *lesson_names()])
     raise RaftlabError(
         tr("there is no file, scenario or lesson {what!r}. You can choose from {names}", what=what, names=names)
     )
+
+
+def _refuse_range(first: str | None, last: str | None) -> None:
+    """Refuse --from and --to where there are several scenes: each scene has its own events and times."""
+    if first is not None or last is not None:
+        raise click.UsageError(
+            tr("--from and --to work only with a scenario, a trace or log files. Name one, or leave these options out")
+        )
 
 
 def _size(text: str) -> tuple[int, int]:

@@ -67,6 +67,9 @@ def command(
     form: str,
 ) -> None:
     """Show the state of the cluster after an event or at a time. If you give neither, you see the state at the end."""
+    if times_file is not None and (events or times):
+        flag = "--event" if events else "--time"
+        raise click.UsageError(tr("--times doesn't work with {flag}. Leave one of them out", flag=flag))
     opened = open_to_read(traces, kind, form)
     timeline = opened.timeline
     if times_file is not None:

@@ -258,6 +258,14 @@ def test_times_that_can_not_be(trace: str) -> None:
     assert "Did you mean BecameLeader" in raftlab("events", trace, "--kind", "BecomeLeader", code=2).output
 
 
+@pytest.mark.parametrize("other", [("--event", "0"), ("--time", "2s")])
+def test_a_file_of_times_is_refused_beside_an_event_or_a_time(trace: str, other: tuple[str, str]) -> None:
+    result = raftlab("state", trace, "--times", "-", *other, stdin="1s\n", code=2)
+
+    assert f"--times doesn't work with {other[0]}. Leave one of them out" in result.stderr
+    assert not result.stdout
+
+
 def test_a_file_of_times_that_is_not_utf_8_is_refused(trace: str, tmp_path: Path) -> None:
     times = tmp_path / "times.txt"
     times.write_bytes(b"caf\xe9\n")

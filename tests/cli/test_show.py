@@ -10,6 +10,7 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
+from raftlab.content import data_path
 from raftlab.window import window
 from tests.cli.test_contract import raftlab
 
@@ -50,3 +51,26 @@ def test_an_export_of_a_lecture_says_that_it_has_only_the_first_scene(tmp_path: 
 
     assert "only the first of" in said
     assert "--storyboard" in said
+
+
+@pytest.mark.parametrize("bound", ["--from", "--to"])
+@pytest.mark.parametrize(
+    "what",
+    [
+        ("lecture",),
+        ("elections",),
+        (str(data_path("lessons", "lecture", "lecture.yaml")),),
+        (str(data_path("lessons", "04-elections")),),
+        (),
+    ],
+    ids=["the lecture", "a lesson", "a lecture's file", "a lesson's folder", "no name"],
+)
+def test_a_range_is_refused_where_there_are_several_scenes(
+    what: tuple[str, ...], bound: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(window, "check_display", lambda: None)
+    monkeypatch.setattr(window, "Window", FirstSceneBegins)
+
+    said = raftlab("show", *what, bound, "1s", code=2).output
+
+    assert "--from and --to work only with a scenario" in said
