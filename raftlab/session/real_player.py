@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
@@ -28,16 +29,14 @@ _NEWS: Final = (
     "CommandGiven", "NodeCrashed", "NodeRestarted", "NodeRemoved", "BecameFollower", "BecameCandidate", "BecameLeader",
     "EntryAppended", "EntriesAppended", "CommitAdvanced", "ConfigChanged", "ReadAnswered", "SnapshotInstalled",
 )  # fmt: skip
+_OWN_ENTRY: Final = re.compile(r"`(n\d+ addr|v\d+\.\d+)`")  # not for people
 
 
 def _show(timeline: Timeline, start: int) -> Show:
-    """Return the beats from position `start` on. Add an explanation to etcd's own entries, such as `n1 addr`."""
+    """Return the beats from position `start` on. Leave out the entries that etcd adds at its start."""
     show = Show(timeline, start=start)
-    nodes = {f"`{name} addr`": name for name in timeline.header.nodes}  # not for people
-    for beat in show.beats:
-        if beat.kind == "entry.send" and (name := nodes.get(beat.facts["what"])):
-            beat.reason = tr("With this entry, {name} tells all nodes its address for clients.", name=name)
-    return show
+    beats = [it for it in show.beats if not _OWN_ENTRY.fullmatch(str(it.facts.get("what")))]
+    return show if len(beats) == len(show.beats) else Show(timeline, start=start, beats=beats)
 
 
 class RealPlayer(Player):

@@ -21,12 +21,12 @@ def prose(text: str, ink: str = "ink", attributes: int = 0) -> list[Line]:
     return [
         (Said(f"    {words}", "muted"),)
         if kind == "code"
-        else _marked(f"{mark} {words}" if mark else words, ink, attributes)
+        else marked(f"{mark} {words}" if mark else words, ink, attributes)
         for kind, words, mark in blocks(text)
     ]
 
 
-def _marked(line: str, ink: str, attributes: int) -> Line:
+def marked(line: str, ink: str = "ink", attributes: int = 0) -> Line:
     """Convert the Markdown in one line, such as **bold**, into pieces with styles."""
     return tuple(
         Said(text, "gold_text" if style == "code" else ink, attributes | _STYLES.get(style, 0))

@@ -8,16 +8,18 @@ from typing import TYPE_CHECKING, Final
 from rich.cells import cell_len
 
 from raftlab.language import sentences, tr
+from raftlab.scene.cells import BOLD
 from raftlab.scene.picture import MEMBERS
 from raftlab.session import Lane, Opened, Session
 from raftlab.session.drafts import Membership
 from raftlab.session.following import Following
 from raftlab.session.menus import Menus, Question, Writing
+from raftlab.session.real_guide import RealGuide
 from raftlab.session.real_player import RealPlayer
 from raftlab.tui.bars import TitleLine
-from raftlab.tui.cells import Cells
 from raftlab.tui.columns import MembersScreen
 from raftlab.tui.keys import KeyLine
+from raftlab.tui.prose import ProsePane, marked
 from raftlab.tui.scene_view import SceneView
 from raftlab.tui.watch import WatchScreen
 
@@ -25,7 +27,7 @@ if TYPE_CHECKING:
     from textual.app import ComposeResult
 
     from raftlab.lab.live import LiveEtcd
-    from raftlab.scene.cells import Canvas
+    from raftlab.tui.pane import Line
 
 _OFFERED: Final = ("read", "transfer", "members", "link")
 _OWN_ENTRIES: Final = {
@@ -37,34 +39,52 @@ _OWN_ENTRIES: Final = {
 }
 
 
-class Hints(Cells):
-    """Explains the log entries that etcd adds by itself, and shows an etcdctl command to try."""
+class Guide(ProsePane):
+    """Shows what has happened, what to try next, and what the numbers and entries in the picture mean."""
 
-    DEFAULT_CSS = "Hints { height: 2; }"
+    DEFAULT_CSS = "Guide { border-top: solid $border; border-title-color: $foreground; }"
 
     def __init__(self, player: RealPlayer) -> None:
         super().__init__()
-        self._player = player
+        self._player, self._guide = player, RealGuide(player.live.timeline)
+        self.border_title = tr("What has happened in the cluster")
 
-    def draw(self) -> Canvas:
-        canvas, ink = self.blank(), self.word_colours.muted
-        picture, live = self._player.scene().after, self._player.live
+    def update(self) -> None:
+        """Show the newest lines. The picture keeps its size, however long the list is."""
+        self._guide.catch_up()
+        is_tall = self.screen.size.height >= 32
+        room = 7 if is_tall else 4
+        history = [f"{at_us / 1e6:.1f} s".rjust(7) + f"  {text}" for at_us, text in self._guide.history[-room:]]
+        lines = [marked(text) for text in history] + [()] * (room - len(history))
+        lines.append(marked(self._guide.next_try() or self._etcdctl(), attributes=BOLD))
+        lines += [marked(text, "muted") for text in self._meanings()[: 1 + is_tall]]
+        self.styles.height = len(lines) + 1
+        self.show_lines(lines)
+
+    def rows(self, line: Line, room: int) -> list[Line]:
+        return super().rows(line, room)[:1]
+
+    def _meanings(self) -> list[str]:
+        """Return a line about terms, and a line about the entries that etcd adds by itself."""
+        picture, meanings = self._player.scene().after, dict(_OWN_ENTRIES)
         cells = [cell for row in picture.rows for cell in row.log if cell.index in picture.columns]
-        line, meanings = tr("Log entries:"), dict(_OWN_ENTRIES)
+        line = ""
         for cell in sorted(cells, key=lambda it: -it.index):  # A narrow picture leaves out old entries.
             if pattern := next((it for it in meanings if re.fullmatch(it, cell.text)), None):
-                line += " " + meanings.pop(pattern).format(entry=cell.text)
-                if cell_len(line) < canvas.width:
-                    canvas.text(1, 0, line, ink)
-        line = sentences(line, tr("A number before an entry is its term."))
-        if cell_len(line) < canvas.width:
-            canvas.text(1, 0, line, ink)
-        # Use the current leader, because the picture can show the past.
+                meaning = meanings.pop(pattern).format(entry=cell.text)
+                longer = sentences(line or tr("etcd adds some entries by itself."), meaning)
+                line = longer if cell_len(longer) < self.size.width - 1 else line
+        terms = tr("A number after a node's name is its term. Terms count the election periods.")
+        both = sentences(terms, tr("A number before an entry is its term."))
+        return [both if cell_len(both) < self.size.width - 1 else terms, line]
+
+    def _etcdctl(self) -> str:
+        """Return a command for the current leader, or "" if there is no leader."""
+        live = self._player.live
         leader = live.timeline.state(len(live.timeline) - 1).leader()
-        if leader and (node := live.cluster.nodes.get(leader.name)):
-            hint = tr("Try in another terminal: etcdctl --endpoints={url} put x 1", url=node.endpoint.url)
-            canvas.text(1, 1, hint, ink)
-        return canvas
+        if not (leader and (node := live.cluster.nodes.get(leader.name))):
+            return ""
+        return tr("In another terminal: `etcdctl --endpoints={url} put x 1`", url=node.endpoint.url)
 
 
 class _Growing(Following):
@@ -91,7 +111,7 @@ class RealEtcdScreen(WatchScreen):
 
     def compose(self) -> ComposeResult:
         *above, keys = super().compose()
-        yield from (*above, Hints(self.player), keys)
+        yield from (*above, Guide(self.player), keys)
 
     def on_screen_suspend(self) -> None:
         self._was_playing = self.player.playing
@@ -107,7 +127,7 @@ class RealEtcdScreen(WatchScreen):
         if self.is_mounted and self.children and self.display:
             note = tr("live") if self.player.shows_now else tr("slow replay. Press End to catch up")
             self.query_one(TitleLine).show(self._title, "", note)
-            self.query_one(Hints).redraw()
+            self.query_one(Guide).update()
             self.query_one(SceneView).follow()
             self.query_one(KeyLine).redraw()
             while self.player.live.refusals:

@@ -30,13 +30,14 @@ from raftlab.scene.scene import Show
 from raftlab.session import Opened
 from raftlab.session.opening import open_traces
 from raftlab.session.presenter import Part, Presenter
+from raftlab.session.real_guide import RealGuide
 from raftlab.session.real_player import RealPlayer
 from raftlab.trace import Timeline
 from raftlab.tui.real_etcd import RealEtcdScreen
 from raftlab.tui.starting import debug_screen
 from tests.lab import faults, killed
 from tests.lab.conftest import etcd_of
-from tests.tui.screens import SMALL, showing
+from tests.tui.screens import SMALL, showing, words_in
 
 
 def test_a_short_frame_becomes_a_whole_message() -> None:
@@ -250,12 +251,12 @@ async def test_the_resting_screen_explains_the_leader_and_the_entries() -> None:
         faults.write(live, "x")
         faults.settle(live)
         screen = RealEtcdScreen(live)
-        async with showing(lambda: screen, SMALL) as (_, pilot):
+        async with showing(lambda: screen, SMALL) as (app, pilot):
             await pilot.press("end")
 
             assert "more than half" in screen.player.scene().reason
-            assert "Log entries: [" in screen.query_one("Hints").render_line(0).text
-            assert "etcdctl --endpoints=http" in screen.query_one("Hints").render_line(1).text
+            assert "becomes the leader of term" in words_in(app, "Guide")
+            assert "etcdctl --endpoints=http" in words_in(app, "Guide")
             assert "http" not in screen.query_one("#title").render_line(0).text
 
 
@@ -295,6 +296,30 @@ def test_the_story_explains_two_leaders_and_the_return_of_the_old_one() -> None:
     assert "Each node waits a random time" in during
     assert "n3 still leads the older term 2. This is safe" in during
     assert after[1] == "n3 hears that n2 leads term 3, and follows it."
+
+
+def test_the_guide_lists_what_happened_and_suggests_one_step_after_the_other() -> None:
+    run = _partition()
+    timeline = Timeline(run.header)
+    guide, tries = RealGuide(timeline), []
+    for event in run:
+        timeline.append(event)
+        guide.catch_up()
+        tries.append(guide.next_try())
+
+    assert [text for _, text in guide.history] == [
+        "n3 becomes the leader of term 2: 2 of 3 votes are a majority.",
+        "You cut n3 off from n1 and n2.",
+        "n2 becomes the leader of term 3: 2 of 3 votes are a majority.",
+        "n3 stops leading, because no majority answers it.",
+        "You repair the network.",
+        "You send `x=10` to n2.",
+        "n2 answers that `x=10` is done: a majority has stored it.",
+    ]
+    assert [it for it in dict.fromkeys(tries) if it] == [
+        "Try this: cut the leader off. Press `/`, then `3`, then `enter`.",
+        "Try this: write a value. Press `p`, then `enter`.",
+    ]
 
 
 def test_the_live_picture_fits_its_sentence_at_once_and_its_clock_runs() -> None:

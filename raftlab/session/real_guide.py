@@ -1,0 +1,115 @@
+"""List what has happened in a real cluster, and suggest what to try next.
+
+The picture replays each change slowly, and its captions disappear. This list is up to date, and it stays.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from typing import TYPE_CHECKING, Final
+
+from raftlab.core import events as e
+from raftlab.core.commands import Heal, Partition, Propose, Read
+from raftlab.language import listed, tr
+from raftlab.scene.reach import config_of, members, reached, runs, sides, weakest
+from raftlab.view.describe import describe
+from raftlab.view.quorum import majority
+
+if TYPE_CHECKING:
+    from raftlab.core.model import Cluster
+    from raftlab.trace import Timeline
+
+_LISTED: Final = (
+    e.CommandGiven, e.BecameCandidate, e.BecameLeader, e.BecameFollower,
+    e.ClientAsked, e.ClientAnswered, e.ReadAnswered,
+)  # fmt: skip
+
+
+class RealGuide:
+    """Follows a timeline that grows. Call `catch_up` before you read `history` or call `next_try`."""
+
+    def __init__(self, timeline: Timeline) -> None:
+        self.history: list[tuple[int, str]] = []
+        """Each item has a time in microseconds since the start, and a sentence."""
+        self._timeline, self._seen = timeline, 0
+        self._commands: dict[int, str] = {}  # The key is the number of a request.
+        self._hopeless: Counter[str | None] = Counter()  # It counts each node's elections that can't succeed.
+        self._has_cut = self._has_written = False
+
+    def catch_up(self) -> None:
+        """Add the new events of the timeline to `history`."""
+        timeline = self._timeline
+        for position, event in enumerate(timeline.events(self._seen), self._seen):
+            if isinstance(event, _LISTED) and (text := self._sentence(event, timeline.state(position - 1))):
+                self.history.append((event.at_us - timeline.time_of(0), text))
+        self._seen = len(timeline)
+
+    def _sentence(self, event: e.Event, before: Cluster) -> str:
+        """Return the sentence for an event, or "" if the list leaves this event out."""
+        match event:
+            case e.CommandGiven(command=Propose() | Read()):
+                return ""  # The next event also names the node that gets the request.
+            case e.CommandGiven(command=Partition((small, large))):
+                self._has_cut, self._has_written = True, False
+                small, large = sorted((small, large), key=len)
+                return tr("You cut {some} off from {others}.", some=listed(small), others=listed(large))
+            case e.CommandGiven(command=Heal()):
+                self._hopeless.clear()
+                return tr("You repair the network.")
+            case e.BecameCandidate() if not _reaches_majority(before, str(event.node)):
+                self._hopeless[event.node] += 1
+                text = tr("{node} can't reach a majority. Its term rises with each failed election.")
+                return text.format(node=event.node) if self._hopeless[event.node] == 2 else ""
+            case e.BecameCandidate():
+                return ""
+            case e.ClientAsked(reads=None):
+                self._has_written, self._commands[event.sequence] = True, event.text
+                return tr("You send `{command}` to {node}.", command=event.text, node=event.node)
+            case e.ClientAnswered(outcome="ok") if event.sequence in self._commands:
+                text = tr("{node} answers that `{command}` is done: a majority has stored it.")
+                return text.format(node=event.node, command=self._commands[event.sequence])
+            case e.BecameLeader():
+                return _won(event, before)
+            case e.BecameFollower():
+                return _stepped_down(event, before)
+        return describe(event)
+
+    def next_try(self) -> str:
+        """Return the next step of a first experiment: cut the leader off, write, repair. Return "" after that."""
+        cluster = self._timeline.state(len(self._timeline) - 1)
+        leader, names = cluster.leader(), members(cluster)
+        if leader is None or not 3 <= len(names) <= 9 or not all(runs(cluster, name) for name in names):
+            return ""
+        if not self._has_cut:
+            text = tr("Try this: cut the leader off. Press `/`, then `{digit}`, then `enter`.")
+            return text.format(digit=names.index(leader.name) + 1)
+        if len(sides(cluster)) < 2 or not _reaches_majority(cluster, leader.name):
+            return ""
+        if self._has_written:
+            return tr("Try this: press `x` to repair the network.")
+        return tr("Try this: write a value. Press `p`, then `enter`.")
+
+
+def _reaches_majority(cluster: Cluster, name: str) -> bool:
+    count, total, _ = weakest(config_of(cluster, name), reached(cluster, name))
+    return count >= majority(total)
+
+
+def _won(event: e.BecameLeader, before: Cluster) -> str:
+    name = str(event.node)
+    voters = [voter for voter, has_agreed in before.nodes[name].votes.items() if has_agreed]
+    count, total, group = weakest(config_of(before, name), voters)
+    if group or total < 2 or count < majority(total):
+        return describe(event)
+    text = tr("{node} becomes the leader of term {term}: {count} of {total} votes are a majority.")
+    return text.format(node=name, term=event.term, count=count, total=total)
+
+
+def _stepped_down(event: e.BecameFollower, before: Cluster) -> str:
+    if before.nodes[str(event.node)].role.value != "leader":
+        return ""
+    if "higher term" in event.reason:  # not for people
+        return tr("{node} stops leading, because it hears of the higher term {term}.", node=event.node, term=event.term)
+    if "no majority" in event.reason:  # not for people
+        return tr("{node} stops leading, because no majority answers it.", node=event.node)
+    return describe(event)
