@@ -5,13 +5,46 @@ from __future__ import annotations
 from functools import cached_property
 from typing import Any
 
-from raftlab.core.events import Event
+from msgspec.structs import replace
+
+from raftlab.core.events import ClockChanged, Event, ParameterSet
 from raftlab.core.linearizability import History, Outcome, Verdict, check
 from raftlab.core.scenario import Scenario
 from raftlab.language import shown, tr
 from raftlab.sim.campaign import LINEARIZABILITY
 from raftlab.sim.liveness import LIVENESS, LateWrites, costs_life
+from raftlab.view.command_words import clock_text, parameter_value
 from raftlab.view.history_words import histories_line
+
+
+class LeaseClocks:
+    """Watch a run for a clock that is too fast or too slow for lease reads. Then even correct Raft breaks a read."""
+
+    def __init__(self, scenario: Scenario) -> None:
+        self._parameters, self._rates_ppm = scenario.parameters, dict(scenario.clocks)
+        self.warnings: dict[str, str] = {}
+        self._check()
+
+    def observe(self, event: Event) -> None:
+        """Record the next event. `warnings` gets a line for each node whose clock is outside `clock-drift`."""
+        if type(event) is ClockChanged:
+            self._rates_ppm[str(event.node)] = event.rate_ppm
+            self._check()
+        elif type(event) is ParameterSet:
+            self._parameters = replace(self._parameters, **{event.name: event.value})
+            self._check()
+
+    def _check(self) -> None:
+        drift_ppm = self._parameters.clock_drift_ppm
+        for node, rate_ppm in self._rates_ppm.items():
+            if self._parameters.read_mode == "lease" and abs(rate_ppm - 1_000_000) > drift_ppm:
+                self.warnings[node] = tr(
+                    "The clock of {node} ran {rate}, but `clock-drift` allows only {drift}. With such a clock, a lease "
+                    "read can return an old value.",
+                    node=node,
+                    rate=clock_text(rate_ppm),
+                    drift=parameter_value("clock_drift_ppm", drift_ppm),
+                )
 
 
 class FinalChecks:

@@ -63,7 +63,7 @@ def command(
     if len(scenarios) > 1:
         raise click.UsageError(tr("raftlab runs one scenario at a time. Name one, not {count}", count=len(scenarios)))
 
-    from raftlab.cli.final_checks import FinalChecks
+    from raftlab.cli.final_checks import FinalChecks, LeaseClocks
     from raftlab.cli.summary import Summary, print_summary
     from raftlab.content import data_path
     from raftlab.core.events import CommandGiven, Event
@@ -85,7 +85,7 @@ def command(
         raise click.UsageError(str(error)) from None
     what = replace(what, end_us=end_us)
     header = header_of(what)
-    summary, checks = Summary(), FinalChecks(what)
+    summary, checks, clocks = Summary(), FinalChecks(what), LeaseClocks(what)
     with TraceWriter(trace, header) if trace else nullcontext() as writer:
 
         def take(event: Event) -> None:
@@ -93,6 +93,7 @@ def command(
                 writer.append(event)
             summary.observe(event)
             checks.observe(event)
+            clocks.observe(event)
             if type(event) is CommandGiven and event.refused:
                 say(
                     tr(
@@ -117,6 +118,6 @@ def command(
             for doubt in checks.doubts():
                 say(doubt, err=True)  # The JSON has no field for checks without a result.
         else:
-            print_summary(document, checks.lines())
+            print_summary(document, [*checks.lines(), *(clocks.warnings.values() if summary.broken else ())])
     if summary.broken:
         sys.exit(1)

@@ -29,7 +29,8 @@ class Parameters(Struct, frozen=True):
     - With `vote_heeds_leader`, a node that hears from a leader ignores vote requests (dissertation 4.2.3).
     - With `check_quorum`, a leader without a majority steps down (dissertation 6.2). As in etcd, this setting also has
       the effect of `vote_heeds_leader`.
-    - With `noop_on_election`, a new leader starts its term with an empty entry (dissertation 6.4).
+    - With `noop_on_election`, a new leader starts its term with an empty entry (section 8). Without it, a leader
+      adds this entry only when a read or an unfinished membership change needs it.
 
     Replication:
     - A leader sends up to `max_inflight` messages to a node without waiting for an answer. If this is 0, nextIndex
@@ -40,6 +41,7 @@ class Parameters(Struct, frozen=True):
     Membership:
     - `membership` is "joint" or "single". With `auto_leave`, a joint configuration ends by itself.
     - A new node gets at most `catch_up_rounds` rounds to copy the log. If this is 0, the node becomes a voter at once.
+      If the leader gives up, the node stays a learner.
     - If `config_on` is "append", a node uses a new configuration as soon as it stores the entry, as in the paper.
       If it is "apply", the node waits until it applies the entry, as in etcd.
 
@@ -162,7 +164,11 @@ CHOICES: Final = {
 """Some parameters take a word as their value. This table has the allowed words."""
 
 PAPER: Final = Parameters(vote_heeds_leader=True)
-"""The parameters of the paper. Later additions, such as PreVote, are off."""
+"""The parameters of the paper's Figure 2, with the rule against disruptive nodes from section 6.
+
+Section 8 adds an empty entry at the start of each term, for reads. This preset leaves it out, as Figure 2 does.
+Additions of the dissertation to elections, such as PreVote, are off.
+"""
 
 ETCD: Final = Parameters(
     election_timeout_min_us=1_000_000,

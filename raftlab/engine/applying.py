@@ -19,6 +19,7 @@ from raftlab.core.events import (
     WatchNotified,
 )
 from raftlab.core.model import LEADER
+from raftlab.core.operations import Get, parse
 
 if TYPE_CHECKING:
     from raftlab.core.machine import Lease, Result
@@ -42,8 +43,9 @@ def apply_committed(step: Step) -> None:
             request = node.waiting.get(entry.index)
             if request is not None:
                 client, sequence = request
+                missing = _missing_key(entry, result)
                 answered = ClientAnswered(
-                    *step.stamp, "apply_committed", client, sequence, "ok", entry.index, None, result.answer
+                    *step.stamp, "apply_committed", client, sequence, "ok", entry.index, None, result.answer, missing
                 )
                 step.emit(answered)
     if node.watches:
@@ -55,6 +57,14 @@ def apply_committed(step: Step) -> None:
                 step.emit(LeaseRenewed(*step.stamp, "expire_leases", result.lease.lease, None))
     if parameters.snapshot_count or parameters.config_on == "apply" or node.reads or node.role is LEADER:
         follow_up(step, entries)
+
+
+def _missing_key(entry: Entry, result: Result) -> str | None:
+    """Return the key that a `get` command didn't find, or None for every other result."""
+    if result.answer is not None or result.changes or result.outcome != "ok":
+        return None
+    operation = parse(entry.text)
+    return operation.key if isinstance(operation, Get) else None
 
 
 def execute(step: Step, entries: tuple[Entry, ...]) -> tuple[Result, ...]:

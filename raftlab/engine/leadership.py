@@ -120,7 +120,8 @@ def keep_to_leader(step: Step, candidate: str, request: RequestVote | PreVote) -
     # A leader refuses all candidates until it steps down.
     keeps = node.role is LEADER or promised_us(step.cluster, node, step.now_us) > 0
     if keeps:
-        step.emit(VoteRefused(*step.stamp, "keep_to_leader", candidate, "lease", request.term, pre))
+        restarted = node.role is not LEADER and node.heard_us is None
+        step.emit(VoteRefused(*step.stamp, "keep_to_leader", candidate, "lease", request.term, pre, restarted))
     return keeps
 
 
@@ -208,7 +209,7 @@ def transfer_leadership(step: Step, target: str) -> None:
 
 
 def let_take_over(step: Step, target: str) -> None:
-    """Tell `target`, which now has all entries, to start an election (dissertation 3.10)."""
+    """Tell `target` to start an election (dissertation 3.10)."""
     step.send(target, TimeoutNow(step.node.current_term), "let_take_over")
 
 

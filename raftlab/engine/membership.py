@@ -186,7 +186,7 @@ def count_round(step: Step, peer: str) -> None:
         step.emit(CatchUpRound(*step.stamp, "catch_up", peer, 0, up_to))  # Round 0 means that the node is ready.
         promote_if_ready(step)
     elif number >= parameters.catch_up_rounds:
-        step.emit(CatchUpEnded(*step.stamp, "catch_up", "slow", peer))
+        _give_up(step, "slow", peer)
     else:
         step.emit(CatchUpRound(*step.stamp, "catch_up", peer, number + 1, node.log.last_index))
         step.rules.count_round(step, peer)  # If the node has all entries already, the new round ends at once.
@@ -199,13 +199,17 @@ def give_up_catch_up(step: Step) -> None:
     longest_us = SILENT_TIMEOUTS * step.cluster.parameters.election_timeout_min_us
     for peer, (number, up_to, since_us) in node.catch_up.rounds.items():
         if number and step.clock_us - node.clock(max(since_us, node.active_us.get(peer, 0))) >= longest_us:
-            step.emit(CatchUpEnded(*step.stamp, "catch_up", "silent", peer))
+            _give_up(step, "silent", peer)
             return
         # Each time the leader takes a new snapshot, it starts sending again. So a slow node might never catch up.
         restarted = number and peer in node.progress and node.progress[peer].pending_snapshot > up_to
         if restarted and step.clock_us - node.clock(since_us) >= step.cluster.parameters.catch_up_rounds * longest_us:
-            step.emit(CatchUpEnded(*step.stamp, "catch_up", "slow", peer))
+            _give_up(step, "slow", peer)
             return
+
+
+def _give_up(step: Step, outcome: str, peer: str) -> None:
+    step.emit(CatchUpEnded(*step.stamp, "catch_up", outcome, peer, peer in step.node.config.learners))
 
 
 def promote_if_ready(step: Step) -> None:
@@ -240,6 +244,9 @@ def after_commit(step: Step) -> None:
         elif not config.outgoing and node.name not in config.voters:
             if parameters.max_inflight or parameters.config_on == "apply":
                 send_commit_index(step)  # The other nodes need the commit index to apply the removal.
+            if node.transfer_to is not None:
+                # The leader can't wait for the target's answer any longer. If the target is behind, it only loses.
+                step.rules.let_take_over(step, node.transfer_to)
             step.rules.step_down(step, "leave_cluster", stored("it is no longer a voter"))
             return
     if parameters.max_inflight:

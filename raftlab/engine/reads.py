@@ -74,7 +74,8 @@ def start_read(step: Step, context: str, key: str, client: str, sequence: int, o
         # A very slow clock can show the same time before and after the read arrives.
         # So only an answer to a later message proves that the node still led.
         since_us += 1
-    started = ReadStarted(*step.stamp, "read_index", context, key, client, sequence, index, since_us, origin)
+    lease = _has_lease(step)
+    started = ReadStarted(*step.stamp, "read_index", context, key, client, sequence, index, since_us, origin, lease)
     step.because(step.emit(started))
     if index is UNKNOWN and node.log.last_term != node.current_term and node.transfer_to is None:
         # A leader knows the newest commit index only after it commits an entry of its own term (dissertation 6.4).
@@ -84,6 +85,14 @@ def start_read(step: Step, context: str, key: str, client: str, sequence: int, o
         rules.confirm_reads(step)
     else:
         rules.send_heartbeat(step)
+
+
+def _has_lease(step: Step) -> bool | None:
+    """Return whether the read lease holds, or None if no lease decides how the leader answers."""
+    if step.cluster.parameters.read_mode != "lease" or step.rules.is_quorum(step, [step.node.name]):
+        return None
+    holds = lease_holds(step)
+    return holds if holds == step.rules.lease_holds(step) else None  # A broken rule can skip the check.
 
 
 def read_after_own_commit(step: Step) -> bool:

@@ -205,6 +205,8 @@ def _answer(event: e.ClientAnswered | e.ReadAnswered, outcomes: dict[int, str]) 
         return Box(tr("no such key") if event.value is None else tr("got {value}", value=event.value), "strong")
     if event.outcome != "ok":
         return Box(_NOT_DONE.get(event.outcome, tr_as("request", "refused")), "bad")
+    if event.missing:
+        return Box(tr("no such key"), "strong")
     return Box(
         _DONE.get(
             outcomes.get(event.index, ""),

@@ -71,3 +71,30 @@ def test_a_compressed_trace_has_no_time_in_its_header(tmp_path: Path) -> None:
     CliRunner().invoke(main, ["run", "healthy-cluster", "--until", "1ms", "-o", str(tmp_path / "a.gz")])
 
     assert (tmp_path / "a.gz").read_bytes()[4:8] == bytes(4)
+
+
+@pytest.mark.parametrize(
+    ("start", "step"), [("clocks: {n1: 0.1}", "heal: "), ("seed: 1", "clock: {node: n1, rate: 0.1}")]
+)
+def test_a_broken_lease_read_names_the_clock_that_is_outside_the_drift(tmp_path: Path, start: str, step: str) -> None:
+    path = tmp_path / "drift.yaml"
+    path.write_text(f"""
+nodes: 3
+{start}
+parameters: {{read-mode: lease}}
+until: 2s
+script:
+  - {{at: 0s, timer: {{node: n1, after: 2ms}}}}
+  - {{at: 90ms, propose: x=1}}
+  - {{at: 150ms, {step}}}
+  - {{at: 150ms, partition: [[n1], [n2, n3]]}}
+  - {{at: 800ms, propose: {{text: x=2, node: n3, retry: 50ms}}}}
+  - {{at: 1s, read: {{key: x, node: n1, client: r}}}}
+""")
+
+    assert "The clock of n1 ran 10 times too slow, but `clock-drift` allows only 1%" in run(str(path), code=1)
+    assert "clock-drift" not in run(str(path), "--set", "read-mode=read-index")
+
+
+def test_a_clock_inside_the_drift_is_not_blamed() -> None:
+    assert "clock-drift" not in run("lease-and-drift", "--off", "lease-without-drift", code=1)

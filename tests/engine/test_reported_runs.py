@@ -12,7 +12,8 @@ from raftlab.cli.run import command
 from raftlab.core import events as e
 from raftlab.core.messages import ReadIndex
 from raftlab.session import open_scenario
-from tests.scenarios.run import Run
+from raftlab.view.describe import describe
+from tests.scenarios.run import Run, shipped
 
 FOLDER = Path(__file__).parents[1] / "data" / "engine"
 
@@ -213,3 +214,42 @@ def test_only_a_change_of_voters_waits_for_an_entry_of_the_leaders_term() -> Non
 
     assert not played.all(e.ConfigRefused)
     assert played.all(e.ConfigChanged, node="n4")
+
+
+@pytest.mark.parametrize(
+    ("name", "target"), [("transfer-self-removal", "n2"), ("transfer-self-removal-slow-answer", "n3")]
+)
+def test_a_leader_that_removes_itself_during_a_transfer_still_hands_over(name: str, target: str) -> None:
+    assert run(name).leaders(0.5, 0.6) == [target]
+
+
+def test_a_restarted_node_says_why_it_ignores_a_candidate() -> None:
+    said = describe(run("lease-after-restart").all(e.VoteRefused, 1, node="n2")[0])
+
+    assert said.endswith("it has just restarted, and it can't know if a leader still has a read lease.")
+
+
+def test_a_read_through_the_log_says_that_a_key_is_missing() -> None:
+    answers = run("log-read-missing").all(e.ClientAnswered, outcome="ok")
+
+    assert [describe(it).partition(": ")[2] for it in answers] == ["`x` does not exist.", "done."]
+
+
+def test_a_node_that_does_not_catch_up_stays_a_learner() -> None:
+    (ended,) = run("catch-up-crashed-idle").all(e.CatchUpEnded)
+
+    assert describe(ended).endswith(". n2 stays a learner.")
+
+
+def test_a_read_says_whether_the_lease_holds_only_with_lease_reads() -> None:
+    said = [describe(it) for it in shipped("lease-read").all(e.ReadStarted)]
+
+    assert ["read lease holds" in it for it in said] == [True, True, False]
+    assert "no valid read lease" in said[2]
+    assert not any("lease" in describe(it) for it in shipped("read-index").all(e.ReadStarted))
+
+
+def test_an_installed_snapshot_names_its_voters() -> None:
+    (installed,) = shipped("snapshot-during-membership-change").all(e.SnapshotInstalled, node="n3")
+
+    assert "new voters n1, n2, n4; old voters n1, n2, n3" in describe(installed)

@@ -58,7 +58,7 @@ class RequestAccepted(Event, frozen=True, gc=False):
 
 
 class ClientAnswered(Event, frozen=True, gc=False):
-    """A client gets an answer. `answer` is the result of the state machine.
+    """A client gets an answer. `answer` is the result of the state machine. If `get` finds no key, `missing` names it.
 
     `outcome` is one of these words:
     - "ok": The command was applied.
@@ -75,6 +75,7 @@ class ClientAnswered(Event, frozen=True, gc=False):
     index: int = 0
     leader: str | None = None
     answer: str | None = None
+    missing: str | None = None
 
     def evolve(self, cluster: Cluster) -> None:
         _settle(cluster, self.client, self.sequence, self.outcome in ("ok", "too large"))  # not for people
@@ -148,6 +149,8 @@ class ReadStarted(Event, frozen=True, gc=False):
 
     The proof must be for the time `since_us` on the leader's own clock. If a follower has forwarded the read, `origin`
     names this follower. `context` is the ID of the read.
+
+    `has_lease` says whether the leader's read lease holds. It is None if no lease decides how the leader answers.
     """
 
     weight = STEP
@@ -160,6 +163,7 @@ class ReadStarted(Event, frozen=True, gc=False):
     read_index: int = UNKNOWN
     since_us: int = 0
     origin: str | None = None
+    has_lease: bool | None = None
 
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]

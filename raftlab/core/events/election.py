@@ -136,7 +136,7 @@ class VoteRefused(Event, frozen=True, gc=False):
     - "voted": The node has voted for another candidate in this term.
     - "log": The candidate's log is behind.
     - "term": The request has an older term.
-    - "lease": The node still hears from a leader.
+    - "lease": The node still hears from a leader. With `restarted`, it has forgotten whether it heard from one.
     - "learner": The node is a learner.
     - "unknown": The log file gives no reason.
     """
@@ -148,6 +148,7 @@ class VoteRefused(Event, frozen=True, gc=False):
     reason: str
     term: int = UNKNOWN
     pre: bool = False
+    restarted: bool = False
 
     def rule_id(self) -> str:
         rules = {"term": "reject_stale_term", "log": "compare_logs", "voted": "vote_once", "lease": "keep_to_leader"}

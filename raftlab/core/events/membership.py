@@ -107,7 +107,7 @@ class CatchUpEnded(Event, frozen=True, gc=False):
     """A leader stops waiting for new nodes to copy its log.
 
     `outcome` is "done" if all new nodes are up to date. It is "slow" if `new_node` needs too much time, and "silent" if
-    `new_node` doesn't answer.
+    `new_node` doesn't answer. `stays_learner` says that the leader's configuration has `new_node` as a learner.
     """
 
     weight = TURN
@@ -116,6 +116,7 @@ class CatchUpEnded(Event, frozen=True, gc=False):
 
     outcome: str
     new_node: str | None = field(name="server", default=None)
+    stays_learner: bool = False
 
     def evolve(self, cluster: Cluster) -> None:
         cluster.nodes[self.node].catch_up = None

@@ -251,9 +251,11 @@ ELECTIONS: tuple[Rule, ...] = (
         "keep_to_leader",
         "dissertation 4.2.3",
         tr(
-            "A node does not vote for a candidate while the node still hears a leader. A leadership transfer "
-            "is an exception. Turn this rule on with `vote-heeds-leader`, CheckQuorum or lease reads. With "
-            "`pre-vote-heeds-leader` alone, the rule applies only to PreVote requests."
+            "A node does not vote for a candidate while the node still hears a leader. A leadership transfer is an "
+            "exception. Turn this rule on with `vote-heeds-leader`, CheckQuorum or lease reads. With "
+            "`pre-vote-heeds-leader` alone, the rule applies only to PreVote requests. With lease reads, a node also "
+            "waits for the shortest election timeout after a restart. It has forgotten when it last answered a "
+            "leader, and that leader's lease can still hold."
         ),
         "Liveness",
         (
@@ -295,8 +297,9 @@ ELECTIONS: tuple[Rule, ...] = (
         "transfer_leadership",
         "dissertation 3.10",
         tr(
-            "A leader accepts no new commands during a leadership transfer. It sends all missing entries to "
-            "the next leader."
+            "A leader accepts no new commands during a leadership transfer. It sends all missing entries to the next "
+            "leader. If a follower forwards a command during the transfer, the leader ignores it. The client gets no "
+            "answer."
         ),
         "Liveness",
     ),
@@ -304,15 +307,19 @@ ELECTIONS: tuple[Rule, ...] = (
         "let_take_over",
         "dissertation 3.10",
         tr(
-            "A leader sends `TimeoutNow` to the next leader when that node has all entries. This message asks "
-            "the node to start an election."
+            "A leader sends `TimeoutNow` to the next leader when that node has all entries. This message asks the "
+            "node to start an election. If the leader commits its own removal during the transfer, it sends the "
+            "message before it steps down."
         ),
         "Liveness",
     ),
     Rule(
         "take_over",
         "dissertation 3.10",
-        tr("A voter starts an election immediately when it receives `TimeoutNow`. It does not send a PreVote first."),
+        tr(
+            "A voter starts an election immediately when it receives `TimeoutNow`. It does not send a PreVote first. "
+            "A node ignores `TimeoutNow` if it doesn't know yet that it is a voter."
+        ),
         "Liveness",
     ),
     Rule(

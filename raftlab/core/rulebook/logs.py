@@ -182,8 +182,10 @@ LOGS: tuple[Rule, ...] = (
         "append_noop",
         "8",
         tr(
-            "A new leader can start its term with an empty entry. When this entry is committed, all entries "
-            "before it are committed, too. In etcd, every new leader does this."
+            "A new leader starts its term with an empty entry if `noop-on-election` is on, as in etcd. Section 8 of "
+            "the paper asks for this entry because of reads. Without the setting, a leader adds the entry only when a "
+            "read or an unfinished membership change needs it. When this entry is committed, all entries before it "
+            "are committed, too."
         ),
         "Liveness",
     ),

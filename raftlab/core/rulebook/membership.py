@@ -114,10 +114,11 @@ MEMBERS: tuple[Rule, ...] = (
         "catch_up",
         "dissertation 4.2.1",
         tr(
-            "A new node copies the log in rounds. When a round takes less than an election timeout, the "
-            "leader makes the node a voter. If the node is too slow or doesn't answer, the leader gives up. A change "
-            "of the leader also ends the attempt. Then you must ask again. In etcd, a new voter can vote "
-            "immediately."
+            "A new node copies the log in rounds, as a learner. When a round takes less than an election timeout, the "
+            "leader makes the node a voter. If the node is too slow or doesn't answer, the leader gives up, and the "
+            "node stays a learner. A change of the leader also ends the attempt. Then you must ask again. In etcd, a "
+            "plain `member add` adds a voter without these rounds. But etcd refuses to promote a learner that is "
+            "behind. The preset `etcd` doesn't check this."
         ),
         "Liveness",
     ),
@@ -134,10 +135,11 @@ MEMBERS: tuple[Rule, ...] = (
         "leave_cluster",
         "6",
         tr(
-            "A leader steps down after committing a configuration in which it is not a voter. In etcd, this "
-            "node then starts no elections. With `config-on: apply`, raftlab makes one exception. The exception is "
-            "for a node that has entries after its commit index. If this node refuses a candidate whose log is "
-            "behind, it can start an election."
+            "A leader steps down after committing a configuration in which it is not a voter. This node then starts "
+            "no elections. With `config-on: apply`, raftlab makes one exception, which etcd doesn't make. The "
+            "exception is for a node that has entries after its commit index. If this node refuses a candidate whose "
+            "log is behind, it can start an election. In etcd's Raft library, a removed leader steps down only with "
+            "`StepDownOnRemoval`. The etcd program stops a removed node instead."
         ),
         "Liveness",
     ),

@@ -51,6 +51,8 @@ def _answered(event: e.ClientAnswered) -> str:
     request = request_of(event.client, event.sequence)
     if event.outcome == "ok":
         answer = tr_as("answer", "done") if event.answer is None else code(event.answer)
+        if event.missing:
+            answer = tr("{key} does not exist", key=code(event.missing))
         return tr("{node} answers {request}: {answer}", node=event.node, request=request, answer=answer)
     if event.outcome == "refused" and event.rule not in (None, "accept_proposal", "read_index"):
         return tr("{node} refuses {request}, because {node} has given up the read", node=event.node, request=request)
@@ -137,6 +139,12 @@ def _lease_expired(event: e.LeaseExpired) -> str:
     return tr("{node} sees that lease {lease} has run out", node=event.node, lease=event.lease)
 
 
+_LEASES = {
+    True: tr("{node}'s read lease holds, so {node} doesn't have to ask the other nodes"),
+    False: tr("{node} has no valid read lease, so it must first hear from a majority"),
+}
+
+
 def _read_started(event: e.ReadStarted) -> str:
     read = read_name(event.context, event.origin or event.node)
     if event.key:
@@ -149,6 +157,8 @@ def _read_started(event: e.ReadStarted) -> str:
         then = tr("{node} must first commit an entry of its own term", node=event.node) if event.rule else ""
     else:
         then = tr("The answer must contain all changes up to entry {read_index}", read_index=event.read_index)
+        if event.has_lease is not None:
+            then = followed_by(then, _LEASES[event.has_lease].format(node=event.node))
     if event.origin:
         return followed_by(
             tr("{node} hears that {origin} wants to answer {read}", node=event.node, origin=event.origin, read=read),

@@ -161,10 +161,12 @@ def _catch_up_ended(event: e.CatchUpEnded) -> str:
         return tr("{node} can now change the voters: the catch-up is complete", node=event.node)
     new = event.new_node or tr("a new node")
     if event.outcome == "silent":
-        return tr(
+        fact = tr(
             "{node} gives up the membership change: {new} has not answered for a long time", node=event.node, new=new
         )
-    return tr("{node} gives up the membership change: {new} is too slow to catch up", node=event.node, new=new)
+    else:
+        fact = tr("{node} gives up the membership change: {new} is too slow to catch up", node=event.node, new=new)
+    return followed_by(fact, tr("{new} stays a learner", new=new) if event.stays_learner else "")
 
 
 def _removed(event: e.NodeRemoved) -> str:

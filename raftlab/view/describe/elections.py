@@ -125,6 +125,8 @@ def _refused(event: e.VoteRefused) -> str:
             node=event.node,
             candidate=event.candidate,
         )
+    if event.restarted:
+        return with_detail(fact, tr("it has just restarted, and it can't know if a leader still has a read lease"))
     return with_detail(fact, _REFUSALS.get(event.reason, "").format(candidate=event.candidate))
 
 

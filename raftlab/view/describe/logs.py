@@ -19,7 +19,7 @@ from raftlab.view.clauses import (
     with_semicolons,
 )
 from raftlab.view.describe.phrases import Words, result_text, short
-from raftlab.view.message_words import entry_words, indices
+from raftlab.view.message_words import config_text, entry_words, indices
 
 if TYPE_CHECKING:
     from raftlab.core.log import Entry
@@ -187,17 +187,17 @@ def _snapshot_chunk(event: e.SnapshotChunkStored) -> str:
     return sentence.format(node=event.node, index=event.index, count=event.offset + len(event.data))
 
 
+def _installed(event: e.SnapshotInstalled) -> str:
+    fact = tr("{node} installs the leader's snapshot up to entry {index}", node=event.node, index=event.index)
+    if event.config is UNKNOWN or not event.config.voters:
+        return fact
+    return followed_by(fact, tr("The snapshot also has the configuration: {config}", config=config_text(event.config)))
+
+
 WORDS: Words = {
     e.EntryAppended: _appended, e.EntriesAppended: _batch_appended, e.LogTruncated: _truncated,
     e.AppendRefused: _refused, e.CommitAdvanced: _commit, e.EntryApplied: _applied, e.EntriesApplied: _batch_applied,
     e.ProgressChanged: _progress, e.PeerForgotten: _forgotten, e.LeadConfirmed: _confirmed,
     e.SnapshotTaken: _snapshot_taken, e.SnapshotChunkStored: _snapshot_chunk,
 }  # fmt: skip
-WORDS |= (
-    short(
-        e.SnapshotInstalled,
-        lambda event: tr(
-            "{node} installs the leader's snapshot up to entry {index}", node=event.node, index=event.index
-        ),
-    ),
-)
+WORDS |= (short(e.SnapshotInstalled, _installed),)
