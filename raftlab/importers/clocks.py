@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
 SLACK_US: Final = 20_000
-"""We ignore differences between clocks up to this time, plus the resolution of their time stamps."""
+"""We ignore a difference between two clocks if it is at most this time plus the resolution of their stamps."""
 
 _NO_BOUND: Final = 1 << 62
 
@@ -54,7 +54,7 @@ class _Edge(NamedTuple):
 
 
 def find_offsets(delays: Iterable[Delay]) -> dict[str, int]:
-    """Return how far each wrong clock is ahead, in microseconds. The clock that most others agree with is right."""
+    """Return how far each wrong clock is ahead, in microseconds. We trust the clock that most others agree with."""
     edges = sorted(_edges(_bounds(delays)), key=lambda edge: (edge.width >= _NO_BOUND, not edge.agree, edge))
     clocks = sorted({clock for edge in edges for clock in (edge.a, edge.b)})
     if all(edge.agree for edge in edges):

@@ -1,7 +1,7 @@
 """Build a trace from lines, and count the used and the skipped lines.
 
-If no line shows that a message arrived, a MessageDropped with the reason "unseen" follows one second later. Perhaps the
-message was lost, or perhaps its arrival was not logged.
+If no line shows that a message arrived, we add a MessageDropped with the reason "unseen", one second after the sending.
+Perhaps the message was lost, or perhaps its arrival was not logged.
 """
 
 from __future__ import annotations
@@ -124,7 +124,7 @@ class TraceBuilder:
 
     def turn_to(self, at_us: int, origin: Origin | None) -> None:
         """Set the time and the origin for the next events. The time never goes back."""
-        if not self.now_us <= at_us <= LAST_S * 1_000_000:  # A corrected time can be after the year 9999.
+        if not self.now_us <= at_us <= LAST_S * 1_000_000:  # A clock correction can go past the year 9999.
             at_us = min(max(at_us, self.now_us), LAST_S * 1_000_000)
         self.origin = None
         while self._unseen and self._unseen[0][0] <= at_us:
@@ -138,7 +138,7 @@ class TraceBuilder:
         If `make_events` adds no event, it must return the reason.
         """
         self.turn_to(line.at_us, Origin(report.file, line.line, line.stamp))
-        before = len(self.events) or 1  # The ClusterCreated belongs to no line.
+        before = len(self.events) or 1  # The event ClusterCreated belongs to no line.
         reason = make_events(line)
         added = len(self.events) - before
         if added > 0:

@@ -27,7 +27,7 @@ class KnownNode:
         self.reason = ""
         self.next_leader: str | None = None
         self._counted_itself = False
-        self._last_yes: int | None = None  # The last counted vote causes the win, even if a refusal comes later.
+        self._last_yes: int | None = None  # If the node wins, this vote is the cause, and not a later refusal.
 
     def __getitem__(self, field: str) -> Any:
         return self.known.get(field, UNKNOWN)
@@ -37,7 +37,7 @@ class KnownNode:
         return self.trace.add(kind, self.name, cause, fields)
 
     def observe(self, **fields: Any) -> None:
-        """Record values that a line shows without their cause. Emit NodeObserved if one of them is new."""
+        """Record values from a line that doesn't say why they changed. Emit NodeObserved if one of them is new."""
         if not fields.items() <= self.known.items():
             self.emit(e.NodeObserved, **fields)
             self.known.update(fields)

@@ -1,6 +1,6 @@
 """Clean a log that somebody has copied from an editor, a terminal or a web page. Each line keeps its number.
 
-Only the beginning of a file decides whether it needs cleaning. This keeps reading fast for normal log files.
+We look only at the beginning of a file to decide whether it needs cleaning. So normal log files stay fast to read.
 """
 
 from __future__ import annotations
@@ -56,11 +56,11 @@ def clean_lines(source: Source, report: FileReport, progress: Progress | None = 
 
 
 def _without_copies(lines: Iterable[tuple[int, bytes]], report: FileReport) -> Iterator[tuple[int, bytes]]:
-    """Skip blocks of lines that were pasted twice. A second copy of a node's first start would look like lost data."""
+    """Skip blocks of lines that were pasted twice. Otherwise a node could seem to start again without its data."""
     first: dict[int, int] = {}
     for is_new, group in groupby(lines, lambda it: first.setdefault(hash(it[1].rstrip()), it[0]) == it[0]):
         piece = group if is_new else list(group)  # noqa: B031 (only one branch runs)
-        # A program can repeat a line. But repeated lines with 3 different exact times must be a copy.
+        # A program may really repeat a line. But a repeated block with 3 different exact times must be a copy.
         if is_new or len({found[0] for _, line in piece if (found := _EXACT_TIME.search(line))}) < 3:
             yield from piece
             continue
@@ -77,7 +77,7 @@ def read_prefix(prefix: str) -> tuple[str, str]:
 
 @lru_cache(maxsize=1024)
 def _prefix_places(shape: bytes) -> tuple[tuple[int, int], tuple[int, int]]:
-    """Return the spans of the host and the time in a prefix. All digits in `shape` are 0, which helps the cache."""
+    """Return the spans of the host and the time in a prefix. `shape` has 0 for every digit, so it is easy to cache."""
     prefix = shape.decode()
     if stamps := list(STAMP.finditer(prefix)):
         found = _SYSLOG_HOST.match(prefix, stamps[0].end()) or _FIRST_WORD.match(prefix, 0, stamps[0].start())
@@ -111,7 +111,7 @@ def _clean(line: bytes) -> bytes:
 
 
 def _newest_first(lines: Iterable[bytes]) -> bool:
-    """Return whether the lines are in reverse order. One jump back is not enough: a new day can begin there."""
+    """Return whether the lines are in reverse order. The time must go back at least twice: once may be midnight."""
     stamps = (STAMP.search(line[:200].decode("latin-1")) for line in lines)
     times = [at_us for stamp in stamps if stamp and (at_us := micros_without_date(stamp[0])) is not None]
     falls = sum(later < earlier for earlier, later in pairwise(times))

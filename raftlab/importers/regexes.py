@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
 _POSIX_CLASS: Final = r"(?<!\\)\[:\^?[a-z]{4,6}:\]"
-"""grep knows classes such as [:digit:]. Python would read them as single letters."""
+"""grep knows classes such as [:digit:]. Python would read such a class as a set of single letters."""
 _PATIENCE_S: Final = 10.0
 """We stop a search that stays in one line for this many seconds. A normal search needs microseconds."""
 

@@ -157,7 +157,7 @@ def read(
 
 
 def _accounted(imported: Imported, sources: Sequence[Source], unread: list[Unread]) -> Imported:
-    """Add the unread input to the reports: other files in a folder, and the rest of a damaged compressed file."""
+    """Report the input that wasn't read: skipped files in a folder, and the rest of a damaged compressed file."""
     for source, report in zip(sources, imported.files, strict=False):
         if source.cut_short:
             assert source.name == report.file, f"{source.name} is reported as {report.file}"
@@ -243,9 +243,9 @@ def _read_cluster(parts: Sequence[tuple[Source, Part]], progress: Progress | Non
 
 
 def _check_one_cluster(names: Names) -> None:
-    """Raise an error for files from several clusters. Together they could show two leaders in one term.
+    """Raise an error if the files come from several clusters: mixed, they could show two leaders in one term.
 
-    A node that was set up again can name two clusters in one file. Then we can't be sure, and accept all files.
+    But accept all files if one of them has two cluster ids. This can happen after a node is reinstalled.
     """
     clusters = names.clusters
     files = [file for found in clusters.values() for file in found]

@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 KIND: Final = "shiviz"
 
 MOST_BYTES: Final = 64 << 20
-"""A larger file is refused. We keep the whole file in memory, because a record can have several lines."""
+"""We refuse larger files. We keep the whole file in memory, because a record can have several lines."""
 
 MOST_OF_A_LINE: Final = 16 << 10
 
@@ -84,7 +84,7 @@ def _records(source: Source, number: int, report: FileReport, progress: Progress
     if begin:
         report.skip(stored("describes the format of the log"), bisect_right(starts, begin) - 1)
     end = len(text)
-    opening = pattern.search(text, begin)  # The first run can also have a delimiter before it.
+    opening = pattern.search(text, begin)  # Start at the first record: a delimiter before it ends no run.
     if cut and opening and (delimiter := cut.search(text, opening.end())):
         end = delimiter.start()
         report.skip(stored("not from the first run in this file"), report.lines - (bisect_right(starts, end) - 1))

@@ -1,6 +1,6 @@
 """Find files, unpack them, and read their lines.
 
-A file is read in small blocks, so it needs little memory. A line is cut after 1 MiB.
+We read a file in small blocks, to save memory. A line is cut after 1 MiB.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ LINE_BYTES: Final = 1 << 20
 """A line is cut after this many bytes."""
 
 _PIECE: Final = 1 << 12
-"""We unpack only this many bytes of a zstd file at once. In a malicious file, 4 kB can become 128 MB."""
+"""We unpack only this many bytes of a zstd file at once. In a malicious file, 4 kB can unpack to 128 MB."""
 
 _EVERY: Final = 8192
 """The progress function is called after about this many lines."""
@@ -165,7 +165,7 @@ def _zstd() -> tuple[Callable[[], Any], type[Exception]]:
 
 
 class _Zstd(io.RawIOBase):
-    """Unpacks a zstd file. Damage raises EOFError, as it does with gzip."""
+    """Unpacks a zstd file. Like gzip, it raises EOFError if the file is damaged."""
 
     def __init__(self, raw: BinaryIO) -> None:
         self._new, self._damage = _zstd()

@@ -27,9 +27,9 @@ NOTHING_NEW: Final = stored("repeats what other lines say")
 class Line(Struct, eq=False):
     """One line of a log. `source` is the index of its file, and `line` is its number in that file.
 
-    `needs` has the lines that must come first. `shows` names what happens in this line, such as an election. `awaits`
-    lists such names from lines that must come first. `clock` is the line's vector clock, if it has one. `position` is
-    the position of its last event in the trace.
+    `needs` has the lines that must come first. `shows` is a key for what happens in this line, such as an election.
+    `awaits` has the keys of the lines that must come first. `clock` is the line's vector clock, if it has one.
+    `position` is the position of its last event in the trace.
     """
 
     stamp: str
@@ -55,7 +55,7 @@ T = TypeVar("T")
 
 
 def correct_clocks(lines: Sequence[Line]) -> dict[str, int]:
-    """Shift the lines of each node with a wrong clock. Return by how many microseconds each such clock was ahead."""
+    """If a node's clock is wrong, correct its lines. Return by how many microseconds each such clock was ahead."""
     shown: dict[object, list[Line]] = {}
     for line in lines:
         shown.setdefault(line.shows, []).append(line)
@@ -105,7 +105,7 @@ def wait_for_known(streams: Iterable[Sequence[Line]]) -> None:
 def read_objects(
     source: Source, report: FileReport, decode: Callable[[bytes], T], lacks: str, progress: Progress | None
 ) -> Iterator[tuple[int, T]]:
-    """Yield (number, object) for each line that `decode` accepts. Skip other JSON with the reason `lacks`."""
+    """Yield (number, object) for each line that `decode` accepts. Skip other JSON, and report `lacks` as the reason."""
     for count, raw in source.lines(progress):
         report.lines = count
         try:

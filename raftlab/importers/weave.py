@@ -1,4 +1,4 @@
-"""Merge the lines of several nodes by time, but with each cause before its effect.
+"""Merge the lines of several nodes in the order of time, but put each cause before its effect.
 
 Each stream keeps its order. At equal times, the first stream goes first. A stream pauses until the causes (`needs`) of
 its next item are done. So a wrong clock can't make a message arrive before it was sent.

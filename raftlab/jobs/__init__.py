@@ -1,4 +1,4 @@
-"""Run long work on several processes or on a Dask cluster, and save it for later (see docs/large-searches.md)."""
+"""Run long work on several processes or on a Dask cluster, and save unfinished work (see docs/large-searches.md)."""
 
 import os
 

@@ -1,8 +1,8 @@
 """Encode the states of a search for another process, or for a file.
 
-A state is an integer made of bit fields. Each field has a number that stands for a value, such as the state of a node.
-Each process gives different numbers to the same values. So for each new number, the sender adds an example: "Step 3
-from state A leads to state B." The receiver takes the same step in its own model, and learns its own numbers for B.
+A state is an integer made of bit fields. Each field holds a number that represents a value, such as the state of a
+node. Each process gives different numbers to the same values. So for each new number, the sender adds an example: "Step
+3 from state A leads to state B." The receiver takes the same step in its own model, and learns its own numbers for B.
 """
 
 from __future__ import annotations
@@ -69,7 +69,7 @@ class Translator:
             _note(tables, self._model.start, self._model.start)
 
     def pack(self, states: Sequence[int]) -> Packet:
-        """Return a packet with these states. The search must already know them."""
+        """Return a packet with these states. The search must have found them already."""
         data = b"".join([*map(int.to_bytes, states, repeat(self._size), _LITTLE), bytes(8)])
         for shift, explained in self._explained.items():
             numbers = self._words(data, shift) >> shift % 8 & FIELD

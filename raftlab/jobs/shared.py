@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from raftlab.jobs.question import Question
 
 FEWEST_STATES = 1000
-"""Workers help only with at least this many states. With fewer, they cost more time than they save."""
+"""We use workers only if there are at least this many states. With fewer states, workers slow the search down."""
 _PIECES: Final = 6
 """A worker gets its states in this many pieces. So we can add one answer while the worker computes the next."""
 _MOST_REMEMBERED: Final = 2_000_000
@@ -56,7 +56,7 @@ class SharedSearch(Search):
 
     def __init__(self, new: Search, question: Question, workers: list[Executor]) -> None:
         super().__init__(new.model, new.most_steps)
-        self._names = {worker: uuid4().hex for worker in workers}  # Dask workers can share a process.
+        self._names = {worker: uuid4().hex for worker in workers}  # Workers in one Dask process need unique names.
         self._workers = {worker: Translator(self) for worker in workers}
         self._own_part = 0.8  # This process gets 0.8 times as many states as one worker.
         self.cpu_s = dict.fromkeys(workers, 0.0)
@@ -66,7 +66,7 @@ class SharedSearch(Search):
 
     @property
     def slice(self) -> int:
-        """Return a good `count` for `advance`. Workers need a large count, or they often find the same states."""
+        """Return a good `count` for `advance`. With a small count, different workers often find the same states."""
         return min(len(self.frontier) - self.place, 500_000) if self._workers else 1000
 
     def needed_bytes(self) -> int:
@@ -120,7 +120,7 @@ _searches: dict[str, tuple[Search, Translator]] = {}
 
 
 def _begin(name: str, question: Question) -> None:
-    gc.set_threshold(1_000_000)  # A search leaves little garbage, so collect it rarely.
+    gc.set_threshold(1_000_000)  # A search makes little garbage, so run the collector less often.
     search = question.search()
     _searches[name] = search, Translator(search)
 

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 @contextmanager
 def workers(processes: int, dask: str | None = None) -> Iterator[list[Executor]]:
-    """Yield a list of workers: those of the Dask cluster at the address `dask`, and `processes` new local ones.
+    """Yield a list of workers: the workers of the Dask cluster at `dask`, and `processes` new local workers.
 
     Raises:
         RaftlabError: raftlab can't use the Dask cluster, or a worker has ended too early.
@@ -33,7 +33,7 @@ def workers(processes: int, dask: str | None = None) -> Iterator[list[Executor]]
     with ExitStack() as stack:
         started = [] if dask is None else _connect(dask, stack)
         stack.callback(sys.setswitchinterval, sys.getswitchinterval())
-        sys.setswitchinterval(0.0002)  # Switch threads often: they pass on the workers' tasks and answers.
+        sys.setswitchinterval(0.0002)  # Switch threads often, so the threads that serve workers don't wait.
         try:
             started.extend(_start_process() for _ in range(processes))
             yield started

@@ -144,7 +144,7 @@ class EtcdCluster:
             name, Endpoint(client), listen, public, self.folder / f"{name}.etcd", self.folder / f"{name}.log"
         )
         node.log_file.touch()
-        self.nodes = {**self.nodes, name: node}  # Another thread can be reading the old dict.
+        self.nodes = {**self.nodes, name: node}  # Make a copy: another thread may be reading the old dict.
         return node
 
     def start(self, name: str, env: dict[str, str] | None = None) -> None:
@@ -246,15 +246,15 @@ class EtcdCluster:
     def add(self, name: str, *, learner: bool = False) -> EtcdNode:
         """Add a node to the cluster, and start it.
 
-        etcd refuses this in the cluster's first 5 s, unless it has the flag `--strict-reconfig-check=false`.
+        etcd refuses this in the cluster's first 5 s, unless etcd runs with `--strict-reconfig-check=false`.
         """
         node = self.nodes.get(name) or self.prepare(name)
-        # Get the list now: after the change, the leader can step down until the new node runs.
+        # List the nodes first: after the change, the cluster may have no leader until the new node runs.
         members = self._members()
         if not any(node.peer_url in member["peerURLs"] for member in members):
             request = {"peerURLs": [node.peer_url], "isLearner": learner}
             members = self._ask_leader("/v3/cluster/member/add", request)["members"]
-        # The new node exits if it asks a node that doesn't know it yet. So wait until all nodes know it.
+        # The new node exits if it contacts a node that hasn't heard of it. So wait until all nodes have the change.
         for other in self.nodes.values():
             deadline = time.monotonic() + 3
             while other.running and time.monotonic() < deadline and not self._knows(other, node):

@@ -95,7 +95,7 @@ def _lines(config: ConfigFile) -> Iterator[Finding]:
         elif advice := _other_yaml_type(line):
             yield Finding("error", *place, sentences(tr("etcd can't read `{name}`.", name=line.name), advice))
         elif config.is_yaml and setting.kind in ("time", "switch"):
-            continue  # YAML has other forms for these values: nanoseconds, or `yes` for true.
+            continue  # Skip the check: in YAML, a time can be in nanoseconds, and `yes` can mean true.
         elif line.value and not setting.takes(line.value):
             advice = tr("Give the comment its own line.") if " #" in line.value else setting.advice
             yield Finding("error", *place, sentences(tr("etcd can't read `{name}`.", name=line.name), advice))
@@ -180,7 +180,7 @@ def _bootstrap(config: ConfigFile) -> Iterator[_Found]:
     flag, name, nodes = "initial-cluster", config.value("name"), config.nodes()
     ways = [it for it in (flag, *DISCOVERY) if config.line(it)]
     if len(ways) > 1:
-        level: Level = "warning" if ways[1] == "discovery-endpoints" else "error"  # etcd 3.4 ignores this setting.
+        level: Level = "warning" if ways[1] == "discovery-endpoints" else "error"  # etcd 3.4 ignores this flag.
         text = tr("<{one}> and <{other}> don't work together. Remove one of them.", one=ways[0], other=ways[1])
         yield level, ways[1], text
     if not nodes or config.value("proxy") != "off":
@@ -237,7 +237,7 @@ def _between(config: ConfigFile, configs: Sequence[ConfigFile]) -> Iterator[_Fou
             text = tr("{file} has the same <{flag}>. Give each node its own.", file=first.file, flag=flag)
             yield "warning", flag, text
     for flag, effect in _SHARED.items():
-        # A node that joins later can have other `initial-...` and `discovery` settings. Don't compare those.
+        # Don't compare `initial-...` and `discovery` settings: a node that joins later needs its own values.
         group = [it for it in configs if _is_new(it) or not flag.startswith(("initial", "discovery"))]
         values = [it.listed() if flag == "initial-cluster" else it.value(flag) for it in group]
         if config not in group or (flag == "initial-cluster-token" and config.line("discovery")):

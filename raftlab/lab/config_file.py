@@ -92,7 +92,7 @@ class ConfigFile(Struct, frozen=True):
         if any(map(self.line, DISCOVERY)):
             return {}
         if name != "default" and listed == settings()["initial-cluster"].default:
-            return {name: self.addresses("initial-advertise-peer-urls")}  # In this case, etcd lists only this node.
+            return {name: self.addresses("initial-advertise-peer-urls")}  # By default, a cluster has one node.
         nodes: dict[str, set[Address]] = {}
         for node, *parts in re.findall(f"(?:^|,)([^=,]*)={URL}", listed):
             nodes.setdefault(node, set()).add(Address(*parts))

@@ -25,7 +25,7 @@ def encode(text: str) -> str:
 
 @dataclass(frozen=True)
 class Endpoint:
-    """The address where a node answers clients. If a request fails, all methods except `status` raise EtcdError."""
+    """A node's address for its clients. If a request fails, all methods except `status` raise EtcdError."""
 
     url: str
     tls: ssl.SSLContext | None = None

@@ -47,7 +47,7 @@ class Journal:
     def log_size(self, name: str) -> int:
         """Return the size of a node's log file in bytes.
 
-        Records store this size to show which lines came before them.
+        In a record, this size shows which lines are older.
         """
         return os.stat(f"{self._folder}/{name}.log").st_size
 

@@ -1,4 +1,4 @@
-"""Control a real etcd cluster with the same commands as a simulation, and record its events in a timeline.
+"""Control a real etcd cluster with the commands that a simulation accepts. Record its events in a timeline.
 
 with LiveEtcd(3) as live:
     live.do(Crash("leader"))
@@ -88,7 +88,7 @@ class LiveEtcd:
             self._journal.write("created", *self.cluster.nodes)
             for name in self.cluster.nodes:
                 self._in_background(partial(self._keep_polling, name))
-            self.cluster.wait_for_leader()  # After this, the names of all nodes are in a write-ahead log.
+            self.cluster.wait_for_leader()  # Once there is a leader, a write-ahead log has the names of all nodes.
             for node in self.cluster.nodes.values():
                 wait_for(partial(self._poll, node.name))
             self.wait_until(Cluster.leader)
@@ -228,7 +228,7 @@ class LiveEtcd:
 
     def _signal(self, command: c.Crash | c.Restart | c.Pause | c.Resume, state: Cluster) -> None:
         name = command.node
-        # Record a stop after it happens, and a start before it happens. So no stopped node acts in the trace.
+        # Record a stop after it happens, and a start before it happens. Otherwise a stopped node could seem to act.
         with self._processes:
             match command:
                 case c.Crash():
@@ -268,7 +268,7 @@ class LiveEtcd:
     def _ask(self, command: c.Propose | c.Read, state: Cluster) -> None:
         """Send a client's request in the background.
 
-        After an error, record no answer: the request can still take effect.
+        After an error, record no answer: etcd may still apply it.
         """
         name, client = command.node or _node_to_ask(state), command.client
         self._sequences[client] += 1
@@ -333,7 +333,7 @@ def _leader(state: Cluster) -> str:
 
 
 def _node_to_ask(state: Cluster) -> str:
-    """Return the leader's name. Without a leader, return the running node with the fewest cut links, or ""."""
+    """Return the leader's name, or else the running node that has the fewest cut links. Return "" if none runs."""
     if leader := state.leader():
         return leader.name
     running = (name for name, node in state.nodes.items() if node.status is UP)

@@ -1,4 +1,4 @@
-"""Read the log file and the write-ahead log (WAL) of a running etcd node while they grow."""
+"""Read the growing files of a running etcd node: its log file and its write-ahead log (WAL)."""
 
 from __future__ import annotations
 

@@ -48,7 +48,7 @@ class Processes:
         reserved.bind((LOOPBACK, 0))
         port: int = reserved.getsockname()[1]
         if sys.platform == "linux":
-            # This socket reserves the port while the node is down. The node can still use it.
+            # This socket keeps other programs from getting the port while the node is down. etcd can still use it.
             self._reserved.append(reserved)
         else:
             reserved.close()

@@ -94,7 +94,7 @@ class Server:
                 _in_background(self._connect, listener.accept()[0], name, port)
 
     def _connect(self, caller: socket.socket, name: str, port: int) -> None:
-        """Pass one request to a node, and pass its answer back. Either side can crash at any time."""
+        """Pass one request to a node, and pass its answer back. Ignore errors: either side may have crashed."""
         with (
             suppress(OSError, EOFError, ValueError, http.client.HTTPException),
             caller,
@@ -120,7 +120,7 @@ class Server:
                 # In a stream, the Raft messages go from the node that answers to the node that called.
                 self._stream((name, other), (append_frames if "/msgapp/" in path else message_frames)(answer), caller)
             else:
-                for piece in iter(answer.read1, b""):  # Forward each piece at once: etcd can take 5 s to close.
+                for piece in iter(answer.read1, b""):  # Don't wait for the connection to close: that can take 5 s.
                     caller.sendall(piece)
 
     def _stream(self, link: Link, frames: Frames, receiver: socket.socket) -> None:

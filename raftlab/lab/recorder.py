@@ -88,7 +88,7 @@ class Recorder(Builder):
             member = self.member(files.id)
             self.observer.logged.add(member.id)
             self.observer.peers.add(member.id)
-            self.last_us[member.id] = 1 << 62  # The file is still growing, so its last time is far in the future.
+            self.last_us[member.id] = 1 << 62  # The file is still growing, so pretend that it ends in the far future.
             if not member.up:  # Keep a new process's lines until it logs `newRaft`, which gives its first state.
                 self._early_lines[name] += facts
                 has_started = any(fact.form == "new_raft" for fact in facts)
@@ -105,12 +105,12 @@ class Recorder(Builder):
         except ValueError as error:
             self.unreadable(at_us, name, str(error))
             return
-        wire = replace(wire, sender=self._files[name].id)  # A forwarded request names the node that got it first.
+        wire = replace(wire, sender=self._files[name].id)  # A forwarded message still has its first sender's id.
         sender, to = self.member(wire.sender), self.member(wire.to)
         self.observer.replicas.exact.update({(entry.index, entry.term): entry for entry in entries})
         if wire.type == "MsgApp" and sender["role"] is LEADER and sender.term == wire.term:
             self._extend_log(sender, wire.index, wire.log_term)
-        # Only these two types update the sender's state. A vote request can be older than the sender's current log.
+        # Only these two types update the sender's state. A vote request may describe an older state of its log.
         is_news = sender.up and wire.type in ("MsgApp", "MsgAppResp")
         cause = self.observer.show_sending(sender, to, wire) if is_news else None
         message = message_of(wire, self.names, entries)
@@ -166,11 +166,11 @@ class Recorder(Builder):
             return
         if own := (status.progress or {}).get(member.id):
             self._extend_log(member, own.match, status.term)
-        # A poll can show a commit before the proxy has shown its entries. Then ignore this commit index.
+        # A poll can show a commit before the proxy has shown its entries. In that case, ignore its commit index.
         offers = self.observer.replicas.offers.get((member.id, status.lead), ())
         is_early = any(offer.term == status.term and offer.index < status.commit for offer in offers)
         if not is_early and status.commit <= self.observer.state(member).log.last_index:
-            # Record the followers' progress first, because it causes the commit.
+            # Record the followers' progress before the commit, because this progress causes the commit.
             for part in (replace(status, commit=0, applied=0), status):
                 poll(self, member, Fact(0, 0, at_us, "", member.id, "poll", payload=Poll(0, raft=part)))
 
@@ -230,7 +230,7 @@ class Recorder(Builder):
         return len(self.trace.events) - 1
 
     def arrive(self, member: Member, sender: str, message: AnyMessage | None, fact: Fact) -> int:
-        """Return the position of the MessageReceived event for a log line. Add an event only if the proxy saw none."""
+        """Return the position of a log line's MessageReceived. Add that event only if the proxy missed the message."""
         found = self._arrivals.get((member.id, sender, type(message))) or self._arrivals.get((member.id, sender, None))
         if found is None:
             return super().arrive(member, sender, message, fact)

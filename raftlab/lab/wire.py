@@ -57,8 +57,8 @@ def message_frames(stream: BufferedIOBase) -> Frames:
 def append_frames(stream: BufferedIOBase) -> Frames:
     """Yield the frames of etcd's stream /raft/stream/msgapp, each as a complete message.
 
-    etcd's short frames leave out the fields that follow from the previous frame. The proxy can drop that frame, so we
-    add these fields again.
+    etcd's short frames leave out the fields that the receiver can compute from the previous frame. But the proxy may
+    drop the previous frame, so we put these fields back.
     """
     head, index = b"", 0
     while True:
@@ -75,7 +75,7 @@ def append_frames(stream: BufferedIOBase) -> Frames:
         elif kind == b"\2":
             data = read_exactly(stream, _number(stream))
             fields = message(data)
-            # Later short frames reuse this type, receiver, sender and term. Their log term (field 5) is the term (4).
+            # Later short frames reuse fields 1 to 4: type, receiver, sender, term. Their log term equals this term.
             head = b"".join(_varint(field << 3) + _varint(integer(fields, min(field, 4))) for field in range(1, 6))
             index = integer(fields, 6) + len(fields.get(7, ()))
         else:

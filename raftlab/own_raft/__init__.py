@@ -1,4 +1,4 @@
-"""Check a user's own Raft from a recording, which has one line of JSON for each change of a node's state.
+"""Check a recording of a user's own Raft. A recording has one line of JSON for each change of a node's state.
 
 `recording` reads the lines, and `core.invariants.recorded` checks them. `reader` turns them into events for the other
 commands. `answer` returns the result as data, for the terminal, the site and HTML pages.

@@ -39,7 +39,7 @@ _UNCHECKED: Final = {
 
 
 class Step(Struct, frozen=True):
-    """A line that helps to prove a broken rule. `marked` is the JSON field that matters, and `fields` has others."""
+    """A line that helps to prove a broken rule. `marked` is the JSON field to highlight, after the `fields`."""
 
     text: str
     file: str
@@ -107,17 +107,17 @@ def check(*paths: Path | str) -> Answer:
 
 
 def check_all(paths: Sequence[Path | str]) -> list[Answer]:
-    """Check each file alone. But if each file has a different single node, check the files as one cluster."""
+    """Check the files separately. But if there is one file for each node, check them together as one cluster."""
     return join_nodes([check(it) for it in paths])
 
 
 def join_nodes(answers: list[Answer]) -> list[Answer]:
-    """If each answer is for a different single node, check their files as one cluster. Otherwise return `answers`."""
+    """If there is one answer for each node, check their files together as one cluster. Otherwise return `answers`."""
     return [check(*(it.file for it in answers))] if is_one_cluster(answers) else answers
 
 
 def is_one_cluster(answers: Sequence[Answer | None]) -> bool:
-    """Return whether there are several answers, and each answer is for a different single node."""
+    """Return whether there are several answers, each about one node, and no two about the same node."""
     return len({it.nodes for it in answers if it and len(it.nodes) == 1}) == len(answers) > 1
 
 

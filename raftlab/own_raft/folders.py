@@ -31,7 +31,7 @@ def on_all_cores(function: Callable[[A], B], tasks: Sequence[A], jobs: int) -> l
 
 
 def check_class(paths: Sequence[str], jobs: int) -> dict[str, list[Run]]:
-    """Return the runs of each student. Each path is one student, but a single folder can hold many students."""
+    """Return the runs of each student. A path is one student's work, but a single path can be a whole class."""
     places = {it: Path(it) for it in paths}
     if len(paths) == 1 and not Path(paths[0], RESULTS).exists():
         inside = sorted(it for it in Path(paths[0]).glob("[!.]*") if it.is_dir() or it.name.endswith(_ENDINGS))
@@ -60,5 +60,5 @@ def _read(file: str) -> Run:
 
 
 def _one_cluster(name: str, runs: list[Run]) -> list[Run]:
-    """If each file has a different single node, return one run for all files. Otherwise return an empty list."""
+    """If there is one file for each node, return one run for all files. Otherwise return an empty list."""
     return [Run(name).read(*(it.test for it in runs))] if is_one_cluster([it.answer for it in runs]) else []

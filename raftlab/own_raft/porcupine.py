@@ -1,7 +1,7 @@
-"""Read the HTML page that MIT's tests write with Porcupine. It has the clients' requests and the notes of the test.
+"""Read the HTML page that MIT's tests write with Porcupine. It has the clients' requests and the test's notes.
 
 The page has its data as one line of JSON. Times are nanoseconds, since 1970 or since the start of the process. From
-Porcupine 1.0.2 on, `Start` and `End` give only the order. Then only the requests have real times, in other fields.
+Porcupine 1.0.2 on, `Start` and `End` give only the order. Requests keep real times in other fields, notes don't.
 """
 
 from __future__ import annotations
@@ -80,7 +80,7 @@ def recognises(head: bytes) -> bool:
 
 
 def read_history(source: Source, trace: Imported | None) -> History:
-    """Read a page, and match its times with the trace. Raise TraceError if it is damaged or from another run."""
+    """Read a page, and match its times with the trace. Raise TraceError for a damaged or unrelated page."""
     page, origin = _decode(source)
     rows = sorted(_rows(page), key=lambda it: it[0])
     if not rows:

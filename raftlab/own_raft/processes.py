@@ -1,4 +1,4 @@
-"""Run commands so that none of their processes is left behind."""
+"""Run commands, and make sure that all their processes end."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ class Process:
         return "timeout" if time.monotonic() > self._deadline else None
 
     def stop(self) -> None:
-        """End all processes of the group. A finished test can still have running nodes."""
+        """End all processes of the group. A test's nodes can still be running after the test has ended."""
         with suppress(ProcessLookupError, PermissionError):
             os.killpg(self._process.pid, signal.SIGKILL)
         self._process.wait()
@@ -49,7 +49,7 @@ class Process:
 
 @contextmanager
 def without_signals() -> Iterator[None]:
-    """Delay Ctrl+C and similar signals until the block ends. Otherwise we could lose track of a new process."""
+    """Delay Ctrl+C and similar signals until the block ends. Otherwise a new process might never be stopped."""
     received: list[int] = []
     numbers = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
     before = {it: signal.signal(it, lambda number, _: received.append(number)) for it in numbers}

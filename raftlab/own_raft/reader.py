@@ -1,4 +1,4 @@
-"""Turn a recording into events, so that every command can open it. The order of events within a line is a guess."""
+"""Turn a recording into events, so that every command can open it. We guess the order of one line's events."""
 
 from __future__ import annotations
 

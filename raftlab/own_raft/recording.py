@@ -117,7 +117,7 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
         claims.discard(Claim.NUMBERED)
     if len(files) > 1:
         claims.discard(Claim.ORDER)
-    # With an even number of nodes in several files, the file of one node is probably missing.
+    # If several files have an even number of nodes in total, one node's file is probably missing.
     if any(file[0][0].members == "change" for file in files) or (len(files) > 1 and len(names) % 2 == 0):
         claims.discard(Claim.VOTERS)
     if not any(str(it[0].vote) in names for it in lines):
@@ -255,7 +255,7 @@ def _entries(line: Line) -> tuple[Entry, ...]:
 
 
 def _command(text: str) -> str:
-    is_padded = len(text) == 60 and text.isdecimal()  # Go's `%.60v` fills a number with zeros.
+    is_padded = len(text) == 60 and text.isdecimal()  # Go's `%.60v` pads a number with zeros to 60 digits.
     return str(int(text)) if is_padded else printable(text)
 
 
@@ -268,7 +268,7 @@ def _change_log(state: State, line: Line, claims: set[Claim]) -> None:
     for index, entry in enumerate(new, keep + 1):
         if entry.index != index or index > line.last:
             raise TraceError(_HINTS["log"], file=state.file, line=state.line)
-    if keep < old.last_index:  # A line can repeat entries that haven't changed.
+    if keep < old.last_index:  # The line may list unchanged entries again.
         for entry in new:
             had = old.entry(entry.index)
             if (

@@ -1,4 +1,4 @@
-"""Describe each rule of Raft, and where students should look in their code if the rule is broken."""
+"""Describe each rule of Raft, and tell students which part of their code to check if the rule is broken."""
 
 from __future__ import annotations
 

@@ -44,7 +44,7 @@ class Run(Struct):
 
     @property
     def restarts_empty(self) -> bool:
-        """Return whether the nodes restart without state. Then a new cluster begins, or they have lost their data."""
+        """Return whether the nodes restart without state. That means either a new cluster or lost data."""
         return self.answer is not None and self.answer.clusters > 1
 
     @property
@@ -124,7 +124,7 @@ def keep(runs: list[Run], folder: Path) -> None:
                 try:
                     shutil.move(run.stem + ending, stem + ending)
                 except OSError:
-                    Path(stem + ending).unlink(missing_ok=True)  # A full disk leaves half a copy.
+                    Path(stem + ending).unlink(missing_ok=True)  # If the disk is full, only a part was copied.
                     raise
         run.stem, run.output = stem, run.output.replace(run.stem, stem)
     for run in kept:

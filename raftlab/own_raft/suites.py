@@ -85,8 +85,8 @@ def _go(command: list[str], scratch: Path) -> Tests:
         else:
             others.append(word)
     pattern, slash, subtests = flags["run"].partition("/")
-    start = [*command[:2], "-count=1"]  # Go must not answer from its cache.
-    if set(others) <= {"-race", "-v", "-vet=off", "."}:  # With only these options, we can build the tests once.
+    start = [*command[:2], "-count=1"]  # Make Go run the tests, and not reuse cached results.
+    if set(others) <= {"-race", "-v", "-vet=off", "."}:  # With these options, one build serves all runs.
         start = [str(scratch / "tests")]
         _output([*command[:2], "-c", "-o", *start, *others], scratch)
         others = []
@@ -114,7 +114,7 @@ def _pytest(command: list[str], first_argument: int, scratch: Path) -> Tests:
         for before, word in pairwise(command[first_argument - 1 :])
         if before in _PYTEST_OPTIONS_WITH_A_VALUE or not os.path.exists(word.partition("::")[0])
     ]
-    # The name comes first. After an unknown option, it could become that option's value, and all tests would run.
+    # Put the test's name first. An unknown option before it could take it as its value, and all tests would run.
     return {name: [*command[:first_argument], name, *options] for name in re.findall(r"(?m)^\S.*\.py::.+$", listed)}
 
 

@@ -20,7 +20,7 @@ ADVICE: Final = tr("Also check that the leader sends heartbeats much more often 
 _IN_A_ROW: Final = 3
 """We need at least this many needless elections in a row. A test with partitions can cause a few by chance."""
 _CONNECTED_US: Final = 30_000
-"""If a leader sees the term of a new election within this time, it counts as connected."""
+"""A leader counts as connected to a candidate if it sees the candidate's new term within this time."""
 
 
 class Unrest(Struct, frozen=True):
@@ -31,7 +31,7 @@ class Unrest(Struct, frozen=True):
 
 
 def find_unrest(events: Iterable[e.Event]) -> Unrest | None:
-    """Return the longest series of leaders that a connected follower made step down, or None if it is too short."""
+    """Return the longest series of needless elections by connected followers, or None if the series is too short."""
     leads: dict[str | None, tuple[int, e.BecameLeader]] = {}
     rivals: dict[int, tuple[int, e.BecameCandidate]] = {}  # the first candidate of each term
     ends: dict[int, tuple[tuple[int, str], ...]] = {}  # by term: the proof of a needless election, or ()

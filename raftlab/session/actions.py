@@ -43,9 +43,9 @@ if TYPE_CHECKING:
 class Action(Struct, frozen=True):
     """An action is one row of the menu. `word` is the name of its command in lessons, such as "transfer".
 
-    `command` makes the command from a node's name and a typed text. If the action needs a node, `question` asks for it.
-    If the action needs a text, `field` has the label, the default value and the hint of the input field. The node's
-    name replaces {} in the hint.
+    `command` makes the command from a node's name and a typed text. If the action needs a node, `question` asks which
+    one. If the action needs a text, `field` has the label, the default value and the hint of the input field. The
+    node's name replaces {} in the hint.
     """
 
     label: str

@@ -106,7 +106,7 @@ class Condition:
         try:
             return ask(event, cluster)
         except QueryError as error:
-            # The names were checked earlier. So an unknown name is a node that has had no event yet. Ignore it.
+            # The names were checked earlier. So an unknown name is no mistake: that node has had no event yet.
             if not (query.needs_state and query.unknown_names(cluster.nodes)):
                 self.problem = str(error)
         except (ArithmeticError, ValueError) as error:
@@ -166,7 +166,7 @@ class Breakpoints:
         """Replace the condition of a breakpoint.
 
         Raises:
-            QueryError: the text is not a valid condition. Nothing has changed then.
+            QueryError: the text is not a valid condition. The breakpoint keeps its old condition.
         """
         condition = self.condition(text)
         self.tracks.remove(breakpoint.track)
@@ -181,7 +181,7 @@ class Breakpoints:
         return [breakpoint for breakpoint in self.all if breakpoint.enabled]
 
     def at(self, position: int) -> list[Breakpoint]:
-        """Return the enabled breakpoints that match the event at `position`, if this event is already checked."""
+        """Return the enabled breakpoints that match the event at `position`. An unchecked event matches none."""
         return [breakpoint for breakpoint in self.enabled if breakpoint.track.has(position)]
 
     def search(self, position: int, way: int) -> Search:

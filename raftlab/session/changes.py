@@ -25,7 +25,7 @@ OFFERED: Final = {
     "read-mode": tr("log, read-index or lease"),
     "snapshot-count": tr("a node takes a snapshot after this many entries (0: never)"),
 }
-"""The menu offers these parameters if a lesson names no others. Each parameter has a hint."""
+"""The menu offers these parameters, unless a lesson has its own list. Each parameter has a hint."""
 
 # After an action, raftlab simulates several election timeouts. With too many heartbeats, that could take minutes.
 LEAST_HEARTBEAT_US: Final = 10_000
@@ -33,7 +33,7 @@ MOST_HEARTBEATS: Final = 500
 
 
 def link_changes(cluster: Cluster, one: str, other: str) -> dict[str, SetLink]:
-    """Return the possible changes to a link, by their labels. A repair of both directions comes first."""
+    """Return a map from labels to the possible changes of a link. A repair of both directions comes first."""
     ways = {way: cluster.is_cut(*way) for way in ((one, other), (other, one))}
     whole = {True: tr("repair both directions"), False: tr("cut both directions")}
     half = {True: tr("repair only {a} → {b}"), False: tr("cut only {a} → {b}")}

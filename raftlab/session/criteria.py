@@ -3,8 +3,8 @@
     kind BecameLeader          kind VoteGranted, VoteRefused node n2 term 3
     message AppendEntries      text "lease" node n1          invariant
 
-An event must match one value of each criterion. Breakpoints and the filter of the event list use criteria. They read
-only events, never states.
+An event must match at least one value of each criterion. Breakpoints and the filter of the event list use criteria.
+Criteria look only at events, never at states.
 """
 
 from __future__ import annotations
@@ -191,7 +191,7 @@ def _made(found: dict[str, list[str]]) -> Criteria:
 
 
 def spelt(value: str, values: Iterable[str]) -> str | None:
-    """Return the name in `values` that `value` spells, or None. For example, "became-leader" gives "BecameLeader"."""
+    """Find `value` in `values`, in any spelling: "became-leader" gives "BecameLeader". Return None if it's absent."""
     small = _small(value)
     return next((name for name in values if name.lower() == small), None)
 
@@ -201,7 +201,7 @@ def _small(value: str) -> str:
 
 
 def _word_of(value: str, quoted: str | None, known: list[str], word: str) -> str:
-    """Guess the criterion of a value that the user typed alone. For example, "n1" gives "node"."""
+    """Guess the criterion if the user typed only a value. For example, "n1" gives "node"."""
     if quoted is not None:
         return "text"
     if word == "invariant" or (word == "term" and value.isdecimal()):

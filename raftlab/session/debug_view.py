@@ -39,10 +39,10 @@ _LINES_AT_ONCE: Final = 1000
 class View(Struct, frozen=True):
     """A view has the event at `position` (-1: before the first one), and the cluster after this event.
 
-    `causes` maps the positions of the event and its causes to words that explain each link in this chain. `term` is the
-    term of the event's node. `level` is the lowest importance that the event list shows. `listing` has the events that
-    match the user's criteria. `needle` is the text that the user searched for. `node` is the node whose details are
-    shown. `down` has the crashes and pauses that the diagnosis found, but that have no event in the trace.
+    `causes` maps the positions of the event and its causes to words that say how each one led to the next. `term` is
+    the term of the event's node. `level` is the lowest importance that the event list shows. `listing` has the events
+    that match the user's criteria. `needle` is the text that the user searched for. `node` is the node whose details
+    are shown. `down` has the crashes and pauses that the diagnosis found, but that have no event in the trace.
     """
 
     timeline: Timeline
@@ -97,7 +97,7 @@ class View(Struct, frozen=True):
 
     @property
     def is_behind(self) -> bool:
-        """Return whether more events can still come into the list."""
+        """Return whether the list can still get more events."""
         if self.listing is not None:
             return self.listing.behind
         return self.scan.behind or not len(self.timeline)
@@ -154,7 +154,7 @@ def line_of(path: str, number: int) -> str:
 
 @lru_cache(maxsize=9)
 def _lines(path: str, size: int, block: int) -> dict[int, bytes]:
-    """Return a block of lines by their numbers. `size` is only for the cache: a file that has grown is read again."""
+    """Return a block of lines by their numbers. `size` is in the cache key, so a grown file is read again."""
     from raftlab.importers.source import Source
 
     first = min(block * _LINES_AT_ONCE, 1 << 30)

@@ -1,4 +1,4 @@
-"""Plan a partition or a membership change (section 6). The user does this by moving nodes between columns."""
+"""Plan a partition or a membership change (Raft paper, section 6). The user moves nodes between columns."""
 
 from __future__ import annotations
 
@@ -63,14 +63,14 @@ class Membership:
         return refusal(self.cluster, self.wish) or describe_command(self.wish)
 
     def commands(self) -> tuple[AnyCommand, ...]:
-        """Return the command for this change in a tuple. The tuple is empty if nothing changes or it isn't possible."""
+        """Return the command for this change in a tuple. The tuple is empty if there is no valid change to make."""
         return (self.wish,) if self.is_new and not refusal(self.cluster, self.wish) else ()
 
     def put(self, name: str, column: int) -> None:
         """Put a node into a column."""
         self.places[name] = column
         if column == 2 and name not in self.cluster.nodes:
-            del self.places[name]  # The node was only planned. Outside the cluster, it isn't needed.
+            del self.places[name]  # This node was only planned, and the user has taken it out again. So forget it.
 
     def move(self, name: str) -> None:
         """Move a node to the next column. A learner moves to the left, because most learners become voters."""

@@ -1,4 +1,4 @@
-"""An experiment is a scenario with a seed, a broken rule and a person's actions. A web link can store all this.
+"""An experiment is a scenario with a seed, a rule switched off, and the user's actions. A web link can store it.
 
 Anybody can write a link. So raftlab accepts only the commands that the menus offer, and limits the number of events.
 """
@@ -34,7 +34,7 @@ _LARGEST_NUMBER: Final = 3_600_000_000
 _DAMAGED: Final = tr("A part of this link is wrong or missing. Ask for the whole link.")
 
 Action = tuple[int, c.AnyCommand | None]
-"""An action has the number of a beat, and the command that the user gave there. None means: let time pass."""
+"""An action is a beat's number and the command that the user gave at that beat. None means: let time pass."""
 
 
 class Experiment:
@@ -45,7 +45,7 @@ class Experiment:
     """
 
     def __init__(self, name: str, options: Mapping[str, str]) -> None:
-        if name not in scenario_names():  # The name can come from a web link, so it must not open a file.
+        if name not in scenario_names():  # The name may come from a web link, so never treat it as the path of a file.
             raise RaftlabError(tr("raftlab has no scenario with this name."))
         self.scenario = it = open_scenario(name)
         self.seed, self.off = number_in(options, "seed", it.seed), options.get("off", "")
@@ -95,7 +95,7 @@ class Replay:
 
 
 def act_within_limits(player: Player, command: c.AnyCommand | None) -> None:
-    """Give a command at the current beat. If it breaks a limit for links, change nothing and raise CommandError."""
+    """Give a command at the current beat. If a web link can't hold it, change nothing and raise CommandError."""
     if not player.can_act:
         raise CommandError(tr("You can't change this picture."))
     if len(player.actions) >= MOST_ACTIONS:
@@ -148,7 +148,7 @@ def _actions_in(options: Mapping[str, str]) -> list[Action]:
         return []
     try:
         data = urlsafe_b64decode(text + "==")
-        if data.count(b"[") + data.count(b"{") <= 6 * MOST_ACTIONS:  # Deep nesting overflows a browser's stack.
+        if data.count(b"[") + data.count(b"{") <= 6 * MOST_ACTIONS:  # Deeply nested JSON crashes in a browser.
             return msgspec.json.decode(data, type=list[Action])
     except (ValueError, msgspec.DecodeError):
         pass

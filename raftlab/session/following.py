@@ -50,7 +50,7 @@ class Following:
         """Read the new events, or return None if there are none. This can take as long as opening the files.
 
         Raises:
-            TraceError: a file is gone or damaged. The error comes only once, and the loaded events stay.
+            TraceError: a file is gone or damaged. The events that are already loaded stay.
         """
         if self.ours:
             return self.opened if self.opened.timeline.refresh() else None

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 def _lines_with(text: str, path: str, place: Callable[[str, int], str]) -> set[int]:
-    """Return the numbers of the lines that contain the lower-case `text`, or that `text` names ("n2.log:100")."""
+    """Return the numbers of the lines that contain the lower-case `text`. "n2.log:100" also finds line 100."""
     from raftlab.importers.source import Source  # A raftlab trace needs no importer.
 
     digits = text.rpartition(":")[2]
@@ -35,11 +35,11 @@ def _lines_with(text: str, path: str, place: Callable[[str, int], str]) -> set[i
 class Hunt:
     """Looks for the next (`way` 1) or previous (`way` -1) event that matches a text or a predicate.
 
-    A predicate about the state matches where it becomes true. `found` is the position of the match. `over` means that
-    the search has ended. If the trace is still loading, the search waits.
+    A predicate about the state matches the event that makes it true. `found` is the position of the match. `over` means
+    that the search has ended. If the trace is still loading, the search waits.
 
     `place` makes a name such as "n2.log:100" from a file and a line number. With `place`, the search also looks at each
-    event's line in the log file. The line matches if it contains the text, or if the text is its name.
+    event's line in the log file. A line matches if it contains the text, or if the text is the name from `place`.
     """
 
     def __init__(
@@ -107,7 +107,7 @@ class Hunt:
         origin = self._timeline.origin(position)
         if origin is None or origin.line not in self.lines_in(origin.file):
             return False
-        # One line can give several events in a row. Only the first one counts.
+        # If one line gave several events in a row, only the first event counts as a match.
         before = self._timeline.origin(position - 1) if position else None
         return before is None or (before.file, before.line) != (origin.file, origin.line)
 

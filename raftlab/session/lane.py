@@ -160,7 +160,7 @@ class Lane:
         """Run a command at this position. Its effects replace all later events.
 
         Raises:
-            CommandError: the command isn't possible, or the timeline is imported. Nothing has changed then.
+            CommandError: the command isn't possible, or the timeline is imported. The run stays as it was.
         """
         before = (self.timeline, self.live, self.position)
         if not (self.live is not None and self.at_end):
@@ -189,7 +189,7 @@ class Lane:
 
         old = self.timeline
         start = old.step_start(self.position)
-        # In a run that a search has found, the search made all choices. The simulation would make other, random
+        # If a search found this run, the search made all choices. The simulation would make different, random
         # choices in the rest of the current step. So fork after the step.
         if old.header.scenario == FOUND_RUN:
             start = next((it for it in range(start + 1, len(old)) if old.event(it).starts_step), len(old))

@@ -3,7 +3,7 @@
 The check reports these problems:
 - A step is solved at its start, or by doing nothing.
 - A solution fails, or one of its commands isn't possible.
-- A wrong path has another result than the lesson says.
+- A wrong path doesn't have the result that the lesson expects.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from raftlab.tutor.lesson import Action, Lesson
     from raftlab.tutor.text_file import Words
 
-_IDLE_US = 10_000_000  # The check waits this long without an action. The step must still be unsolved then.
+_IDLE_US = 10_000_000  # The check does nothing for this long. After this time, the step must still be unsolved.
 
 
 def check_lesson(lesson: Lesson, words: Words) -> list[str]:

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 
 def preview(name: str, at: str | None) -> LessonShow:
-    """Return the picture of a lesson's step, for the list of lessons. The learner's progress doesn't change."""
+    """Return the picture of a step, to show in the list of lessons. The learner's progress doesn't change."""
     play = LessonPlay(*open_lesson(name), Progress(), at)
     if play.kind == "watch":
         play.conclude()
@@ -135,7 +135,7 @@ class LessonControls:
             yield option.label, option.name == play.chosen if is_given else place == self.choice, right
 
     def board_keys(self) -> dict[str, Key]:
-        """Return the board's keys that work now. Leave out the keys that a question or an animation needs."""
+        """Return the board's keys that work now. Leave out keys that a question or an animation is using."""
         taken = (*"0123456789", "enter") if self.asks else ("enter", "space") if self.show.telling else ()
         return {key.key: key for key in self.play.board_keys if key.key not in taken}
 
@@ -164,7 +164,7 @@ class LessonControls:
             self.said = play.step.wanted
 
     def next(self) -> None:
-        """Skip the animation. Then go to the next step, if the learner can go on."""
+        """Skip the animation. Then go to the next step, if the learner is allowed to."""
         self.show.finish()
         if self.play.passed or self.play.index < self.play.reached:
             self.said = ""

@@ -265,7 +265,7 @@ class LessonPlay:
         """Answer the question. A prediction gets its verdict later, when the cluster has shown the result.
 
         Raises:
-            CommandError: the step asks nothing, or the text is not a valid answer. This doesn't count as a try.
+            CommandError: the step asks nothing, or the text is not a valid answer. The learner loses no try.
         """
         played = self._current
         self._runner.answer(played, text)
@@ -280,7 +280,7 @@ class LessonPlay:
         """
         played = self._current
         self._runner.do(played, command, self.session.focus, by_learner=True)
-        played.script, played.showing = Script(), False  # An action of the learner stops the solution.
+        played.script, played.showing = Script(), False  # If the solution is playing, the learner's action stops it.
         self._settle()
 
     def move(self, text: str) -> None:
@@ -331,7 +331,7 @@ class LessonPlay:
 
     @property
     def already_met(self) -> bool:
-        """Return whether the step's goal is met. Before any action, this shows a mistake in the lesson."""
+        """Return whether the step's goal is met. If it is met before any action, the lesson has a mistake."""
         return self._current.judge.already_met
 
     # -- inside ----------------------------------------------------------------------------------------------
@@ -398,7 +398,7 @@ class LessonPlay:
         played = self._current
         if not played.judge.done:
             self.reset()
-            played.judge.solution_shown = True  # The progress must not save this answer as the learner's own.
+            played.judge.solution_shown = True  # Don't save this answer as the learner's own.
             self.follow(played.step.solution)
             self.conclude()
         played.kept = True

@@ -1,6 +1,7 @@
 """Run the clusters of a lesson's step: let time pass, give commands, and follow scripts.
 
-Time goes from one event to the next, and stops at a verdict. So a `watch` step stops at the event that it waits for.
+Time jumps from one event to the next, and stops when there is a verdict. So a `watch` step stops at the event that it
+waits for.
 """
 
 from __future__ import annotations
@@ -58,7 +59,7 @@ class LessonRunner:
             self.live(played, end_us)
 
     def give_due(self, played: PlayedStep) -> None:
-        """Run the script's actions that are due now. Do nothing while the clusters repeat earlier events."""
+        """Run the script's actions that are due now. Do nothing while the clusters replay earlier events."""
         if played.in_past:
             return
         while (action := played.script.next_action(played.clusters, self._session.now_us)) is not None:

@@ -31,7 +31,7 @@ LEAST_AHEAD_US: Final = 1_500_000
 AFTER_US: Final = 1_500_000
 """The clusters run this long after the last beat, because some goals must stay true for a while."""
 _REQUESTS: Final = frozenset({"propose", "read", "members", "transfer"})
-"""These commands can't prevent a failure. If a step allows only these, the animation doesn't stop before a failure."""
+"""These commands can't prevent a failure. If a step allows only these, the animation doesn't pause before a failure."""
 
 
 class _Turn(NamedTuple):
@@ -43,7 +43,7 @@ class _Turn(NamedTuple):
 class LessonShow:
     """Controls the picture beside a lesson's text. It has one player for each cluster of the step, and the board.
 
-    `missed` has an error message for each run that doesn't contain the beats that the step asks for. `stands_still`
+    If a run lacks the beats that the step asks for, `missed` has an error message about it. `stands_still`
     means that the animation stops before a failure, so that the learner can act.
     """
 
@@ -55,7 +55,7 @@ class LessonShow:
         self.paused = False
         self.stands_still = False
         self._queue: list[_Turn] = []
-        self._later: list[_Turn] = []  # These beats wait while the picture stops before a failure.
+        self._later: list[_Turn] = []  # These beats are held back while the picture pauses before a failure.
         self._now: _Turn | None = None
         self._in_step = False
         self._from: list[int] = []
@@ -100,7 +100,7 @@ class LessonShow:
                 position = min(position, max(beats[seen].position, beats[seen + 1].position - 1))
             position = position if self._in_step else min(position, lane.position)
         wanted = (tables, timeline, position, headings)
-        if self._tables[0] != wanted:  # The screen asks for every frame, so cache the rows.
+        if self._tables[0] != wanted:  # The screen calls this method for every frame, so cache the rows.
             self._tables = wanted, tuple(row for it in tables for row in it.rows(timeline, position, heading=headings))
         return self._tables[1]
 
@@ -137,7 +137,7 @@ class LessonShow:
         line = StoryLine(at_us=at_us, say=status(lane.state()))
         show = Show(timeline, lines=(line,), only_lines=True)
         if self.play.allowed and lane.state().leader() is not None and show.act(0).end.bars:
-            # The sentence is about the leader. So the bar must count the nodes that the leader reaches, not votes.
+            # The sentence is about the leader. So the bar must not count votes, but the nodes that the leader reaches.
             show = Show(timeline, only_lines=True, lines=(line,), beats=[replace(show.beats[0], kind="stays")])
         player = Player(lane, show)
         player.go(0)
@@ -163,7 +163,7 @@ class LessonShow:
 
     def solve(self) -> None:
         """Show how the step is solved."""
-        if self.play.allowed:  # The picture must not show the learner's own try.
+        if self.play.allowed:  # Remove the learner's own try from the picture.
             self.play.reset()
             self.rest()
         self.play.show_solution()
@@ -242,7 +242,7 @@ class LessonShow:
         return [min(first, lane.position) for lane, first in zip(lanes, self._from, strict=True)]
 
     def _follow(self) -> None:
-        """Simulate ahead on copies of the clusters, and show the beats. The judge doesn't see these events yet."""
+        """Simulate the future on copies of the clusters, and show the beats. The judge doesn't see these events yet."""
         if self.play.step.experiment:
             self.watch()  # The learner can't act again, so the clusters need not wait for the picture.
             return
@@ -285,7 +285,7 @@ class LessonShow:
             if show is None:
                 continue
             self.players[number] = Player(lane, show)
-            quiet = "stays" if self._in_step else ""  # A task skips the beats in which nothing happens.
+            quiet = "stays" if self._in_step else ""  # During a task, skip the beats in which nothing happens.
             self._queue += [_Turn(it.at_us, number, place) for place, it in enumerate(show.beats) if it.kind != quiet]
         self._queue.sort()
         in_time = [beat for beat in self._queue if lost_us is None or beat.at_us < lost_us]
@@ -311,7 +311,7 @@ class LessonShow:
         player.begin()
 
     def _catch_up(self) -> None:
-        """Run the lesson's clusters up to the time of the current beat. The beats come from copies that ran ahead."""
+        """Run the lesson's clusters up to the time of the current beat. The beats were made from copies of them."""
         at_us, now_us = self._shown_us(), self.play.session.now_us
         if at_us > now_us:
             self.play.let_pass(at_us - now_us)
@@ -321,7 +321,7 @@ class LessonShow:
         if self._in_step and self._now is not None and self.play.verdict is None and not self.stands_still:
             self.play.let_pass(AFTER_US)
         if self._in_step and self._now is not None and self.play.verdict is not None:
-            # The verdict can mention a commit that had no beat. So the last picture must show the newest commit.
+            # The verdict may mention a commit that no beat has shown. So the last picture must show the newest commit.
             still = self._still(self.play.session.lanes[self.front])
             if _last_committed(still) > _last_committed(self.players[self.front]):
                 self.players[self.front] = still

@@ -32,7 +32,7 @@ _ABOUT_A_KEY: Final = re.compile(
     r"|The key `e` makes|`r` restarts|`/` cuts|`x` repairs|`p` writes|[^.?]*: `g` opens"
     r"|`e` starts an election|`m` hands|`c` crashes|`l` can cut|`p` sends a)[^.]*\."
 )
-"""This pattern matches a sentence about keyboard keys. It checks the verb, because `c` can also be a client's key."""
+"""Matches a sentence about keyboard keys. It also checks the verb, because `c` can be a key in the store, too."""
 _CHINESE_KEYS: Final = re.compile(
     rf"（(?:按 )?{_KEY}[^）]*）|按 (?:`↑`|\d).*| ?▸ ?|用 ← 和 → "
     r"|(?:^|(?<=[。？]))(?:按键：|在弹出的窗口里|按 `[el]` (?:可以|发起)|按 `m` 把领导权"
@@ -80,7 +80,7 @@ def _beat(show: LessonShow, cluster: int, number: int) -> Slide:
 
 
 def _page(show: LessonShow, sentence: str, text: tuple[str, ...]) -> Slide:
-    """Return a slide with a text above the last picture of the step's clusters and board."""
+    """Return a slide that has a text at the top. Below it is the last picture of the step's clusters and board."""
     lasts = [_beat(show, number, len(it.show.beats) - 1) for number, it in enumerate(show.players)]
     board = show.board.show.sheets[-1] if show.board else None
     if board and not lasts:

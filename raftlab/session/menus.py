@@ -1,4 +1,4 @@
-"""Ask the questions that lead to a command, such as "Which node should crash?". A display only shows them."""
+"""Ask the questions that lead to a command, such as "Which node should crash?". A display only shows the questions."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ class Option(Struct, frozen=True):
 
 
 class Choice(Struct, frozen=True):
-    """Asks for an option. `then` gets the option's value. The cursor starts at `place`."""
+    """Asks the user to choose an option. The callback `then` gets the option's value. The cursor starts at `place`."""
 
     title: str
     options: Sequence[Option]
@@ -38,7 +38,7 @@ class Choice(Struct, frozen=True):
 
 
 class Field(Struct):
-    """Asks for a text. `check` raises a RaftlabError if the text is not valid. `then` gets a valid text."""
+    """Asks for a text. `check` raises a RaftlabError if the text is not valid. The callback `then` gets the text."""
 
     label: str
     value: str
@@ -147,7 +147,7 @@ class Menus:
         self._display.give(Heal())
 
     def more(self, then: Callable[[str], None]) -> None:
-        """Ask for one of `ACTIONS`. `then` gets its name."""
+        """Ask the user to choose one of `ACTIONS`, and call `then` with its name."""
         reasons = {name: why_not(self._cluster, name) for name, it in ACTIONS.items() if self._display.offers(it.word)}
         options = [
             Option(it, ACTIONS[it].label, reason or ACTIONS[it].note, not reason) for it, reason in reasons.items()

@@ -114,7 +114,7 @@ class Notes:
             place = _place_of(note, timeline)
             if place >= 0 and place != note.position:
                 moves.setdefault(place, note)
-        # A note can move to a position that has a note only if this other note moves away.
+        # If another note is at the new position, allow the move only if that other note moves away.
         while taken := (moves.keys() & self._all.keys()) - {note.position for note in moves.values()}:
             moves = {place: note for place, note in moves.items() if place not in taken}
         for note in moves.values():
@@ -172,7 +172,7 @@ class Notes:
         try:
             for file in self._files:
                 if file != self.where and os.path.isfile(file):
-                    self._write(file)  # A deleted note must not come back from the other file.
+                    self._write(file)  # Update the other file too, or a deleted note would come back.
         except OSError:
             return told  # The next save tries again.
         self._new.clear()
@@ -209,7 +209,7 @@ class Notes:
                     told = tr("{name} is damaged. It is kept as {copy}", name=file.name, copy=set_aside(file).name)
                     self.problem = ""
                 else:
-                    if old != _written(list(found.values())):  # The new file can't keep comments and line breaks.
+                    if old != _written(list(found.values())):  # Keep a copy: the new file loses the user's comments.
                         copy = Path(shutil.copy(file, free_name(file, "edited"))).name
                         told = tr("Somebody has edited {name}. There is a copy in {copy}", name=file.name, copy=copy)
             kept = {at: note for at, note in found.items() if note not in self._gone}
@@ -229,14 +229,14 @@ class Notes:
 
 
 def what_of(event: Event) -> str:
-    """Return a text such as "BecameLeader n3". It helps to find the event among other events with the same time."""
+    """Return a text such as "BecameLeader n3". This text identifies the event if several have the same time."""
     return f"{type(event).__name__} {event.node or ''}".strip()
 
 
 def _place_of(note: Note, timeline: Timeline) -> int:
     """Return the position of a note's event. If the event is gone, return the last event up to its time, or -1."""
     if timeline.header.unit == "us" and note.at_us > timeline.end_us:
-        # The note is after the end of this simulation, so it belongs to another run. This test is only for
+        # The note's time is after this simulation's end, so it is from another run. This test is only for
         # simulations, because a clock correction can move the times of real logs.
         return -1
     place = timeline.index_at(note.at_us)

@@ -38,10 +38,10 @@ class Opened(Struct):
     files: list[FileReport]
     broken: list[Broken]
     input_copy: str = ""
-    """This is the path of the temporary copy of standard input. The file is deleted, but events still name it."""
+    """This is the path of the temporary copy of standard input. The copy is gone, but events still refer to it."""
 
     def broken_until(self, position: int) -> list[Broken]:
-        """Return the invariants that broke up to a position, from the trace's own events or from the import."""
+        """Return the invariants that were broken at or before `position`, according to the trace or the import."""
         from raftlab.core.events import InvariantBroken
         from raftlab.core.invariants.broken import Broken
 
@@ -87,7 +87,7 @@ def open_traces(
         if whole:
             timeline.load(progress)
         return Opened(timeline, [], [])
-    # These imports come late, because a raftlab trace needs neither module and must open quickly.
+    # Import these modules only now, because a raftlab trace needs neither of them and must open quickly.
     from raftlab.core.invariants import Checker
     from raftlab.importers import read
 

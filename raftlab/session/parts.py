@@ -31,7 +31,7 @@ FAMOUS: Final = ("healthy-cluster", "split-vote", "symmetric-partition", "figure
 LONG: Final = 50_000
 """If a run has this many events or more, a background thread finds its beats."""
 WITHOUT_END_US: Final = 10_000_000
-"""A scenario without an end runs for this time."""
+"""If a scenario has no end time, it runs this long."""
 
 
 def recorded(scenario: Scenario) -> Lane:

@@ -127,7 +127,7 @@ class PlayedStep:
 
     @property
     def in_past(self) -> bool:
-        """Return whether a cluster is at an earlier position than the judge has already seen."""
+        """Return whether a cluster's position is before the last event that the judge has seen."""
         return any(lane.position < seen for lane, seen in zip(self.lanes, self._seen, strict=True))
 
     def rewound(self, number: int, position: int) -> None:

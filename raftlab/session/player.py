@@ -36,7 +36,7 @@ def _down(show: Show, beat: Beat) -> int:
 
 
 def _others_work(show: Show) -> bool:
-    """Return whether, at the last beat, all nodes that have not crashed run and reach each other."""
+    """Return whether, at the last beat, the nodes that haven't crashed are running and connected."""
     cluster = show.timeline.state(show.beats[-1].position)
     others = {name for name in members(cluster) if cluster.nodes[name].status is not CRASHED}
     return all(runs(cluster, name) and others <= {*reached(cluster, name)} for name in others)
@@ -48,9 +48,9 @@ class Player:
     `beat` is the number of the current beat, and `at_ms` is the time within this beat. With `playing`, the beats follow
     each other automatically. Otherwise the player stops at the result of each beat.
 
-    With `is_live`, a question from the lecture can also appear after the user's own action, but only once. For this,
-    the number of crashed nodes must be the same as in the question's picture. All other nodes must run and reach each
-    other.
+    With `is_live`, a question from the lecture can also appear after the user's own action, but only once. The question
+    appears when the number of crashed nodes is the same as in its picture. All other nodes must be running and
+    connected.
     """
 
     def __init__(self, lane: Lane, show: Show, *, is_live: bool = False) -> None:
@@ -108,7 +108,7 @@ class Player:
 
     @property
     def actions(self) -> list[tuple[int, AnyCommand | None]]:
-        """Return the beat and the command of each action that has led to this run."""
+        """Return the beat and the command of each action that the user has taken in this run."""
         return [(beat, command) for _, _, beat, command in self._before]
 
     @property
@@ -128,7 +128,7 @@ class Player:
     @property
     def can_act(self) -> bool:
         """Return whether the user can give a command at this beat. A run from log files can't change."""
-        if "members" in self.show.hidden:  # This picture hides the members, so it can't show an action's result.
+        if "members" in self.show.hidden:  # A picture that hides membership may hide an action's result.
             return False
         return self.show.moment(self.beat) is not None and self.lane.can_fork
 
@@ -255,7 +255,7 @@ class Player:
         """Give a command at the current beat, and play what follows. The command None only lets time pass.
 
         Raises:
-            CommandError: the command isn't possible. Nothing has changed then.
+            CommandError: the command isn't possible. The player stays as it was.
             ScenarioError: `most_events` is given, and the run would have more events.
         """
         timeline, position = self._moment()

@@ -1,4 +1,4 @@
-"""Handle a teacher's keys and presentation remote. The window and the browser only draw the presenter's `view`.
+"""Handle the teacher's keyboard and remote control. The window and the browser only draw the presenter's `view`.
 
 PageDown plays the next beat and stops at its result. PageUp goes back. A digit chooses a node, and the next key
 crashes, pauses or cuts off this node. The simulation goes on from there. Escape never ends a lecture: it only cancels a
@@ -204,7 +204,7 @@ class Presenter:
         self.player.rewind()
 
     def _escape(self) -> None:
-        """Go back one level: from the last picture to the scene, and from there to the list of scenes."""
+        """Go back one level: from the final list of rules to the scene, and from there to the list of scenes."""
         if self._last:
             self._last = False
         else:
@@ -236,7 +236,7 @@ class Presenter:
         elif key in ("left", "up"):
             self._chosen = max(0, self._chosen - 1)
         elif key in ("enter", "pagedown", "pageup") or (key == "space" and not self._typed):
-            self._open(found, self._chosen)  # A presentation remote has no other key to leave the list.
+            self._open(found, self._chosen)  # A remote control has no other key to leave the list.
         elif digits in numbers or key in numbers:
             self._open(found, int(digits if digits in numbers else key) - 1)
         elif any(it.startswith(digits) for it in numbers):
@@ -320,7 +320,7 @@ class Presenter:
             self._repair()
 
     def _act(self, key: str) -> None:
-        """Handle the keys that need no node: write, repair the network, undo, and cut the network."""
+        """Handle the keys that work without a chosen node: write, repair the network, undo, and cut the network."""
         if key == "u":
             self.player.undo()
         elif not self.player.can_act:
@@ -411,6 +411,6 @@ class Presenter:
             hint = tr("Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.")
             return View(scene, keys=(*keys, *rule), message=hint)
         if self._leaving and self.part.is_live and self.part.rule and not self.player.question_waits_for:
-            # The students have just seen this rule work.
+            # Show the rule now, because the students have just seen its effect.
             scene = replace(scene, sentence=self.part.rule, question=None)
         return View(scene, message=self._message)

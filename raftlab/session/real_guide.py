@@ -1,6 +1,6 @@
 """List what has happened in a real cluster, and suggest what to try next.
 
-The picture replays each change slowly, and its captions disappear. This list is up to date, and it stays.
+The picture replays each change slowly, and its captions disappear. This list shows each change at once, and keeps it.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ class RealGuide:
         """Each item has a time in microseconds since the start, and a sentence."""
         self._timeline, self._seen = timeline, 0
         self._commands: dict[int, str] = {}  # The key is the number of a request.
-        self._hopeless: Counter[str | None] = Counter()  # It counts each node's elections that can't succeed.
+        self._hopeless: Counter[str | None] = Counter()  # This counts the elections that each node can't win.
         self._has_cut = self._has_written = False
 
     def catch_up(self) -> None:
@@ -48,7 +48,7 @@ class RealGuide:
         """Return the sentence for an event, or "" if the list leaves this event out."""
         match event:
             case e.CommandGiven(command=Propose() | Read()):
-                return ""  # The next event also names the node that gets the request.
+                return ""  # Use the next event instead: it also says which node gets the request.
             case e.CommandGiven(command=Partition((small, large))):
                 self._has_cut, self._has_written = True, False
                 small, large = sorted((small, large), key=len)
@@ -75,7 +75,7 @@ class RealGuide:
         return describe(event)
 
     def next_try(self) -> str:
-        """Return the next step of a first experiment: cut the leader off, write, repair. Return "" after that."""
+        """Suggest the next step: cut the leader off, write a key, or repair the network. Return "" if all are done."""
         cluster = self._timeline.state(len(self._timeline) - 1)
         leader, names = cluster.leader(), members(cluster)
         if leader is None or not 3 <= len(names) <= 9 or not all(runs(cluster, name) for name in names):

@@ -94,7 +94,7 @@ class RealPlayer(Player):
             self._look_ms = 0
         self._news_ms = self._news_ms + elapsed_ms if self._has_news() else 0
         if self._news_ms >= SETTLE_MS and (self._action or self.shows_now):
-            # Without PreVote, a node that is cut off starts elections for ever. Alone, these get no animation.
+            # Without PreVote, a node that is cut off starts elections for ever. If nothing else happens, skip them.
             is_story = self._has_news(but="BecameCandidate")
             self.skip_to_now()
             if is_story:
@@ -128,7 +128,7 @@ class RealPlayer(Player):
         self.show = _show(timeline, self._start)
 
     def _add_news(self) -> None:
-        """Make the beats again with the new events. Keep the old beats if the current beat would disappear."""
+        """Rebuild the beats to include the new events. But keep the old beats if the current one would disappear."""
         if self._action or self.shows_now or not self._has_news():
             return
         before, beat = (self.show, self._start, self._stop), self.show.beats[self.beat]

@@ -1,8 +1,8 @@
 """Find the positions in a timeline where a breakpoint matches or a watched value changes.
 
 Such a position is a hit. A `Looker` decides which events are hits, and its `Track` stores them. Each event is checked
-once, block by block, in any order of the blocks. The states of a block are computed once for all tracks. The debugger's
-jumps and marks all use the stored hits.
+once. The events are grouped in blocks, which can be checked in any order. The states of a block are computed once for
+all tracks. The debugger's jumps and marks all use the stored hits.
 
 Positions count from 0.
 """
@@ -275,7 +275,7 @@ class Search:
 
     @property
     def words(self) -> str:
-        """Return a status line with the aim of the search and its progress."""
+        """Return a status line that says what the search looks for, and how far it has got."""
         last = (len(self._tracks.timeline) - 1) // BLOCK
         first = max(self._start, 0) // BLOCK
         whole = last - first + 1 if self.way > 0 else first + 1

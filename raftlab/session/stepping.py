@@ -1,7 +1,8 @@
 """Step over the direct effects of an event, or into its cause.
 
 A simulated step is atomic: a message arrives or a timer fires, and all effects happen at that instant. An imported
-trace doesn't mark its steps. There, a step is an event with its effects and state reports, on one node at one time.
+trace doesn't mark its steps. In such a trace, a step is one event plus the effects and state reports that have the same
+node and time.
 
 Positions count from 0; -1 is before the first event.
 """

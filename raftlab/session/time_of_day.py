@@ -85,7 +85,7 @@ def _on_its_day(text: str, of_day_us: int, timeline: Timeline) -> int:
     moments = [day * _DAY_US + of_day_us for day in days]
     if len(moments) == 1:
         return moments[0]
-    # Screens show only whole milliseconds. A user can type the shown time of the first event, so round `first` down.
+    # Screens show only whole milliseconds. Round `first` down, so that the first event's shown time is accepted.
     within = [moment for moment in moments if first - first % 1000 <= moment <= last]
     if len(within) > 1:
         whole = tr_as("list", " or ").join(

@@ -1,6 +1,6 @@
 """Watches show the value of an expression, and its last change.
 
-A value can go up and down, so bisection can't find its last change. The search checks every event
+A value can go up and down, so a binary search can't find its last change. The search checks every event
 instead (see `search`).
 """
 
@@ -101,7 +101,7 @@ class Watches:
             )
         timeline = self.tracks.timeline
         if len(timeline):
-            found.value(timeline.state(len(timeline) - 1), timeline.event(len(timeline) - 1))  # Raise any error now.
+            found.value(timeline.state(len(timeline) - 1), timeline.event(len(timeline) - 1))  # Find mistakes early.
         return found
 
     def add(self, text: str) -> Watch:
@@ -122,7 +122,7 @@ class Watches:
         """Replace the expression of a watch.
 
         Raises:
-            QueryError: the text is not a valid expression. Nothing has changed then.
+            QueryError: the text is not a valid expression. The watch keeps its old expression.
         """
         expression = self.expression(text)
         self.tracks.remove(watch.track)

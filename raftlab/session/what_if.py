@@ -1,7 +1,7 @@
 """Repeat a simulation with one command added or removed, and compare the two runs.
 
-A random value depends only on its purpose, such as one node's timeout, and not on earlier random values. So the two
-runs differ only in the effects of the change.
+A random value depends on what it is for, such as one node's timeout. It doesn't depend on earlier random values. So the
+two runs differ only in the effects of the change.
 """
 
 from __future__ import annotations

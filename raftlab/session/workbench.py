@@ -1,6 +1,6 @@
 """Keep the user's settings in the debugger: breakpoints, watches, notes, a mark and the list's filter.
 
-Breakpoints, watches, notes and the filter stay when another timeline, such as a fork, replaces the current one.
+Breakpoints, watches, notes and the filter are kept when the debugger changes to another timeline, such as a fork.
 """
 
 from __future__ import annotations

@@ -32,7 +32,7 @@ def set_right(streams: Sequence[Stream]) -> dict[str, int]:
 
 
 def estimate(streams: Sequence[Stream]) -> dict[str, int]:
-    """Return how far each wrong clock is ahead, in microseconds. The clock that most others agree with is right."""
+    """Return how far each wrong clock is ahead, in microseconds. We trust the clock that most others agree with."""
     if len({stream.clock for stream in streams}) < 2:
         return {}
     return find_offsets(
@@ -85,7 +85,7 @@ def _tapped(placed: Sequence[Placed], sendings: Passing, arrivals: Passing) -> I
 
 
 def _polled(placed: Sequence[Placed]) -> Iterator[tuple[Placed, Placed]]:
-    """Pair the line in which a node reaches a term with the polls just before and just after that line."""
+    """Find each line in which a node reaches a term. Pair it with the poll before it and the poll after it."""
     polls: dict[str, list[tuple[int, Placed]]] = {}
     for each in placed:
         fact = each[0]

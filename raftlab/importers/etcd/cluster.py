@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     Handler = Callable[["Builder", "Member", Fact], str | None]
 
 SAME_STEP_US: Final = 10_000
-"""An event can be the cause of a node's later lines only for this many microseconds."""
+"""An event counts as the cause of a node's line only if the line follows within this many microseconds."""
 
 
 class Member(KnownNode):
@@ -73,7 +73,7 @@ class Member(KnownNode):
 
     def hear_term(self, term: int, *, just_now: bool = False) -> None:
         """Record a term that a line shows. Ignore a lower term, because one file can be behind another."""
-        if self.term is None:  # The file can begin in the middle of this term.
+        if self.term is None:  # This term may have begun before the file's first line.
             super().hear_term(term)
         else:
             self.advance(term, self.cause)
@@ -82,7 +82,7 @@ class Member(KnownNode):
         """Add an event of this node, and return its position."""
         self.introduce()
         if self.booting and not self.up and issubclass(kind, _OF_A_RUNNING_PROCESS):
-            # A new process is running, but the log lacks the line about its start. Perhaps it was filtered.
+            # A new process is running, but the log lacks the line about its start. Perhaps a filter removed it.
             self.trace.emit(e.NodeRestarted, self.name)
             self.up = True
         if kind is e.VoteGranted and not fields.get("pre"):
@@ -90,7 +90,7 @@ class Member(KnownNode):
         return self.trace.emit(kind, self.name, cause, **fields)
 
     def introduce(self) -> None:
-        """Emit that the node is running, if it appears for the first time."""
+        """If the node appears for the first time, emit that it is running."""
         if not self.introduced:
             self.introduced = self.up = True
             self.trace.emit(e.NodeObserved, self.name, id=self.id, status=UP)
@@ -174,7 +174,7 @@ class Builder:
         return position
 
     def crash(self, member: Member) -> None:
-        """Emit a crash or a stop if the node is running. Forget its role, its leader and its progress."""
+        """If the node is running, emit a crash or a stop. Forget the node's role, leader and progress."""
         if member.up:
             member.emit(e.NodeCrashed, stopped=member.got_signal)
             member.up = member.got_signal = False
@@ -189,7 +189,7 @@ class Builder:
             assert self.observer is not None
             self.observer.replicas.end_at(member, index, term)
         elif not member.wal and member.leader is not None:
-            member.end = term, index  # New entries are not logged, so this end would soon be out of date.
+            member.end = term, index  # Don't emit this end: a leader can add entries that no line shows.
         elif not member.wal and (member.end != (term, index) or not member.tail_known):
             observed.update(last_index=index, last_term=term)
             member.end, member.tail_known = (term, index), True
@@ -200,7 +200,7 @@ class Builder:
             member.emit(e.NodeObserved, **observed)
 
     def follows(self, member: Member, leader: str | None) -> None:
-        """Record the node's leader. Mark as unknown the values that can now grow without a line in the log file."""
+        """Record the node's leader. Some values can now grow without a log line, so mark them as unknown."""
         member.known["leader"] = leader
         if leader is None:
             return

@@ -18,7 +18,7 @@ ROLES: Final[dict[str, Role]] = {
 }
 
 FROM_LEADER: Final = frozenset({"MsgApp", "MsgHeartbeat", "MsgSnap"})
-"""A node that accepts one of these messages takes the sender as its leader."""
+"""When a node accepts one of these messages, it treats the sender as its leader."""
 
 
 def message_of(

@@ -29,7 +29,7 @@ class Names:
             self.clusters[cluster].append(file)
 
     def say(self, identifier: str, name: str) -> None:
-        """Record the name of an id. An earlier name stays, unless two ids share it (after a swap of disks)."""
+        """Record the name of an id. Keep an earlier name, unless two ids share it because disks were swapped."""
         if identifier and name and not self.bearer(self._said.get(identifier, "")):
             self._said[identifier] = name
 
@@ -48,7 +48,7 @@ class Names:
         return ",".join(it for it in self._urls.get(identifier, ()) if "@" not in it)
 
     def initial_cluster(self, text: str) -> None:
-        """Record the name for each URL in a value of `--initial-cluster`, such as `n1=http://a:1,n2=http://b:1`."""
+        """Record which name belongs to each URL in `--initial-cluster`, such as `n1=http://a:1,n2=http://b:1`."""
         for part in text.split(","):
             name, equals, url = part.strip().partition("=")
             if equals and name:
@@ -68,7 +68,7 @@ class Names:
     def key(self, identifier: str) -> str:
         """Return the unique name of the node in the trace, or else its id.
 
-        If a new node replaces "n3" with the same name and address, the new node is "n3+".
+        If "n3" is replaced by a new node that has the same name and address, the new node is "n3+".
         """
         key = self._keys.get(identifier)
         if key is None:
@@ -90,7 +90,7 @@ class Names:
         return Config(voters, outgoing, learners, learners_next, config.auto_leave)
 
     def label(self, identifier: str) -> str:
-        """Return the node's name for a note. Unlike `key`, this can be the same for two ids with one address."""
+        """Return the node's name for a note. Unlike a `key`, this name can belong to two ids with one address."""
         key = self.key(identifier)
         return key if key != identifier else self._name_by_url(identifier) or key
 

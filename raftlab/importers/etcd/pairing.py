@@ -1,7 +1,7 @@
 """Pair the line about a message's arrival with the line about its sending.
 
-Each arrival gets the latest earlier sending that has the same kind, nodes and term, and no partner yet. The sending
-must then come first in the trace. In the same way, a leader's election must come before each line that names it.
+For each arrival, we choose the last unpaired sending before it that has the same kind, nodes and term. The sending
+must then come first in the trace. Also, a leader's election must come before each line that names this leader.
 """
 
 from __future__ import annotations
@@ -82,7 +82,7 @@ def _link(arrival: Fact, key: Key, sendings: Sequence[Fact]) -> None:
 
 
 def _link_ignored(arrival: Fact, asked: dict[tuple[str, str], list[Fact]]) -> None:
-    """Link a vote request that the voter ignored with the candidate's line that sent it."""
+    """Link a voter's line about an ignored vote request to the candidate's line about sending that request."""
     _, _, _, word, candidate, log_term, index, own = arrival.args
     requests = asked.get((candidate, arrival.node), ())
     for sending in reversed(requests):

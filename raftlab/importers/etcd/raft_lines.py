@@ -133,7 +133,7 @@ def _first_word(text: str) -> str:
 
 
 def _by_word(forms: Iterable[tuple[str, str]], prefix: str) -> dict[str, list[tuple[str, re.Pattern[str]]]]:
-    """Return the compiled patterns by their first word, so that only a few must be tried for each message."""
+    """Return the compiled patterns, grouped by their first word. So we try only a few for each message."""
     found: dict[str, list[tuple[str, re.Pattern[str]]]] = {}
     for form, pattern in forms:
         word = _first_word(pattern.replace("\\", ""))
@@ -147,7 +147,7 @@ _FIRST: Final = _by_word(_OTHERS, "")
 
 _HEX: Final = frozenset("0123456789abcdef")
 _ABSURD: Final = re.compile(r"\d\d{20}", re.ASCII)
-"""Matches a number that is too long for a term, an index or an id, which have 64 bits."""
+"""Matches a number that is too long for 64 bits. Such a number can't be a term, an index or an id."""
 
 LINE_STARTS: Final = (
     rf"{_ME} (?:{'|'.join(re.escape(word) for word in _SECOND)})[ .]?|" + "|".join(re.escape(word) for word in _FIRST)
@@ -177,7 +177,7 @@ def form_of(text: str) -> tuple[str, str, tuple[str, ...]] | None:
             if found is not None:
                 return form, first, found.groups("")
         if len(first) < 8 and second not in _SECOND:
-            return None  # The first word is not an id. It only has letters from a to f, such as "added".
+            return None  # The first word only looks like a hexadecimal id, as "added" does.
     else:
         return None
     return "unknown", "", ()

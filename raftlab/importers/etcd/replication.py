@@ -67,7 +67,7 @@ def conflict(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 
 def progress(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """Emit a leader's matchIndex and nextIndex for a follower, if they have changed."""
+    """Emit a leader's matchIndex and nextIndex for a follower, if these values have changed."""
     peer, text = fact.args
     found, old = _PROGRESS.search(text), _OLD_PROGRESS.search(text)
     if found is not None:

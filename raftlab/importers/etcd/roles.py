@@ -33,12 +33,12 @@ def process_started(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 
 def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> str | None:
-    """Emit a note for each setting that is risky, or that has another value somewhere in the files."""
+    """Emit a note for each setting that is risky, or whose value is not the same in all lines of the files."""
     for text in fact.args[first:]:
         values = (builder.names.settings.get((text[2:].partition("=")[0], it), ()) for it in ("", member.id))
         if not text.startswith("--") or max(map(len, values)) > 1:
             builder.trace.emit(e.SourceNoted, member.name, text=text.replace("--etcd-version", "etcd-version"))
-        # Advice for a repair needs the data folder and the URL. Only JSON logs have both in one line.
+        # To explain a repair, raftlab needs the node's data folder and URL. Only JSON logs have both in one line.
         if member.introduced and fact.form == "settings" and text.startswith("--data-dir="):
             place = f"data-dir: {text.partition('=')[2]}, first-known-peer-urls: {builder.names.urls(member.id)}"
             builder.trace.emit(e.SourceNoted, member.name, text=place)
@@ -135,7 +135,7 @@ def became_leader(builder: Builder, member: Member, fact: Fact) -> None:
 
 
 def leader_learned(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """Emit the leader that a node names in the line `elected leader` or `changed leader`."""
+    """Emit the leader's name from the line `elected leader` or `changed leader`."""
     leader, term = builder.name(fact.args[0]), int(fact.args[1])
     if member.leader == leader and member.term == term:
         return REPEATS
@@ -169,7 +169,7 @@ def leader_forgotten(builder: Builder, member: Member, fact: Fact) -> None:
 
 
 def election_due(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """Emit that the election timer runs out. After a MsgTimeoutNow, etcd 3.5 logs the same line, so we skip it."""
+    """Emit that the election timer runs out. Skip the line after a MsgTimeoutNow, where etcd 3.5 also logs it."""
     before = member.previous
     if before is not None and before.form == "timeout_now_received" and member.because(fact) is not None:
         return REPEATS
@@ -185,7 +185,7 @@ def quorum_not_active(builder: Builder, member: Member, fact: Fact) -> None:
 
 
 def removed(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """Emit that a node is removed. If the node's own log file continues, wait for the line in that file."""
+    """Emit that a node is removed. If the node's own log file has later lines, wait until it shows the removal."""
     gone = builder.member(fact.args[0] if fact.args else fact.node)
     if gone.removed or (builder.last_us.get(gone.id, -1) >= fact.at_us and gone.id != member.id):
         return REPEATS

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from raftlab.importers.imported import FileReport
 
 _SLACK_US: Final = 10_000
-"""A file can begin this long before the previous file ends, because several threads write the log."""
+"""We allow two rotated files to overlap by this much, because threads can write their lines out of order."""
 
 NO_OWNER: Final = stored("a line about a node with an unknown id")
 
@@ -55,7 +55,7 @@ def _owned(streams: Sequence[Stream], reports: Sequence[FileReport]) -> Iterable
         if stream.clock == "" and stream.facts:
             found = owners.get(_log_of(stream, reports), set())
             notes = [fact.args[0] for fact in stream.facts if fact.form in ("note", "fatal")]
-            # Go repeats a panic on standard error, without a time.
+            # A panic alone is no reason to keep the file: Go only repeats it on standard error, without a time.
             if not found and any(not (owners and note.startswith("panic: ")) for note in notes):
                 named = (fact.args[0] for fact in reversed(stream.facts) if fact.form == "process_started")
                 found = owners[_log_of(stream, reports)] = {next(named, "") or f"unnamed-{stream.facts[0].source + 1}"}

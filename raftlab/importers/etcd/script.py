@@ -1,4 +1,4 @@
-"""Import a test script of etcd's Raft library. Our engine runs it until a state differs from the script's output."""
+"""Import a test script of etcd's Raft library. We run the script until a state differs from the script's output."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def read(sources: Sequence[Source], progress: Progress | None = None) -> Importe
 
     Raise TraceError if there are several files, if a command is wrong, or if the script creates no nodes.
     """
-    from raftlab.dialect import run_script  # No other format needs the engine.
+    from raftlab.dialect import run_script  # Import late: no other format needs the engine.
 
     if len(sources) > 1:
         raise TraceError(

@@ -40,7 +40,7 @@ def _asked(builder: Builder, member: Member, fact: Fact) -> int:
             return cause
     if fact.form == "vote_ignored_lease" and kind == "MsgVote":
         if fact.sending is None:
-            # The line prints the voter's own term. Only the sending has the higher term of the request.
+            # This line has the voter's own term. Only the candidate's line has the term of the request.
             return builder.arrive(member, candidate, None, fact)
         term = fact.sending.args[4]
     asks = m.PreVote if kind == "MsgPreVote" else m.RequestVote
@@ -116,7 +116,7 @@ def higher_term(builder: Builder, member: Member, fact: Fact) -> None:
 def lower_term(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit the arrival of a message with a lower term. For a vote request, also emit that the node refuses."""
     _, kind, sender, term = fact.args
-    # Only the sending shows whether an old answer was a yes or a no.
+    # Only the sender's line shows whether an old answer was a yes or a no.
     message = m.OtherMessage(int(term), kind) if kind in _ANSWERS else _message(kind, int(term))
     cause = builder.arrive(member, sender, message, fact)
     if kind in ("MsgVote", "MsgPreVote"):
@@ -140,6 +140,6 @@ _MESSAGES: Final[dict[str, Callable[[int], m.AnyMessage]]] = {
 
 
 def _message(kind: str, term: int) -> m.AnyMessage:
-    """Return a message with only a kind and a term. A reply is a refusal, because that is the default."""
+    """Return a message with only a kind and a term. Other fields keep their defaults, so a reply says no."""
     known = _MESSAGES.get(kind)
     return m.OtherMessage(term, kind) if known is None else known(term)

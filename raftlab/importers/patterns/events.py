@@ -75,7 +75,7 @@ def read_with(format_: Format, sources: Sequence[Source], progress: Progress | N
     unit = (
         "step" if not log.has_times else "us" if 0 <= trace.now_us < _YEAR_US and format_.time in UNITS_US else "clock"
     )
-    knows, log.lines = maker.knows(), []  # Free the lines now, so the garbage collector needn't search them.
+    knows, log.lines = maker.knows(), []  # Free the lines now, so the garbage collector has less to check.
     return msgspec.structs.replace(trace.imported(reports, knows, lacks, unit), clocks=maker.clocks)
 
 
@@ -260,7 +260,7 @@ class _EventMaker:
             if kind is e.SnapshotInstalled:
                 node.known.update(commit=fields["index"], applied=fields["index"])
             if kind in (e.SnapshotInstalled, e.LogTruncated):
-                node.known.update(last_index=None, last_term=None)  # The event has moved the end of the log.
+                node.known.update(last_index=None, last_term=None)  # The old end of the log is no longer valid.
         if event.step.steps_down:
             node.cause = len(self.trace.events) - 1
             node.reason = _GROUP.sub(lambda it: self.log.name(values.get(it[1], "another node")), event.step.steps_down)

@@ -35,11 +35,11 @@ _NODES: Final = frozenset({"to", "sender", "leader", "candidate", "voter", "targ
 _NOBODY: Final = frozenset({"", "-", "-1", "none", "nobody", "null", "nil", "<nil>"})
 
 split_names: Final = re.compile(r"""(?:\[[\da-f:]+\](?=:)|[^\s,;\[\](){}"'])+""").findall
-"""Return the names in a list such as `[n1, n2]`. The brackets of an IPv6 address stay."""
+"""Split a text such as `[n1, n2]` into its names. An IPv6 address keeps its brackets."""
 
 
 class Fields:
-    """The fields of an event and its message. A pattern can use `groups`, and must have the groups in `needed`."""
+    """The fields of an event and its message. A pattern can have any of `groups`, and must have all of `needed`."""
 
     def __init__(self, event: type[Event], message: type[Message] | None) -> None:
         self.event, self.message = event, message

@@ -26,7 +26,7 @@ UNITS_US: Final = {"seconds": 1_000_000, "milliseconds": 1_000, "100us": 100, "m
 
 _PLACES: Final = frozenset({"time", "node", "group"})
 _GENERAL: Final = frozenset({*_PLACES, "text", "clock", "id", "next_leader", *OWN, *LOG_ENDS})
-"""Every pattern can have these groups."""
+"""These groups are allowed in every pattern."""
 
 _NOT_FROM_LINES: Final = {
     "CatchUpRound", "ClusterCreated", "CommandGiven", "CommandLeftOut", "InvariantBroken", "MessageDuplicated",

@@ -63,7 +63,7 @@ class Log:
             report.lines += 1
             text = raw[:_LONGEST].decode("utf-8", "replace")
             if new_run and new_run.search(text.rstrip("\r\n")):
-                for earlier in () if run else self.lines[first:]:  # The file can begin in the middle of a run.
+                for earlier in () if run else self.lines[first:]:  # Lines before the first start are a run, too.
                     earlier.group = earlier.group or stored("the run from line {number}", number=1)
                 run = stored("the run from line {number}", number=number)
             for word in words:
@@ -122,7 +122,7 @@ class Log:
         if found:
             self._owners.setdefault((source, read_prefix(text[: found.start()])[0]), found["node"] or "")
         for pattern, aliases in self._aliases.items():
-            for found in pattern.finditer(text) if pattern.search(text) else ():  # `search` alone is faster.
+            for found in pattern.finditer(text) if pattern.search(text) else ():  # `search` rejects a line faster.
                 if found["alias"] and found["alias"] not in aliases and found["name"]:
                     aliases[found["alias"]] = groups_of(found)
         return found is not None
@@ -164,7 +164,7 @@ class Log:
         self.lines = kept
 
     def _find_nodes(self) -> None:
-        """Set the node of each line that names none. Use the other lines from the same file and host."""
+        """If a line names no node, take the node from the other lines of the same file and host."""
         named: dict[tuple[int, str], dict[str, None]] = {}
         for source, host, node in {(it.source, it.writer, it.node): None for it in self.lines if it.about_raft}:
             named.setdefault((source, host), {}).update({self.name(node): None} if node else {})

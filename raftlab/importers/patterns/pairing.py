@@ -1,4 +1,4 @@
-"""Pair each line about the arrival of a message with the line about its sending."""
+"""Pair the two lines about each message: the sender's line and the receiver's line."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ class Planned(Struct, eq=False):
 
 
 def pair_votes(messages: list[Planned]) -> None:
-    """Pair the sending and the arrival of each vote message by its term. This works even with wrong clocks."""
+    """Use the term to pair each vote message's sending with its arrival. This works even with wrong clocks."""
     for sent, arrived in _equal([it for it in messages if _term(it)], by_term=True):
         if len(sent) == len(arrived) == 1:
             _link(sent[0], arrived[0])

@@ -21,7 +21,7 @@ from raftlab.lab.endpoint import Endpoint, EtcdError, encode
 from raftlab.language import tr
 
 TIMEOUT_S = 60
-# Without the first option, all channels to one node share one connection.
+# The first option gives each channel its own connection. Otherwise all channels to one node would share one.
 _OPTIONS = (("grpc.use_local_subchannel_pool", 1), ("grpc.enable_http_proxy", 0), ("grpc.enable_retries", 0))
 
 
@@ -78,7 +78,7 @@ class LoadGenerator:
         for endpoint in self.endpoints:
             try:
                 while endpoint.call("/v3/kv/deleterange", keys, TIMEOUT_S).get("deleted"):
-                    time.sleep(0.3)  # After Ctrl+C, some requests can still be on their way.
+                    time.sleep(0.3)  # After Ctrl+C, late requests can still add keys. So wait, and delete again.
             except EtcdError:
                 continue
             return
@@ -102,7 +102,7 @@ class LoadGenerator:
 
         try:
             hello = self._request(Load(SERIALIZABLE, key="raftlab"))
-            for channel in channels:  # The time to connect must not count.
+            for channel in channels:  # Don't measure the time that it takes to connect.
                 await channel.unary_unary("/etcdserverpb.KV/Range")(hello, timeout=TIMEOUT_S)
             start, start_cpu = time.perf_counter(), time.process_time()
             await asyncio.gather(*(client(calls[number % load.conns]) for number in range(load.clients)))

@@ -1,8 +1,8 @@
-"""Use the simulation to predict etcd's speed with many clients, from measurements with one client.
+"""Predict etcd's speed with many clients. The prediction is a simulation that uses measurements of one client.
 
 A serializable read needs only CPU time. A linearizable read also needs a round trip, and a put also needs an fsync. So
-these three measurements give us the three times. The simulation has no CPUs, so this module lets each request wait for
-a free CPU first.
+these three measurements give us the CPU time, the round-trip time and the fsync time. The simulation has no CPUs, so
+this module lets each request wait for a free CPU first.
 """
 
 from __future__ import annotations
@@ -96,7 +96,7 @@ def predict(load: Load, times: Times, hardware: Hardware) -> Speed:
 
 
 def _scenario(times: Times, nodes: int) -> Scenario:
-    never_us = 10**12  # Even with very slow links, no second election must start.
+    never_us = 10**12  # This timeout is so long that even very slow links cause no second election.
     parameters = replace(
         ETCD,
         election_timeout_min_us=never_us,

@@ -19,7 +19,7 @@ PLOTS: Final = {
     "distance": (0, 5, 20, 50),
     "batch": (1, 4, 16, 64),
 }
-"""Each plot measures etcd with these values. A distance is the delay of one message in milliseconds."""
+"""These are the values on the x axis of each plot. A distance is the delay of one message in milliseconds."""
 _PLOTTED: Final = Load(PUT, 1_000_000, conns=10, clients=10, target_leader=True)
 
 

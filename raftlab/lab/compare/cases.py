@@ -60,7 +60,7 @@ def play_on_etcd(case: Case, etcd: Path | None = None) -> Outcome:
 
 
 def compare(case: Case, real: Outcome) -> Comparison:
-    """Simulate a case, and compare the outcome with `real`. Try several seeds to get the same leaders as etcd."""
+    """Simulate a case, and compare the outcome with `real`. Try several seeds, and stop if the leaders match."""
     for seed in range(1, SEEDS + 1):
         simulated = SimulatedSide(case.pre_vote, seed).play(case.steps)
         if same_leaders := list(simulated.leaders.values()) == list(real.leaders.values()):

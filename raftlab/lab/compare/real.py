@@ -32,7 +32,7 @@ class RealSide(Side):
         try:
             self._cluster.nodes[node].endpoint.put(key, "1", timeout_s)
         except EtcdError as error:
-            # Both Python and etcd say "timed out" for a request that can still commit.
+            # After a timeout, the request may still be committed. Both Python and etcd report it as "timed out".
             return "unknown" if "timed out" in str(error) else "refused"  # not for people
         return "ok"
 

@@ -62,9 +62,9 @@ class Side(ABC):
         )
 
     def elect(self, first: str, *others: str) -> None:
-        """Wait until one of these nodes leads.
+        """Wait until one of these nodes is the leader.
 
-        The winner then gets the letter of `first`, so later steps can name it.
+        The winner then swaps letters with `first`. So later steps know the leader's letter, whichever node wins.
         """
         winners: list[str] = []
 
@@ -105,7 +105,7 @@ class Side(ABC):
 
     @abstractmethod
     def wait(self, condition: Callable[[], bool]) -> None:
-        """Let time pass until the condition holds."""
+        """Let time pass until the condition is true."""
 
     @abstractmethod
     def put(self, node: str, key: str, timeout_s: int) -> str:

@@ -100,7 +100,7 @@ def _write_conf(node: EtcdNode, **more: str) -> str:
         "ETCD_INITIAL_ADVERTISE_PEER_URLS": node.peer_url,
         **more,
     }
-    # systemd continues a line after a backslash. So the long list fits on the screen.
+    # Break long lists into lines that fit on the screen. systemd joins lines that end with a backslash.
     text = "".join(f'{name}="{value}"\n' for name, value in settings.items()).replace(",", ",\\\n")
     node.data_dir.with_suffix(".conf").write_text(text)
     return f"```\n{text}```"

@@ -27,7 +27,7 @@ class Room:
         self.open(name)
 
     def open(self, name: str) -> None:
-        """Open "game", a famous mistake or a rule by its name. "" opens the list. Other names raise RaftlabError."""
+        """Open the page `name`: "game", a famous mistake, a rule, or "" for the list. Else raise RaftlabError."""
         if famous := content().famous.get(name):
             self.trial = Trial(famous.variant, famous.title, famous.about)
         elif rule := content().rules.get(name):

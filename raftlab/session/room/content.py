@@ -14,8 +14,8 @@ from raftlab.language import tr
 class Switch(Struct, frozen=True):
     """A switch turns one rule off. Then the search finds a run that breaks the guarantee in `protects`.
 
-    The user can repeat the search with the rule on. `on_limits` changes the limits of this second search, so that
-    enough can happen in it. `on_note` explains this change to the user.
+    The user can repeat the search with the rule on. `on_limits` changes the limits of this second search, for example
+    to allow one more command. `on_note` explains this change to the user.
     """
 
     title: str
@@ -35,10 +35,10 @@ class Famous(Struct, frozen=True):
 
 
 class Experiment(Struct, frozen=True):
-    """Describes a prepared experiment of the game.
+    """Describes a prepared experiment in the game of the secret mistake.
 
-    If the variant `finds` is the secret mistake, the `moves` break a guarantee. If nothing breaks, the player sees
-    `answer`.
+    `finds` names a variant. If that variant is the secret mistake, the `moves` break a guarantee. If nothing breaks,
+    the player sees `answer`.
     """
 
     title: str

@@ -27,7 +27,7 @@ MOVES: Final[dict[str, tuple[str, Callable[[str, str], AnyCommand]]]] = {
     "restart": (tr("Restart {node}"), lambda node, _: Restart(node)),
 }
 _OWN: Final = Experiment(tr("Your own experiment"), tr("You decide everything. Can you make something go wrong?"))
-_LEAVE: Final = Button(tr("Leave"), "", "L")  # With `escape`, one press too many would end the game.
+_LEAVE: Final = Button(tr("Leave"), "", "L")  # The key isn't `escape`: players could press that by accident.
 
 
 def suspects() -> list[str]:
@@ -46,7 +46,7 @@ def moves_of(experiment: Experiment) -> list[tuple[str, AnyCommand]]:
 
 
 class Game:
-    """Runs the game. `secrets` has the name of the secret variant for each round."""
+    """Runs the guessing game. `secrets` has the name of the secret variant for each round."""
 
     run: SecretRun
 
@@ -77,7 +77,7 @@ class Game:
         self.run.player.go(len(self.run.player.show.beats))
 
     def give(self, command: AnyCommand) -> None:
-        """Run a command. After a CommandError, nothing has changed."""
+        """Run a command. If it isn't possible, raise CommandError and leave the run as it was."""
         if self.run.broken:
             raise CommandError(tr("This run has already gone wrong. Undo your last action, or try another experiment."))
         self.run, self._news = SecretRun(self._secret, [*self.run.commands, command]), ""

@@ -87,7 +87,7 @@ def _beat(lane: Lane, sentence: str, reason: str = "") -> Beat:
 
 
 def _working_link(command: AnyCommand) -> str:
-    """Return a sentence that names the only link that works after a partition, or else ""."""
+    """If only one link works after a partition, return a sentence that names this link. Otherwise return ""."""
     for group in command.groups if isinstance(command, Partition) else ():
         if len(group) == 2:
             return tr("Now only the link between {one} and {other} works.", one=group[0], other=group[1])

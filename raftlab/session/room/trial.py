@@ -137,7 +137,7 @@ class Trial:
                 verdict = tr("**You were right.**")
             elif self._guess in VARIANTS[self._variant].breaks:
                 verdict = tr("**Your prediction can happen, too.** This run shows another problem.")
-            else:  # `breaks` is not complete, so the prediction can still be right.
+            else:  # `breaks` doesn't list every possible effect, so the prediction can still be right.
                 verdict = tr("**This run shows something else.** Your prediction might still happen in another run.")
             text = sentences(verdict, symptoms.get(found, ""))
             news = tr("**Why the rule exists:** {why}", why=self._rule.why)

@@ -47,8 +47,8 @@ def years_for(
     """Return the time of each stamp in microseconds since 1970. Guess the years that are missing.
 
     `stamps` and `dated_us` are pairs of a line number and a time. The nearest line in `dated_us` gives the year. If
-    that list is empty, the file's modification time gives the year. A jump back by more than half a year starts a new
-    year.
+    that list is empty, the file's modification time gives the year. If the stamps jump back by more than half a year, a
+    new year has begun.
     """
     if not stamps:
         return []

@@ -24,7 +24,7 @@ _ISO: Final = rb"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:[.,]\d{1,9})?(?:Z|[+-]\d\d:?\d
 _MONTH: Final = rb"(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)"
 _WHO: Final = rb" (?P<who>\S+ [A-Za-z_/(][^\s\[:]*(?:\[\d+\])?): ?"
 _INNER: Final = rb'(?=\{"|\d{4}-\d\d-\d\d |raft\d{4}/|[A-Z]+: \d{4}/|panic: )'
-"""Matches the start of a line of etcd. Very simple prefixes count as envelopes only if this pattern follows."""
+"""Matches the start of a line of etcd. A very simple prefix is removed only if such a start follows it."""
 
 _ENVELOPES: Final = tuple(
     re.compile(pattern)
@@ -60,7 +60,7 @@ Key = tuple[str, ...]
 
 
 class Wrapping(msgspec.Struct, frozen=True):
-    """The writer (`key`) and the time that the prefixes of a line name. `depth` is the number of prefixes."""
+    """The writer (`key`) and the time, as given in the prefixes of a line. `depth` is the number of prefixes."""
 
     key: Key = ()
     stamp: bytes = b""
@@ -154,7 +154,7 @@ def unwrap_journal(fields: dict[str, Any], wrapping: Wrapping) -> tuple[bytes, W
         return None
     micros = str(fields.get("__REALTIME_TIMESTAMP", ""))
     stamp = f"{micros[:-6]}.{micros[-6:]}" if micros.isdecimal() and len(micros) > 6 else ""
-    # These fields together separate etcd from the other programs on the same host.
+    # Together, these fields show which program on which host wrote the line.
     who = [str(fields[each]) for each in ("_HOSTNAME", "CONTAINER_NAME", "SYSLOG_IDENTIFIER", "_PID") if each in fields]
     return text, wrapping.inside(" ".join(who), stamp)
 

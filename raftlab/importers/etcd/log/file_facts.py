@@ -69,7 +69,7 @@ class FileFacts:
         if yearless is None and not whole:
             self.dated_us.append((line, at_us))
         if form == "note" and "cluster ID mismatch" in args[0]:
-            # Here, nodes of two clusters talk to each other. So we must accept files from both clusters.
+            # This warning means that nodes of two clusters talk to each other. So accept the files of both clusters.
             self.names.belongs(self.report.file, "another")
         fact = Fact(self.number, line, at_us, stamp, node, form, args)
         self.said.append(FactLine(fact, wrapping.key, yearless, dict(self.fine) if whole else None, channel))
@@ -96,7 +96,7 @@ class FileFacts:
         return [self._stream(node, lines, silent) for node, lines in by_node.items()]
 
     def _of_one_group(self) -> list[FactLine]:
-        """Return the lines of one Raft group. In Hyperledger Fabric, that is the first file's busiest channel."""
+        """Return the lines of one Raft group. For Hyperledger Fabric, choose the first file's busiest channel."""
         counts: dict[str, int] = {}
         for each in self.said:
             if each.channel:
@@ -125,7 +125,7 @@ class FileFacts:
             each.fact.at_us = at_us
 
     def _stream(self, node: str, lines: list[FactLine], silent: set[Key]) -> Stream:
-        """Return one node's facts as a stream. Raise times that go back, because threads can log out of order."""
+        """Return one node's facts as a stream. Threads can log out of order, so fix times that go back."""
         facts = []
         keys = silent | {each.key for each in lines}
         latest_us, resolution_us = 0, 1_000
@@ -172,10 +172,10 @@ _PROCESS: Final = re.compile(r"\[\d+\]$| \d+$")
 def settle_owners(said: Sequence[tuple[Key, Fact]], names: Names) -> None:
     """Set the node of each fact that has none, if the other lines show the node for certain.
 
-    Only the lines of the Raft library begin with a node's id. We look at each writer (a host or a container) alone. If
-    it has one id, all its lines get that id. If one id follows another, the start of a process separates them. If the
-    ids alternate, only lines with a node's name get an id. A writer without an id gets the id of the other processes of
-    the same program.
+    Only the lines of the Raft library begin with a node's id. We treat each writer (a host or a container) separately.
+    If it has one id, all its lines get that id. If its id changes, we place the change at the start of a process. If
+    the ids alternate, only lines with a node's name get an id. A writer without an id gets the id of the other
+    processes of the same program.
     """
     by_writer: dict[Key, list[Fact]] = {}
     for key, fact in said:
@@ -199,7 +199,7 @@ def settle_owners(said: Sequence[tuple[Key, Fact]], names: Names) -> None:
 
 
 def _id_by_name(fact: Fact, names: Names) -> str:
-    """Return the id of the node that a line about a process's start or end names, or ""."""
+    """If a line about a process's start or end has a node's name, return that node's id. Otherwise return ""."""
     return names.bearer(fact.args[0]) if fact.args and fact.form in ("process_started", "process_ended") else ""
 
 

@@ -107,7 +107,7 @@ class _Reader:
         return NOT_ETCDS
 
     def _wrapped_or_object(self, number: int, line: bytes, wrapping: Wrapping) -> tuple[bytes, Wrapping] | str | None:
-        """If the line is JSON from docker or journald, unwrap it. Otherwise read it, and return any skip reason."""
+        """If the line is JSON from docker or journald, unwrap it. Otherwise read it, or say why it is skipped."""
         if line.startswith(ZAP_START):
             if not line.rstrip().endswith(b"}"):
                 return INCOMPLETE

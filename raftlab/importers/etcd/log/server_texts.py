@@ -1,6 +1,6 @@
 """The log messages of etcd that don't come from its Raft library, for both loggers: zap and capnslog.
 
-Each warning and error becomes a note, unless it matches NOISE. Common messages of capnslog get the wording of zap.
+Each warning and error becomes a note, unless it matches NOISE. We reword common capnslog messages to match zap's.
 """
 
 # not for people: these are the words of etcd
@@ -35,7 +35,7 @@ ZAP_NOTES: Final[dict[str, tuple[str, ...]]] = {
     "changed a password of a user": ("user-name",),
     "revoked a permission on range": ("role-name",),
 }  # fmt: skip
-"""Maps each message that becomes a note to the fields that the note shows. etcd 3.4 swaps `clock-drift` and `rtt`."""
+"""These messages become notes, which show the listed fields. etcd 3.4 swaps `clock-drift` and `rtt`."""
 
 NOISE: Final = re.compile(
     r"simple token is not|(?:established|closed|stopped|started|lost)(?: the| an existing)? TCP streaming|request stats"
@@ -65,7 +65,7 @@ ZAP_TEXTS: Final = (
     "Applying entry",
     *ZAP_NOTES,
 )
-"""We read these messages at every log level, in addition to the messages of the Raft library."""
+"""Besides the messages of the Raft library, we read these messages, whatever their log level is."""
 
 
 class Text(NamedTuple):

@@ -57,7 +57,7 @@ RAFT_MATTERS: Final = re.compile(LINE_STARTS)
 _SERVER: Final = b"|".join(text.pattern.encode() for text in TEXTS)
 CAPNSLOG_MATTERS: Final = re.compile(rb"raft: (?:" + LINE_STARTS + rb")|(?P<server>[\w/.-]+: (?:" + _SERVER + rb"))")
 BARE_MATTERS: Final = re.compile(rb"(?P<server>" + _SERVER + rb")|" + LINE_STARTS)
-"""Finds the important messages in lines without a time and a level. capnslog sends such lines to journald."""
+"""Finds the important messages in lines that have no time and no level. capnslog sends such lines to journald."""
 
 _ETCDS: Final = re.compile(
     rb"(?:etcdmain|etcdserver|embed|rafthttp|mvcc|store|wal|snap|auth|lease|compactor|pkg|discovery|proxy|client)[/:]"
@@ -96,6 +96,6 @@ def is_etcds(line: bytes) -> bool:
 
 
 def _is_bare(line: bytes) -> bool:
-    """Return whether a line without a time and a level is a known message of Raft with a node's id."""
+    """Return whether a line that has no time and no level is a known Raft message and contains a node's id."""
     found = form_of(line.decode("utf-8", "replace").rstrip()) if BARE_MATTERS.match(line) else None
     return found is not None and found[0] not in ("unknown", "note", "no_state") and len(found[1]) >= _ID_DIGITS

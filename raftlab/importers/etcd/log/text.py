@@ -56,7 +56,7 @@ def take_bare(facts: FileFacts, number: int, line: bytes, wrapping: Wrapping) ->
 
 
 def _own_time(facts: FileFacts, wrapping: Wrapping) -> str:
-    """Return a time stamp for a panic line: that of the line before, or "" if `wrapping` has a time."""
+    """Return the previous line's time stamp, for use in a panic line. Return "" if `wrapping` has a time."""
     if wrapping.stamp:
         return ""
     fine = facts.fine.get(wrapping.key)

@@ -113,7 +113,7 @@ def _server(say: _ZapLine, text: str) -> str | None:
         case "server error" if _LEFT in say.text("error"):
             return say("removed_itself", ())
         case "request stats" if re.search("KV/(Put|Txn|Delete)", say.text("response type")):
-            took = say.text("time spent")  # Less than 1 s is common in a healthy cluster.
+            took = say.text("time spent")  # Keep only requests that took 1 s or more: faster ones are normal.
             return say("note", (f"request stats (time spent: {took})",)) if re.search(r"\ds$", took) else NOT_RAFT
         case _ if text in ZAP_NOTES:
             return say("note", (_with_fields(text, say.fields),))

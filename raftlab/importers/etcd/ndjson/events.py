@@ -94,8 +94,8 @@ class Line(Struct, eq=False):
 def link(streams: Iterable[list[Line]]) -> None:
     """Pair each received message with a sent message that has the same content.
 
-    Many heartbeats look the same, and some are lost. So we go backwards through the arrivals. Each arrival gets the
-    latest earlier sending that has no partner yet.
+    Many heartbeats look the same, and some are lost. So we go backwards through the arrivals. For each arrival, we
+    choose the last unpaired sending before it.
     """
     sendings: dict[Wire, list[Line]] = {}
     receipts: dict[Wire, list[Line]] = {}
@@ -201,7 +201,7 @@ class TracedNode(KnownNode):
             self.log.append(entry)
 
     def _observe_log(self, line: Line) -> None:
-        """Emit a change of the log's length that no message explains."""
+        """If the log's length has changed and no message explains why, emit the change."""
         if not self.log and not self.has_gap and line.state.term == 1 and line.state.commit == line.log:
             for index in range(1, line.log + 1):  # A new cluster starts with one entry of term 1 for each node.
                 self._append(Entry(index, 1, "config"))

@@ -35,7 +35,7 @@ def poll_error(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 
 def poll(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """Emit the changes that the answer to a poll shows. Skip an answer that is older than the known state."""
+    """Emit the changes that a polled node reports. Skip an answer that is older than the known state."""
     answer: Poll = fact.payload
     observer = _observer(builder)
     logged = member.id in observer.logged
@@ -78,7 +78,7 @@ def _rank(role: Role) -> int:
 
 
 def _show_role(observer: Observer, member: Member, status: RaftStatus) -> None:
-    """Emit the term, role, leader and vote of a node without a log file."""
+    """Emit the term, role, leader and vote of a node whose log file we don't have."""
     builder, state = observer.builder, observer.state(member)
     role = ROLES[status.role.removeprefix("State")]
     said = {
@@ -111,7 +111,7 @@ def _vote(observer: Observer, member: Member, status: RaftStatus) -> None:
 
 
 def _indices(observer: Observer, member: Member, status: RaftStatus) -> None:
-    """Emit the commit index and the applied index. They can fall only if polls are the only source."""
+    """Emit the commit index and the applied index. Accept lower values only if polls are our only source."""
     state = observer.state(member)
     alone = member.id not in observer.logged and not observer.is_wired
     commit, applied = state.commit_index, state.last_applied

@@ -28,7 +28,7 @@ def link_causes(records: Sequence[Fact], others: Sequence[Fact]) -> None:
 
 
 def _leaders(records: Sequence[Fact], others: Sequence[Fact]) -> dict[int, str]:
-    """Return each term's leader. Use the log files if they name it, and otherwise the most votes in the WALs."""
+    """Return each term's leader. If no log file names the leader, choose the node with the most votes in the WALs."""
     votes = {(state.term, state.vote, it.node) for it in records if (state := it.payload.state) and state.vote}
     leaders: dict[int, str] = {}
     for (term, vote), _ in Counter((term, vote) for term, vote, _ in sorted(votes) if vote != "0").most_common():
@@ -42,7 +42,7 @@ def _leaders(records: Sequence[Fact], others: Sequence[Fact]) -> dict[int, str]:
 
 
 def _link_entries(records: Sequence[Fact], others: Sequence[Fact], leaders: dict[int, str]) -> None:
-    """Make each entry come after the leader's copy, and after the first captured message with this entry."""
+    """Put each entry after the same entry in the leader's WAL, and after the first captured message that has it."""
     entries = [(fact, fact.payload.entry) for fact in records if isinstance(fact.payload, Stored)]
     created = {(entry.term, entry.index): fact for fact, entry in entries if leaders.get(entry.term) == fact.node}
     carried: dict[tuple[str, int, int], Fact] = {}

@@ -68,7 +68,7 @@ def _commit(builder: Builder, member: Member, hard: HardState) -> None:
     ) and not builder.sees_log(member):
         member.known["commit"], member.tail_known = hard.commit, True
         member.emit(e.CommitAdvanced, index=hard.commit)
-    if not member.logged:  # A log file is better: it has the time of each configuration.
+    if not member.logged:  # Prefer a log file: unlike a WAL, it says when each configuration began.
         for index, config in hard.configs:
             member.emit(e.ConfigChanged, config=builder.names.named(config), index=index)
 
@@ -92,5 +92,5 @@ def _snapshot(builder: Builder, member: Member, mark: SnapshotMark) -> None:
         member.known["commit"] = max(mark.index, member.known.get("commit", 0))
         config = UNKNOWN if mark.config is None or member.logged else builder.names.named(mark.config)
         member.emit(e.SnapshotInstalled, index=mark.index, term=mark.term, config=config)
-    else:  # The older entries stay in the WAL, so they stay in the log.
+    else:  # The older entries stay in the WAL, so the trace keeps them, too.
         member.emit(e.SnapshotTaken, index=mark.index, term=mark.term, compacted_index=0, compacted_term=0)

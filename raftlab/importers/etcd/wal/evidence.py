@@ -1,4 +1,4 @@
-"""Find out from messages, polls and log files when a node reached a term, an entry or a commit index."""
+"""Use messages, polls and log files to find the time when a node reached a term, an entry or a commit index."""
 
 from bisect import bisect_left
 from collections.abc import Sequence
@@ -24,8 +24,8 @@ class Rising:
 class Evidence:
     """Shows when one node's state changed. It needs facts that are sorted by time.
 
-    `commits` has samples of the node's commit index. `ends` has samples of its last index, for each term that it leads.
-    `elected_us` says when a log file first names the leader of each term.
+    `commits` has samples of the node's commit index. `ends` has samples of its last index, for each term in which it is
+    the leader. `elected_us` says when a log file first names the leader of each term.
     """
 
     def __init__(self, facts: Sequence[Fact], node: str) -> None:

@@ -138,7 +138,7 @@ class Frames:
             kind, crc, data = integer(fields, 1), integer(fields, 2), octets(fields, 3)
         except ValueError as error:
             raise self.damage(str(error), looks_torn=self._has_zero_sector(frame)) from None
-        # A CRC record repeats the checksum so far. If a segment is missing before it, we accept any value.
+        # A CRC record repeats the checksum so far. After a missing segment, we can't check that checksum.
         expected = self._crc if kind == CRC else self._extend(self._crc or 0, data)
         if crc >> 32 or expected not in (None, crc):
             is_last = not any(file.read(8))
@@ -153,7 +153,7 @@ class Frames:
 
 
 def _chunks(file: BinaryIO, count: int) -> Iterator[bytes]:
-    """Yield up to `count` bytes in pieces, so that a wrong length doesn't reserve memory."""
+    """Yield up to `count` bytes in pieces, so that a damaged, huge `count` doesn't use up the memory."""
     while count and (chunk := file.read(min(count, _CHUNK_BYTES))):
         count -= len(chunk)
         yield chunk

@@ -87,7 +87,7 @@ class Landmarks:
     def at_term(self, term: int, start: int) -> int:
         """Return the first position in `term`, from `start` on.
 
-        If the file skips that term, return the position before the higher term. Otherwise fall back to `start`.
+        If the file skips `term`, return the position before the next term. If it ends before `term`, return `start`.
         """
         for place in range(max(start, 0), len(self.terms)):
             if self.terms[place] >= term:
@@ -95,7 +95,7 @@ class Landmarks:
         return start
 
     def end_of_term(self, place: int) -> int:
-        """Return the next position with another term or process than `place`. If there is none, return the length."""
+        """Return the first position after `place` where the term or the process changes, or else `len(facts)`."""
         for after in range(place + 1, len(self.terms)):
             if (self.terms[after], self.process[after]) != (self.terms[place], self.process[place]):
                 return after

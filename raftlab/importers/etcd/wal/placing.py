@@ -1,7 +1,7 @@
-"""Give each record of a WAL a time from the other files, because a WAL has no times.
+"""A WAL has no times. Use the other files to find a time for each of its records.
 
-Each record gets the earliest possible time, so the real time can be later. Commits are an exception. If no poll and no
-line shows their time, they appear at the end of their term.
+Each record gets the earliest possible time, so the real time can be later. Commits are an exception. If no poll or line
+shows the time of a commit, we put it at the end of its term.
 """
 
 from collections.abc import Sequence
@@ -19,7 +19,7 @@ from raftlab.importers.imported import FileReport
 from raftlab.language import tr
 
 _PASSES: Final = 8
-"""We compute the times at most this often. One pass is not enough, because one WAL's times depend on other WALs."""
+"""The maximum number of passes over the WALs. One is not enough, because a WAL's times depend on other WALs."""
 
 _LOGGED: Final = frozenset({"new_raft", "became_follower", "became_candidate", "became_leader", "config"})
 _OF_OTHERS: Final = frozenset({"note", "removed", "no_state", "unknown", "wire", "poll", "poll_error"})
@@ -146,7 +146,7 @@ class _Wal:
         streams[:] = [[each for fact in facts for each in groups.get(fact, (fact,))] for facts in streams]
 
     def _delay_commits(self) -> None:
-        """Delay each record that only raises the commit index, until its term or its process ends."""
+        """If a record only raises the commit index, move it to the end of its term or its process."""
         begun_us = {it.payload.state.term: it.at_us for it in reversed(self.records) if it.payload.state}
         ended_us = {term: begun_us[higher] for term, higher in pairwise(sorted(begun_us))}
         order: dict[Fact, tuple[int, bool]] = {}

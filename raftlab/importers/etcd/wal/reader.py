@@ -36,7 +36,7 @@ def gather(
 ) -> list[Stream]:
     """Return the facts of one WAL. `number` is its index among all files.
 
-    If nothing can be read, raise TraceError. If the WAL was only found in a folder, report it as skipped instead.
+    If the WAL is unreadable, raise TraceError. If the user named only a folder around it, skip it instead.
     """
     reading = Reading(number, report, names)
     if purged := sequence_of(source.segments[0]):

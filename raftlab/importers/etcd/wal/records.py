@@ -1,7 +1,7 @@
 """Turn the records of a WAL into facts.
 
-etcd saves new entries before it saves the new term. So we copy the term and the vote to the first such entry. In the
-trace, the term then rises before the entry appears.
+etcd saves new entries before it saves the new term. So we copy the term and the vote to the first entry of that term.
+In the trace, the term then rises before the entry appears.
 """
 
 from __future__ import annotations
@@ -187,7 +187,7 @@ class Reading:
             self._add(record, HardState(state.term, commit, self._applied(commit), state=state))
 
     def _applied(self, commit: int) -> tuple[tuple[int, Config], ...]:
-        """Return (index, configuration) for each membership change that `commit` newly commits."""
+        """Return (index, configuration) for each membership change up to `commit` that wasn't committed before."""
         applied = []
         for index in sorted(index for index in self._changes if index <= commit):
             change = self._changes.pop(index)

@@ -44,8 +44,8 @@ class Observer:
     """Tracks what captured messages and polls show about the nodes.
 
     `logged` has the nodes with a log file, and `peers` the nodes in the messages. `elected` has the (id, term) of each
-    leader from log files, and `led` of each other leader. `heard` says when a leader last got each node's answer.
-    `silent` has the errors of failed polls. `ends_polled` has the leaders whose last index comes from a poll.
+    leader from log files, and `led` has those of the other leaders. `heard` says when a leader last got each node's
+    answer. `silent` has the errors of failed polls. `ends_polled` has the leaders whose last index comes from a poll.
     """
 
     def __init__(self, builder: Builder, facts: Sequence[Fact]) -> None:
@@ -70,7 +70,7 @@ class Observer:
         self.replicas = Replicas(self, wires, {(entry.index, entry.term): entry for entry in stored})
 
     def _look_through(self, wires: Iterable[Fact]) -> int:
-        """Find the nodes, and each leader's last message before a pause. Return the heartbeat interval in µs."""
+        """Find the nodes, and where each leader stops sending for a while. Return the heartbeat interval in µs."""
         last: dict[tuple[str, str], int] = {}
         gaps = []
         ordered = sorted(wires, key=attrgetter("at_us"))
@@ -90,7 +90,7 @@ class Observer:
                     self._last_words.add(id(before))
                 spoke[fact.node] = fact
         if ordered:
-            # A leader also pauses if its last message comes long before the end of the capture.
+            # A leader has also stopped sending if its last message comes long before the end of the capture.
             end_us = ordered[-1].at_us
             self._last_words |= {id(it) for it in spoke.values() if end_us - it.at_us > 2 * heartbeat_us}
         return heartbeat_us
@@ -149,7 +149,7 @@ class Observer:
                 self.hear(member, sender.id)
 
     def receive_later(self, member: Member, fact: Fact, receipt: int) -> None:
-        """Delay the effects of a logged arrival until the node's next line has shown its new role."""
+        """Delay the effects of a message that a log line reports, until the node's next line has shown its new role."""
         if fact.sending is not None and isinstance(fact.sending.payload, Wire):
             self._later[member.id] = fact, fact.sending, receipt
 
@@ -178,7 +178,7 @@ class Observer:
             self._due[leader.id] = max(oldest + 5 * self.heartbeat_us, self._due.get(leader.id, 0))
 
     def forget(self, until_us: int) -> None:
-        """Mark as unknown the state of each node that has been silent for too long."""
+        """If a node has been silent for too long, mark its state as unknown."""
         if until_us <= self._next_due:
             return
         for identifier, due in sorted(self._due.items(), key=lambda each: (each[1], each[0])):

@@ -1,4 +1,4 @@
-"""Match captured messages with the lines of the log files about the same messages.
+"""Match each captured message with the log lines that report it.
 
 A line gets the matching message that is nearest in time. For a vote message that occurs only once, time doesn't matter.
 """
@@ -26,7 +26,7 @@ EARLIER_US: Final = 2_000_000
 SLACK_US: Final = 3_000
 """Time stamps from one machine can be out of order by this much, because several threads write them."""
 LATER_US: Final = 1_050_000
-"""A capture can seem this much too early or too late, because some log files have only whole seconds."""
+"""A captured message can seem early or late by this much, because some log files have only whole seconds."""
 
 _ONCE_A_TERM: Final = frozenset({"MsgVote", "MsgVoteResp"})
 _ROLES: Final = frozenset({"became_follower", "became_candidate", "became_pre_candidate", "became_leader"})
@@ -35,7 +35,7 @@ Passing = dict["Key", list["Fact"]]
 
 
 def settle_names(streams: Iterable[Stream], names: Names) -> None:
-    """Replace names by ids in messages and polls."""
+    """In messages and polls, replace each node's name with its id."""
     for stream in streams:
         for fact in stream.facts:
             if fact.form in OF_OBSERVERS:
@@ -143,7 +143,7 @@ def _fits(line: Fact, passed: Fact) -> bool:
 
 
 def _wait_for_terms(wires: Iterable[Fact], logs: Iterable[Fact]) -> None:
-    """Put each message after the line in which its sender reaches the term, or becomes its leader."""
+    """Put each message after the line in which its sender reaches the message's term, or wins that term."""
     reached: dict[tuple[str, str], Fact] = {}
     elected: dict[tuple[str, str], Fact] = {}
     for fact in logs:

@@ -117,7 +117,7 @@ def message_of(wire: Wire, names: Names, entries: tuple[Entry, ...]) -> AnyMessa
         term = max(0, term - 1)
     return etcd_message.message_of(
         wire.type, term, wire.index, wire.log_term, entries=entries, commit=wire.commit, rejected=wire.reject,
-        hint=hint if wire.log_term else min(wire.index, hint + 1),  # From etcd 3.5 on, the hint has a term.
+        hint=hint if wire.log_term else min(wire.index, hint + 1),  # Only etcd 3.5 and later send `log_term`.
         context=wire.context, snapshot=_snapshot(wire, names) if wire.type == "MsgSnap" else None,
     )  # fmt: skip
 
@@ -171,7 +171,7 @@ def gather(
             links.setdefault((wire.src or wire.sender, wire.dst or wire.to, wire.chan), []).append(fact)
     for facts in links.values():
         for fact in facts:
-            # Sometimes only a later line has the id.
+            # Replace names with ids only now, because a node's id can first appear in a later line.
             fact.node, fact.args = ids.get(fact.node, fact.node), (ids.get(fact.args[0], fact.args[0]),)
     return [Stream(facts, clock=CLOCK, resolution_us=1) for facts in links.values()]
 

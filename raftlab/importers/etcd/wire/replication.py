@@ -1,7 +1,7 @@
 """Find the entries, conflicts, commit indices and progress that captured messages show.
 
-A leader has the entries that it sends. A follower stores them if it has the previous entry. If that is unknown, we wait
-for the follower's answer. In etcd, term 1 has no leader: a new cluster starts with the entries of this term.
+A leader has the entries that it sends. A follower stores them if it has the previous entry. If we don't know whether it
+has that entry, we wait for its answer. In etcd, term 1 has no leader: a new cluster starts with entries of term 1.
 """
 
 from __future__ import annotations
@@ -82,7 +82,7 @@ class Replicas:
     # --- the follower ------------------------------------------------------------------------------------------
 
     def takes_entries(self, member: Member, leader: Member, wire: Wire, receipt: int) -> None:
-        """Store the entries of a MsgApp if the follower accepts them. If that is unknown, wait for its answer."""
+        """Store the entries of a MsgApp if the follower accepts them. If we can't tell yet, wait for its answer."""
         state = self.observer.state(member)
         now, commit = state.current_term, state.commit_index
         if now is UNKNOWN or now > wire.term:
@@ -182,7 +182,7 @@ class Replicas:
             self._commit(member, commit, cause)
 
     def conflict(self, member: Member, index: int, term: int, cause: int | None) -> str | None:
-        """Delete entries after a log line reports a conflict, unless the messages have already shown it."""
+        """Delete the entries that a log line reports as conflicting, unless the messages already showed this."""
         log = self.observer.state(member).log
         held = log.entry(index)
         if (held is not None and held.term != term) or (log.last_index is not UNKNOWN and log.last_index < index):
@@ -198,7 +198,7 @@ class Replicas:
     # --- both --------------------------------------------------------------------------------------------------
 
     def fill(self, member: Member, index: int) -> None:
-        """Give an empty log the entries of term 1 up to `index`."""
+        """If the node's log is empty, fill it up to `index` with entries of term 1."""
         state = self.observer.state(member)
         log = state.log
         begun = len(log) or log.snapshot_index or log.last_index not in (UNKNOWN, 0, index)

@@ -1,6 +1,6 @@
-"""Use captured messages to find the terms, votes and leaders of nodes without a log file.
+"""Use captured messages to find the terms, votes and leaders of nodes whose log files we don't have.
 
-If a message has a lower term than its sender has now, the message is old and shows nothing new.
+If a message's term is lower than its sender's current term, the message is old and shows nothing new.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ def show_sender(observer: Observer, sender: Member, to: Member, wire: Wire) -> i
         case "MsgAppResp" if wire.index or wire.reject:
             return follow(observer, sender, to, term, None)
         case "MsgAppResp":
-            # An answer without an index can be for an old leader, to tell it about the higher term.
+            # The receiver may not be the leader: an answer without an index can tell an old leader the higher term.
             at_term(observer, sender, term, None)
         case kind if kind in BY_LEADER:
             return lead(observer, sender, term)
@@ -49,7 +49,7 @@ def show_sender(observer: Observer, sender: Member, to: Member, wire: Wire) -> i
 
 
 def at_term(observer: Observer, member: Member, term: int, cause: int | None) -> bool:
-    """Move the node to this term, as a follower if the term is new. Return False if the node has a higher term."""
+    """Move the node to this term. In a new term, it becomes a follower. Return False if its own term is higher."""
     state = observer.state(member)
     now = state.current_term
     if now is UNKNOWN:
@@ -99,7 +99,7 @@ def _voted(observer: Observer, member: Member, to: Member, term: int) -> int | N
         return None
     state = observer.state(member)
     if state.role is UNKNOWN:
-        # Only a follower without a leader votes for another node.
+        # The node votes for another node, so it must be a follower that has no leader.
         member.emit(e.NodeObserved, role=FOLLOWER, leader=None)
     if state.voted_for == to.name:
         return None
@@ -116,7 +116,7 @@ def _refused(observer: Observer, member: Member, to: Member, term: int, pre: boo
 
 
 def lead(observer: Observer, member: Member, term: int) -> int | None:
-    """Emit that the node leads this term. Return the position of BecameLeader, or None if that is not new."""
+    """Emit that the node leads this term. Return the position of BecameLeader, or None if the event isn't needed."""
     state = observer.state(member)
     now, role = state.current_term, state.role
     if now is not UNKNOWN and now > term:
