@@ -39,7 +39,7 @@ _ABOUT_REMOVALS: Final = (
     "needed-voter-removed",
 )
 _NO_FAILED_STARTS: Final = ("down", "started", "leads")
-"""Trouble that begins with one of these events is about a stop or a restore. New flags are normal then."""
+"""Trouble that begins with one of these events is about a stop or a restore. New flags are normal in both cases."""
 _NEED_NO_FLAG: Final = ("rolling-restart", "forced-new-cluster")
 """These kinds of trouble already have an explanation, so the advice doesn't suspect a new flag."""
 _RIGHT_AFTER: Final = 60 * SECOND
@@ -126,7 +126,7 @@ def diagnose(
     repeated: dict[tuple[object, ...], list[Case]] = {}
     for case in find_cases(history):
         repeated.setdefault((case.kind, *case.nodes, case.values.get(kinds()[case.kind].each)), []).append(case)
-        # After a failed join, the node's lines have another ID than the one that the leader added.
+        # A node that fails to join never logs the ID that the leader added. So don't report this ID as missing.
         writer.missing = [it for it in writer.missing if it != case.values.get("unused_id")]
     alike: dict[object, list[list[Case]]] = {}
     for key, cases in repeated.items():
@@ -266,7 +266,7 @@ class _Writer:
             again = tr("This happened {count:,} times, first at {time}.")
             first_us = min(it.first.at_us if kind.sign == "higher-term" else it.start_us for it in cases)
             effect = sentences(effect, again.format(count=len(cases), time=self._time(first_us)))
-        # Users copy commands into a shell, so only harmless words from the log file can go into a command.
+        # Users copy commands into a shell. So we put a word from a log file into a command only if it is harmless.
         words = {key: it if re.fullmatch(r"[\w./:@-]+", str(it)) else key.upper() for key, it in values.items()}
         actions = tuple(
             Action(text, fill(it.command, words), fill(it.reason, values))
@@ -327,7 +327,7 @@ class _Writer:
         return changes[:1] if kind.symptom else []
 
     def _has_just_started(self, start: Sign, at_us: int) -> bool:
-        """Return whether the node started in the minute before `at_us`, and logged no signal or fatal error since."""
+        """Return whether the node started in the minute before `at_us`, with no signal or fatal error after that."""
         if start.at_us < at_us - _RIGHT_AFTER:
             return False
         lines = self.history.all("line", start.node, start.at_us, at_us - MOMENT)
@@ -394,7 +394,7 @@ class _Writer:
 
     def surely_missing(self) -> tuple[str, ...]:
         """Return the voters that have no lines in the files."""
-        # A node without a name, or with only an address, can be one of the missing voters.
+        # If a file's node has no name, or only an address, it may be a voter that seems to be missing.
         if any(it.startswith(UNNAMED) or (":" in it and it not in self.history.voters()) for it in self.history.files):
             return ()
         # If raftlab knows only the ID of a voter, the file of any unknown node can belong to this voter.

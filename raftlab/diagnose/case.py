@@ -73,7 +73,7 @@ class Case:
         return next((it for it in reversed(signs) if _FAILED_AT_A_PLACE.search(it.values["text"][:500])), None)
 
     def _mark_restart(self) -> None:
-        """Add the node's stop and start just before the trouble to `marks`.
+        """If the node restarted just before the trouble, add its stop and its start to `marks`.
 
         After a fatal error, also add a later start that worked, as "back".
         """
@@ -82,7 +82,7 @@ class Case:
         if stop:
             self.mark("stop", None if stop.values["how"] == "fatal" else stop)
             self.mark("start", history.last("started", self.node, stop.at_us, at_us))
-            # A start that fails early logs only its flags.
+            # If a start fails early, the node logs only its flags.
             self.mark("attempt", self.marks.get("start") or history.last("flags", self.node, stop.at_us, at_us))
         for start in history.all("started", self.node, self.last.at_us + 1) if self.values.get("fatal") else ():
             end = history.first("down", self.node, start.at_us, start.at_us + _AFTER_A_START)

@@ -55,7 +55,7 @@ _INCLUDES: Final = {
     "own-certificate": "no-majority",
     "trusts-nobody": "no-majority",
 }
-"""If the main finding has the kind on the left, the kind on the right says nothing new about the same nodes."""
+"""If the main finding's kind is a key here, the kind in its value says nothing new about the same nodes."""
 
 
 def find_cases(history: History) -> list[Case]:
@@ -65,7 +65,7 @@ def find_cases(history: History) -> list[Case]:
         signs = history.all(kind.sign or name)
         causes = [it for it in found if {"any", "node", it.kind} & set(kind.unless)]
         if name == "many-elections" and history.never_has_a_leader():
-            causes = []  # No fault can hide this trouble.
+            causes = []  # If no node ever leads, we report this even if a fault could explain it.
         about = zip(_subjects(kind, signs, history), signs, strict=True)
         for node, group in _groups(kind, _unexplained(kind, about, causes)):
             if len(group) < kind.least or (found and name in kind.unless and _repeats(found[-1], name, group[0])):
@@ -136,7 +136,7 @@ def _covers(stall: Case, search: Case) -> bool:
     if stall.kind == "slow-disk":
         times = search.start_us, (search.start_us + search.end_us) // 2
         return all(any(it.start_us - SECOND <= at <= it.end_us + SECOND for it in stall.signs) for at in times)
-    # Only a timeout shows a follower's pause, so the pause seems to begin late.
+    # Only a timeout shows a follower's pause, so the pause seems to begin later than it really did.
     late_us = OLD_NEWS if stall.kind == "paused-follower" else SECOND
     return stall.start_us - late_us <= search.start_us <= stall.end_us
 
@@ -182,7 +182,7 @@ def _matters_more(other: Case, case: Case) -> bool:
     For example, `case` can be only a part of `other`, or a restart that is over.
     """
     if other.kind == "many-elections" and other.history.never_has_a_leader():
-        # A majority runs in spite of this crash, or the elections go on failing long after this fault.
+        # The failed elections matter more than a crash, and more than a fault that ended long before they did.
         is_over_early = "back" in case.marks and 2 * case.end_us < other.start_us + other.end_us
         return case.kind == "crashed" or is_over_early
     if case.kind in _RESTARTS and case.node in other.values.get("also", ()):
@@ -203,7 +203,7 @@ def _matters_more(other: Case, case: Case) -> bool:
 def _joined(cases: list[Case]) -> list[Case]:
     """Merge the cases in which several nodes have the same trouble.
 
-    This must happen late, because a merged case is longer and would hide other trouble.
+    Call this only after all cases are found, because a merged case lasts longer and would hide other trouble.
     """
     rows: list[list[Case]] = []
     for case in cases:
@@ -291,7 +291,7 @@ def _explains(cause: Case, kind: Kind, node: str, sign: Sign) -> bool:
     if _is_minor(cause) and not (is_about or kind.minor):
         return False
     if sign.name == "down" and cause.kind not in kind.unless and "stop" not in kinds()[cause.kind].steps:
-        return False  # This cause can't end a process. A slow disk is an example.
+        return False  # Some causes, such as a slow disk, can't end a process.
     if sign is cause.marks.get("stop"):
         return True
     after_us = _AFTER_EFFECTS.get(sign.name, 3 * SECOND)
@@ -304,7 +304,7 @@ def _subjects(kind: Kind, signs: list[Sign], history: History) -> list[str]:
     """Return for each event in `signs` the node that has the trouble, or "" for the whole cluster."""
     if kind.about != "odd-one":
         return [{"node": it.node, "peer": it.peer, "cluster": ""}[kind.about] for it in signs]
-    # Both ends of a connection log errors. If a node logs errors about a majority, this node has the trouble.
+    # Both ends of a connection log errors. A node that logs errors about most nodes has the trouble itself.
     peers = defaultdict(set)
     for sign in signs:
         peers[sign.node].add(sign.peer)

@@ -105,8 +105,8 @@ def _of_settings(history: History, since_us: int, end_us: int) -> Iterator[Chang
 def _settings(history: History, end_us: int) -> dict[tuple[str, bool], dict[str, list[Sign]]]:
     """Return the values of each flag on each node, with one event for each start of the node.
 
-    The key is the flag, and whether its value is a URL. One log format of etcd prints a URL where the other prints a
-    host.
+    The key is the flag, and whether its value is a URL.
+    The reason is that etcd logs the same setting as a URL in one log format, and as a host in the other.
     """
     found: dict[tuple[str, bool], dict[str, list[Sign]]] = defaultdict(lambda: defaultdict(list))
     signs = history.all("setting", end_us=end_us)

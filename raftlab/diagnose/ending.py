@@ -83,7 +83,7 @@ def _has_rival(history: History, leader: str) -> bool:
 
 
 def _is_replaced(history: History, node: str) -> bool:
-    """Return whether another cluster answers at the address of a stopped node in the last seconds."""
+    """Return whether, at the end of the files, another cluster answers at the address of a stopped node."""
     stop = history.last("down", node)
     answers = history.all("other-cluster", "", history.end_us - 3 * SECOND)
     return any(stop and it.peer == node and it.at_us > stop.at_us + SECOND for it in answers)

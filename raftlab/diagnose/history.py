@@ -139,7 +139,7 @@ class History:
         return {node for node, it in starts.items() if not it or self.first("removed-still-running", node, it.at_us)}
 
     def never_has_a_leader(self) -> bool:
-        """Whether no node ever leads. Only a simulation can show this: log files can begin too late."""
+        """Return whether no node ever leads. Only a simulation can show this, because log files can miss a leader."""
         return self.simulated and not self.first("new-leader")
 
     def lone_leaders(self) -> list[Sign]:
@@ -174,7 +174,10 @@ class History:
         return found
 
     def _is_elected_after_wipe(self, follows: Sign, before: Sign) -> bool:
-        """Return whether the follower lost its data and then voted for this leader. In that case, terms can repeat."""
+        """Return whether the follower lost its data and then voted for this leader.
+
+        If so, a term can have two leaders.
+        """
         wiped = self.last("wiped", follows.node, before.at_us + 1, follows.at_us)
         vote = self.last("voted", follows.node, wiped.at_us, follows.at_us) if wiped else None
         return bool(vote and (vote.peer, vote.values.get("term")) == (follows.peer, follows.values.get("term")))
@@ -215,7 +218,8 @@ class History:
     def _missed_at_a_start(self, node: str) -> Sign | None:
         """Return an event in which another node restarts and finds this node's port closed, or None.
 
-        If all nodes lose power together, no node logs a broken connection. Then only this event shows the stop.
+        If all nodes lose power together, no node logs a broken connection.
+        So only this event shows that the node has stopped.
         """
         for start in self.all("restarted", start_us=self.last_us[node] + SECOND):
             for sign in self.all("unreachable", start.node, start.at_us, start.at_us + OLD_NEWS):
@@ -333,7 +337,7 @@ def _without_removed(signs: list[Sign]) -> list[Sign]:
 
 
 def _renamed(timeline: Timeline, signs: list[Sign]) -> list[Sign]:
-    """Give a node its old name if its log file continues with a new ID. Give a node without a name its file's name."""
+    """Give a node its old name if its log file continues with a new ID. Name an unnamed node after its file."""
     last = {it.node: it.position for it in signs if it.name not in _NO_PROOF_OF_LIFE}
     names: dict[str, str] = {}
     writers: dict[str, str] = {}

@@ -48,7 +48,8 @@ def periods(history: History, findings: Sequence[Finding], end_us: int) -> list[
     between = list(_between(leads, history.end_us))
     for lead in leads if any(it.kind == "all-ended" for it in findings) else ():
         down = history.first("down", lead.node, lead.to_us, lead.to_us + MOMENT)
-        if down and "unseen" in down.values:  # The files don't show how long this node led after the last log line.
+        if down and "unseen" in down.values:
+            # The files don't show how long this node stayed the leader after its last log line.
             lines = (history.last("line", it, lead.from_us, lead.to_us - MOMENT) for it in history.files)
             lead.to_us = max((it.at_us for it in lines if it), default=lead.to_us)
     return [*leads, *between, *cuts, *_stops(history, end_us), *_pauses(history, findings), *_lost(history.signs)]
@@ -123,7 +124,8 @@ def _lost(signs: list[Sign]) -> Iterator[Period]:
         if before := asking.pop(sign.node, None):
             won_pre_vote = "real" in sign.values and "real" not in before.values
             if sign.peer != sign.node and not won_pre_vote:
-                term = before.values.get("term", 0) if "real" in before.values else 0  # A PreVote begins no term.
+                # A PreVote round doesn't begin a new term.
+                term = before.values.get("term", 0) if "real" in before.values else 0
                 yield Period("lost", sign.node, before.at_us, before.at_us, term)
         if sign.name == "election":
             asking[sign.node] = sign
@@ -144,12 +146,13 @@ def down_ranges(history: History, timeline: Timeline, findings: Sequence[Finding
         positions = range(_first_at(timeline, pause.from_us), _first_at(timeline, pause.to_us))
         found.append((NodePaused(pause.from_us, pause.node, None, None), positions))
     for _, end, back in () if history.simulated else _ends(history):
-        # A node that was added again has another name in the trace than in the diagnosis.
+        # If a node was removed and added again, the trace and the diagnosis use different names for it.
         line = history.last("line", end.node, end_us=end.at_us - 1)
         name = timeline.event(line.position).node if line else None
         crash = NodeCrashed(end.at_us, name or end.node, None, None)
         stop = back.position if back else len(timeline)
-        if back and timeline.event(stop).node == f"{crash.node}+":  # A node with a new ID has started instead.
+        if back and timeline.event(stop).node == f"{crash.node}+":
+            # This start has a new ID, so the node with the old ID stays down.
             starts = (it for it in timeline.postings("NodeRestarted") if it > stop)
             stop = next((it for it in starts if timeline.event(it).node == crash.node), len(timeline))
         found.append((crash, range(end.position, stop)))
@@ -186,7 +189,7 @@ def _end_of(history: History, down: Sign) -> Sign:
 
 
 def _missed_start(history: History, down: Sign) -> Sign | None:
-    """Return the start of another node, if an election follows that this node doesn't log. Otherwise return None.
+    """Return another node's start if this node doesn't log the election after that start. Otherwise return None.
 
     A running node would log the election, so this node was probably already down.
     """

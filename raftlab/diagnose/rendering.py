@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from raftlab.diagnose.answer import Diagnosis, Finding
 
 _IN_FULL: Final = 3
-"""The terminal shows steps and advice only for this many findings."""
+"""The terminal shows the steps and the advice for at most this many findings."""
 
 
 def as_text(diagnosis: Diagnosis, width: int = 100) -> str:

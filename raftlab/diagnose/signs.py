@@ -53,7 +53,7 @@ class Sign(Struct, eq=False):
 
 def _observed(event: e.NodeObserved) -> Meaning:
     if UNKNOWN not in (event.id, event.role, event.applied, event.last_term, event.term) and event.leader is None:
-        # Only a restore from a snapshot gives a node applied entries before the first election.
+        # If a node has applied entries before the first election, it was restored from a snapshot.
         restored = event.term <= 1 and event.applied > 0
         return "started", {"id": event.id, "term": event.term, "restored": restored}
     if event.role is LEADER or (event.leader and event.leader is not UNKNOWN):

@@ -100,7 +100,7 @@ class Read(Action, frozen=True):
     number: int
 
     def run(self, step: Step) -> None:
-        # A leader uses its clock to see which messages it sent before a read. In a search, only a read moves the clock.
+        # The clock tells a leader which of its messages are older than a read. In a search, only reads move the clock.
         step.node.clock_us += 1
         step.rules.accept_read(step, "x", "bob", self.number, "linearizable")
         step.finish()
@@ -121,7 +121,10 @@ class Keep(Chance):
 
 
 class Restart(Action, frozen=True):
-    """A node crashes and restarts at once. To the other nodes, a longer crash only looks like lost messages."""
+    """A node crashes and restarts at once.
+
+    This also covers long crashes, because the other nodes can't tell a crashed node from lost messages.
+    """
 
     limit = "restarts"
     lose: ClassVar[int] = 0

@@ -59,7 +59,7 @@ Counts = tuple[tuple[str, int], ...]
 class ClusterModel(Model):
     """The states and steps of a cluster within limits (see search.Model).
 
-    With `reach`, the search looks for a state that meets this condition. `broken` then reports that state.
+    If the condition `reach` is given, the search looks for a state that meets it. `broken` then reports that state.
     """
 
     def __init__(
@@ -112,7 +112,8 @@ class ClusterModel(Model):
                 difference += remembering(state & FIELD)
             if sending is not None:
                 difference += sending(state & NETWORK)
-            begun = state + difference if difference else state  # `expand` quickly skips the same object.
+            # If nothing changes, we reuse the object `state`, because `expand` can skip it quickly.
+            begun = state + difference if difference else state
             if not exchanges:
                 reached.append(begun)
                 continue
@@ -187,7 +188,8 @@ class ClusterModel(Model):
 
     def _with_one_changer(self, state: int, moves: list[Move]) -> list[Move]:
         if any(type(move[0]) is Change for move in moves):
-            newest = self.cluster(state).leaders()[0].name  # A replay can give the change only to this leader.
+            # In a replay, a membership change always goes to the newest leader.
+            newest = self.cluster(state).leaders()[0].name
             return [move for move in moves if type(move[0]) is not Change or move[0].node == newest]
         return moves
 

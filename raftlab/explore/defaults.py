@@ -1,6 +1,6 @@
-"""For each way to break a rule (a "variant"), give limits in which the search finds a broken guarantee.
+"""For each way to break a rule (a "variant"), define limits within which the search finds a broken guarantee.
 
-With one term less, the search finds no run that breaks this guarantee.
+The limit `terms` is as low as possible: with a lower one, no run breaks this guarantee.
 """
 
 from __future__ import annotations

@@ -129,7 +129,7 @@ class Applied(Fact, frozen=True):
 
 
 class TookEffect(Fact, frozen=True):
-    """The entry at `index` has changed the key-value store. It comes from the client that can repeat its request."""
+    """The entry at `index` has changed the key-value store. We record this only for the client that can retry."""
 
     guarantee = "At Most Once"
     index: int

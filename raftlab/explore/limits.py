@@ -110,7 +110,7 @@ class Limits(Struct, frozen=True, kw_only=True):
             values = {"messages": self.messages + 1, "depth": 0, **values}
         limits = replace(self, **values)
         if limits.step == "message" or limits.disk == "slow":
-            limits = replace(limits, elections="any")  # Here, nobody can win an election in one step.
+            limits = replace(limits, elections="any")  # With these limits, no node can win an election in one step.
         if limits.step == "message" and not limits.messages:
             raise RaftlabError(
                 tr("with `step=message` and `messages=0`, no message can arrive. Use `messages=1` or more")

@@ -50,8 +50,8 @@ class NodeStates:
         guarantees: Only the facts for these guarantees are recorded.
         with_leader: If True, the leader that a node knows is part of its state. Only `--reach` needs this.
         with_flow: If True, a leader's state includes its flow control for each follower, not only matchIndex and
-            nextIndex. Flow control decides what the leader sends after a reply. It doesn't matter if that message is
-            always lost.
+            nextIndex. Flow control decides what the leader sends after a reply.
+            If that message is always lost, pass False.
         longest_log: A longer log counts as a failed assertion. Otherwise, a broken rule could make a log grow for ever.
     """
 
@@ -75,7 +75,7 @@ class NodeStates:
     def number(self, node: Node) -> int:
         """Return the number of a node's state. Timers and counters are ignored. Never change `node` after this call."""
         if node.held:
-            # Remove duplicates, or heartbeat replies could pile up for ever.
+            # Remove duplicates. Otherwise the number of waiting heartbeat replies could grow without limit.
             node.held = tuple(dict.fromkeys(node.held))
         key = (
             _PLAIN_FIELDS(node),

@@ -1,7 +1,7 @@
 """Test rules that depend on timing: try runs with random faults until one fails, then remove needless faults.
 
-Faults alone can stop any cluster. So a run breaks Liveness only if correct Raft keeps working with the same faults. We
-test this with several seeds, because one unlucky election proves nothing.
+Faults alone can stop any cluster. So a run breaks Liveness only if correct Raft keeps working with the same faults.
+We test this with several seeds, because a single election can fail by chance.
 """
 
 from __future__ import annotations

@@ -23,7 +23,10 @@ from raftlab.explore.tables import Memo, Numbers, Originals
 from raftlab.language import shown, tr
 
 LIMITS: Final = Limits(step="message", nodes=3, terms=2, commands=1, messages=1)
-"""We know TLC's counts for these limits. Here, `commands` limits the length of a log, and nodes start in term 1."""
+"""We know TLC's counts for these limits.
+
+In this model, `commands` limits the length of a log, and nodes start in term 1.
+"""
 _USED: Final = ("nodes", "terms", "commands", "messages", "depth")
 
 Steps = tuple[int, tuple[tuple[int, bool], ...]]

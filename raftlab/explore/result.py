@@ -58,17 +58,17 @@ class Result(Struct, frozen=True):
 
 
 class Exploration(Protocol):
-    """A search that works only while you call `advance`. So you can pause it and continue at any time."""
+    """A search that makes progress only while you call `advance`. So you can pause it and continue at any time."""
 
     @property
     def done(self) -> bool:
         """Return whether the search has finished."""
 
     def advance(self, count: int) -> None:
-        """Do about as much work as `count` states need. 1,000 states usually take less than 0.1 s."""
+        """Do about as much work as it takes to explore `count` states. 1,000 states usually take less than 0.1 s."""
 
     def progress(self) -> Progress:
-        """Return how far the search is."""
+        """Return the progress of the search."""
 
     def result(self) -> Result:
         """Return the result so far. Before the search is done, the result is partial."""
@@ -89,6 +89,6 @@ class SearchedRuns:
         self.search.advance(count)
 
     def progress(self) -> Progress:
-        """Return how far the search is."""
+        """Return the progress of the search."""
         search = self.search
         return Progress(search.generated, search.distinct, search.depth, None if self.done else search.estimate())

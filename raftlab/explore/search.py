@@ -113,7 +113,8 @@ class Search:
         first, second, third, last = self.levels[-4:]
         growth = last / third
         slowing = (growth * first / second) ** 0.5
-        if growth > 3 or (slowing > 0.99 and growth >= 1):  # At this stage, a guess can be 400 times too high.
+        if growth > 3 or (slowing > 0.99 and growth >= 1):
+            # While the levels still grow like this, an estimate can be 400 times too high.
             return None
         total, size, depth = float(sum(self.levels)), float(last), len(self.levels) - 1
         while size >= 1 and depth != self.most_steps:

@@ -29,7 +29,10 @@ def cached(function: Table[Value]) -> Table[Value]:
 
 
 class Originals(dict[Key, Key]):
-    """Keeps one copy of equal values to save memory. `originals[value]` returns the first equal value that it saw."""
+    """Saves memory by keeping one copy of equal values.
+
+    `originals[value]` returns the first equal value that it saw.
+    """
 
     __slots__ = ()
 

@@ -92,7 +92,7 @@ class _Diagram:
             self._lines.append(self._note_line(event.node, describe(event).removesuffix(".").removesuffix("。")))
 
     def _carried(self, event: e.MessageReceived | e.MessageDropped) -> m.AnyMessage | None:
-        """Return a received or dropped message from the event that sent it. Return None if that event is unknown."""
+        """Return the message that is received or dropped. Return None if the event that sent it is unknown."""
         sent = None if event.cause is None else self._timeline.event(event.cause)
         return sent.message if isinstance(sent, e.MessageSent | e.MessageDuplicated) else None
 

@@ -58,8 +58,8 @@ Ends = tuple[float, float, float, float]
 def space_time_svg(timeline: Timeline, start: int, stop: int) -> str:
     """Return the SVG text for the events from position `start` to position `stop - 1`.
 
-    The diagram leaves out routine events, such as timers and heartbeats that change nothing. It shows only their
-    number.
+    The diagram leaves out routine events, such as timers and heartbeats that change nothing.
+    It only says how many there are.
 
     Raises:
         TraceError: There are more than `MOST_EVENTS` events, or they need more than `MOST_ROWS` rows.

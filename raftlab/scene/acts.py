@@ -41,7 +41,7 @@ class Flight(Struct, frozen=True):
     """An animated message between two nodes, or between a client and a node.
 
     Attributes:
-        kind: This is "ask", "vote", "no", "entry", "snapshot", "term" or "value". A confirmation is a "vote", too.
+        kind: This is "ask", "vote", "no", "entry", "snapshot", "term" or "value". Confirmations also use "vote".
         back: If true, the message flies to a leader, a candidate or a client.
         after_ms: The message leaves after this delay.
         is_late: If true, the message doesn't change its receiver in this beat.
@@ -110,7 +110,7 @@ class Director:
         if about and not self.stage.is_recording:
             rows = tuple(row if row.name in about else replace(row, is_dim=True) for row in rows)
         older = {tuple(it.term for it in row.log if it.term != row.term or row.role != "leader") for row in rows}
-        if len(older) > 1:  # The logs differ. This can decide an election, so they must be easy to read.
+        if len(older) > 1:  # A difference between the logs can decide an election, so it must be easy to see.
             more["faint_logs"] = False
         if (config := configuration(cluster)).outgoing:
             more["joint"] = config
@@ -147,7 +147,7 @@ class Director:
         return Act(replace(end, bars=(*end.bars[:-1], before)), end, _answers([bar.twice], bar.node, bar.term))
 
     def author(self, beat: Beat) -> Act:
-        """Show a still picture for an author's beat or question. This can be the last picture of another beat."""
+        """Show a still picture for an author's beat or question. It can reuse the last picture of another beat."""
         other = beat.facts.get("of")
         if other is None:
             return self.still(beat)
@@ -160,7 +160,7 @@ class Director:
         return Act(end, end)
 
     def message(self, beat: Beat) -> Act:
-        """Show how one message arrives and changes its receiver."""
+        """Show how one message arrives, and how its receiver reacts."""
         event = self._timeline.event(beat.position)
         assert isinstance(event, e.MessageReceived)
         assert event.message is not None
@@ -218,7 +218,7 @@ class Director:
         return Act(self.show(self.before(beat.position)), end)
 
     def stays(self, beat: Beat) -> Act:
-        """Show the end of the run. If a leader doesn't reach all voters, a bar shows which voters it reaches."""
+        """Show the end of the run. If a leader can't reach all voters, a bar shows the voters that it can reach."""
         end = self.show(beat.position)
         bars = self._reach_bars(self.state(beat.position), end)
         end = replace(end, bars=tuple(bar for bar in bars if len(bar.counted) < len(bar.voters)))
@@ -392,7 +392,7 @@ class Director:
         position = self.after(facts["start"])
         cluster = self.state(position)
         done = self.after(beat.position)
-        # We count with the voters at the time of the commit, because the voters can change after the start.
+        # The voters can change while the entry is on its way, so we use the voters at the time of the commit.
         bars = self._entry_bars(self.state(done), node, own, index, who)
         start = self.show(position, index, about=(node, *who), bars=bars)
         full = self._entry_bars(self.state(done), node, (*own, *who), index)
@@ -401,7 +401,10 @@ class Director:
         return Act(start, end, self._entries(cluster, node, who, index) + answers)
 
     def first_commit(self, beat: Beat) -> Act:
-        """Show the first commit. If no earlier beat has shown the confirmations, also show all steps before it."""
+        """Show the first commit.
+
+        If no earlier beat has shown the confirmations, also show how the entry reached a majority.
+        """
         return self.committed(beat) if beat.facts["is_told"] else self.commit(beat)
 
     def committed(self, beat: Beat) -> Act:
@@ -452,7 +455,7 @@ class Director:
         return Act(picture, picture, tuple(Flight("no", name, node, NO, back=True) for name in who))
 
     def delete(self, beat: Beat) -> Act:
-        """Show how followers delete conflicting entries and get the leader's entries instead."""
+        """Show how followers delete their conflicting entries and store the leader's entries instead."""
         facts = beat.facts
         node, who, index = facts["node"], facts["nodes"], facts["index"]
         lost = {(index, term) for index, term, _ in facts["lost"]}
@@ -569,7 +572,7 @@ class Director:
         return Act(picture, picture, (Flight("ask", node, leader, "?", term, back=True),))
 
     def prove(self, beat: Beat) -> Act:
-        """Show how a leader checks before a read that a majority still follows it."""
+        """Show how a leader prepares a read: it checks that a majority still follows it."""
         node = beat.facts["node"]
         position = self.before(beat.position)
         cluster = self.state(position)
@@ -674,7 +677,7 @@ _CLIENT_WORDS: Final = {
     "client.lost": (tr("must wait"), "", False),
     "watch": (tr("watches {key}"), "{key}", True),
 }
-"""Each value has the text beside the client, the label of the message, and True if the client receives it."""
+"""Each value has the text beside the client, the message's label, and whether the message goes to the client."""
 
 _ACTS: Final[dict[str, Callable[[Director, Beat], Act]]] = {
     **dict.fromkeys(("elect.start", "elect.again", "pre.ask", "pre.again"), Director.ask_votes),

@@ -56,7 +56,7 @@ class Drawing:
     def __init__(self, theme: Theme, places: Callable[[int], Places] = wide) -> None:
         self.theme = theme
         self._places = places
-        self._lowest = 0.0  # Options below the picture begin at this y. It is 0 if there are none.
+        self._lowest = 0.0  # The options below the picture begin at this y. Without such options, it is 0.
         self._kept: list[tuple[Picture, Picture, list[Shape]]] = []
 
     def frame(self, scene: Scene) -> Frame:
@@ -157,7 +157,8 @@ class Drawing:
             key, lit = f"option {place}", place == scene.lit  # not for people
             right = scene.is_revealed and place == question.right
             fill, ink = (theme.ink, theme.ground) if right else (theme.lit, theme.ink)
-            line, line_width = (theme.ink, 9) if lit else (theme.slot, 3)  # A choice must not look like the answer.
+            # The chosen option gets only an outline, so that it doesn't look like the right answer.
+            line, line_width = (theme.ink, 9) if lit else (theme.slot, 3)
             opacity = DIM if scene.is_revealed and not right else 1.0
             middle = y + height / 2
             found += [
@@ -235,7 +236,7 @@ class Painting:
         found = self._columns()
         for place in self.picture.cuts:
             y = (self.ys[place - 1] + self.ys[place]) / 2
-            # The line starts further right if it would cross an option, a crown or a bar.
+            # The partition line starts further right if it would cross an option, a crown or a bar.
             left: float = self.places.margin
             if self.picture.is_asked and not self.places.bars_on_top:
                 left += OPTION + 24
@@ -424,7 +425,7 @@ class Painting:
             later = self.later.row(row.name)
             ring: list[Shape] = [Circle(key, 1, x, y, radius + 9, "", theme.ink, 5)]
             if later is not None and later.role == "leader":
-                # The crown will come down from this position.
+                # When the node becomes the leader, its crown moves down from this position.
                 ring.append(faded(self._crown(row, x, y - radius - 100, radius), 0))
             return ring
         if row.role == "leader":
@@ -458,7 +459,7 @@ class Painting:
         return [ground, *moved(sign, x, y)]
 
     def _pill(self, row: Row, x: float, y: float) -> list[Shape]:
-        """Draw a node as a flat box with its name and term. This is for rows that are too low for a circle."""
+        """Draw a node as a flat box with its name and term. We use it if a row isn't high enough for a circle."""
         theme, key, (width, height) = self.theme, row.name, PILL
         crashed = row.status == "crashed"
         left, top = x - width / 2, y - height / 2
@@ -541,7 +542,8 @@ class Painting:
                     found.append(Box(f"{key} gap", 1, *_inside(x, top, width, height, 4), 9, "", theme.lane, 7))
                     found.append(Box(f"{key} ring", 1, *_inside(x, top, width, height, -1), 13, "", theme.bad, 7))
             elif place < len(bar.counted) + len(coming):
-                # A future vote waits invisibly beside the node. From there, it will slide into its slot.
+                # A vote that arrives later starts as an invisible shape beside the node.
+                # From there, it slides into its slot.
                 name = coming[place - len(bar.counted)]
                 start = self._voice(f"{key} {name}", x, top, width, height, bar, name)
                 found += [faded(shape, 0) for shape in moved(start, places.forward_x - 110 - x - width / 2, 0)]
@@ -662,5 +664,5 @@ def _point(way: tuple[float, ...], part: float) -> tuple[float, float]:
 
 
 def options_top(question: Question) -> float:
-    """Return the y at which the options begin if they are below the picture."""
+    """Return the y of the first option, for the layout that has the options below the picture."""
     return 1000.0 - (len(question.options) + 1) // 2 * _LINE

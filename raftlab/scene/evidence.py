@@ -1,4 +1,4 @@
-"""Make the picture for a broken rule in a recording. It shows the nodes, and the votes or the entry that prove it."""
+"""Make the picture for a broken rule in a recording. It shows the nodes, and the votes or the entry as proof."""
 
 from __future__ import annotations
 
@@ -52,7 +52,8 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
     columns, rows = stage.columns(cluster, lit), []
     for row in stage.rows(cluster, position, columns):
         role = "candidate" if row.status == "up" and cluster.nodes[row.name].role is CANDIDATE else row.role
-        if bars and role in ("follower", "candidate"):  # Only the nodes with a bar move to the left, next to it.
+        if bars and role in ("follower", "candidate"):
+            # Only a node that has a bar moves to the left, next to this bar.
             forward = "former" if role == "follower" else role
             role = forward if any(bar.node == row.name for bar in bars) else "follower"
         snapshot_term = 0
@@ -61,7 +62,8 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
             snapshot_term = broken.snapshot_term if is_wrong else cluster.nodes[row.name].log.snapshot_term or 0
         rows.append(replace(row, role=role, snapshot_term=snapshot_term))
     bars = bars or list(_one_vote(timeline, broken, position))
-    if broken.invariant == "Vote Up To Date":  # Only the last entry counts for a vote, so we hide the others.
+    if broken.invariant == "Vote Up To Date":
+        # A voter compares only the last entries of the logs, so we hide all other entries.
         ends = (replace(row, log=(), snapshot=0, last=_end(cluster.nodes[row.name])) for row in rows)
         return Picture(tuple(ends), tuple(bars), only_ends=True)
     return Picture(tuple(rows), tuple(bars), columns, lit, longest=stage.longest)

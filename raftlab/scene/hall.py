@@ -120,7 +120,7 @@ class Hall:
         return found
 
     def _cut(self, view: View, scene: Scene, place: int) -> Frame:
-        """Draw the line where the teacher wants to cut the network, and count the running nodes on each side."""
+        """Draw a line at the partition that the teacher plans. Show the number of running nodes on each side."""
         picture = replace(scene.after, cuts=(place,), bars=(), lit=0)
         leader = next((row.name for row in picture.rows if row.role == "leader"), None)
         above, below = picture.rows[:place], picture.rows[place:]

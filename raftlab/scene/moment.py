@@ -80,7 +80,7 @@ class Moments:
         broken = self._proven_by(position, event)
         if broken is not None:
             picture = evidence(self._stage, broken, position)
-            # `cluster` can know of crashes that no event shows yet. We show them, except for nodes in the proof.
+            # `cluster` can have crashes that no event has reported yet. We show them, unless the node is in the proof.
             usual = self._stage.rows(cluster, position, picture.columns)
             about = {self.timeline.event(at).node for at, _ in broken.proofs}
             about |= {bar.node for bar in picture.bars}
@@ -100,7 +100,8 @@ class Moments:
         bars = votes or _confirmations(cluster, event)
         columns, lit = self._stage.columns(cluster), _entry_of(event)
         first = event.entries[0].index if isinstance(event, e.EntriesAppended) and lit else lit
-        if 0 < first < columns[-3]:  # A narrow screen has only the last 3 columns.
+        if 0 < first < columns[-3]:
+            # A narrow screen shows only the last 3 columns, and would hide the first entry of the event.
             start = max(1, lit - len(columns) + 1)
             columns = tuple(range(start, start + len(columns)))
         rows = tuple(
@@ -109,7 +110,7 @@ class Moments:
         )
         if is_from_log_files:
             if all(node.config is UNKNOWN or not node.config.voters for node in cluster.nodes.values()):
-                bars = ()  # The cluster can have voters that no line has named yet.
+                bars = ()  # The number of voters is unknown, because no log line has listed them yet.
             # A starting node logs its voters one by one. So a node that isn't in the list yet can still be a voter.
             learners = {name for node in cluster.nodes for name in config_of(cluster, node).learners}
             if cluster.leaders():  # The leader can belong to another cluster, so we also check the node's own list.

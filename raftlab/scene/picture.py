@@ -90,7 +90,7 @@ class Bar(Struct, frozen=True):
 
     Attributes:
         coming: This many answers are still on their way.
-        blocked: This is the leader's term if the answers can't commit the entry (5.4.2). Otherwise it is 0.
+        blocked: If even a majority can't commit the entry (5.4.2), this is the leader's term. Otherwise it is 0.
         title: This text appears above the line that marks the majority.
         is_open: If true, the bar belongs to a question, so it doesn't show whether the answers are enough.
         twice: This voter has also voted for another candidate, so it is marked red.
@@ -126,7 +126,7 @@ class Picture(Struct, frozen=True):
         faint_logs: If true, the logs are pale, because the beat isn't about them.
         without_terms: If true, the terms are hidden, because the lesson hasn't explained them yet.
         is_asked: If true, the options of a question need room at the left.
-        longest: The longest command at the end of the run has this many characters.
+        longest: At the end of the run, the longest of the last commands has this many characters.
         only_ends: If true, a row shows no entries. It only says where the log ends.
     """
 
@@ -141,7 +141,7 @@ class Picture(Struct, frozen=True):
     client: Client | None = None
     longest: int = 0
     joint: Config | None = None  # During joint consensus, this has the old and the new voters.
-    is_from_log_files: bool = False  # If true, a node can be down before any line shows this.
+    is_from_log_files: bool = False  # If true, a node can be down although no log line has reported this yet.
     without_roles: bool = False  # If true, every node looks like a follower, even a leader.
     only_ends: bool = False
 
@@ -195,7 +195,8 @@ class Stage:
     def __init__(self, timeline: Timeline, commits: Knowledge, order: Sequence[str] = ()) -> None:
         self.timeline = timeline
         self.commits = commits
-        # People compare a recording's picture with its lines. So we dim no node, and use each node's own commit index.
+        # People compare the picture with the lines of the recording.
+        # So we dim no node, and use each node's own commit index.
         self.is_recording = timeline.header.source == OWN_RAFT
         self.end = timeline.state(len(timeline) - 1)
         self.order = order or _row_order(timeline, self.end)
@@ -205,7 +206,7 @@ class Stage:
 
     def rows(self, cluster: Cluster, position: int, columns: tuple[int, ...]) -> tuple[Row, ...]:
         """Return a row for each node, as it is after the event at `position`."""
-        # If a node follows a leader of a higher term, all other leaders are old, even if the new leader has crashed.
+        # Once a node follows a new leader, all leaders of lower terms are old, even if the new leader has crashed.
         known = (node for node in cluster.nodes.values() if node.leader is not None or node.role is LEADER)
         top = max((node.current_term for node in known if node.current_term is not UNKNOWN), default=0)
         top = max(top, self._last_won_term(position))
@@ -288,7 +289,7 @@ def _last_index(cluster: Cluster) -> int:
 def _log_width(start: Cluster, end: Cluster, longest: int) -> int:
     """Return how many entries the pictures of a run show. Long commands need wide cells."""
     only_terms = {it.text for node in start.nodes.values() for it in node.log.between(1, COLUMNS)} == {""}
-    if (3 if only_terms else COLUMNS) < _last_index(start) <= MANY:  # Every screen has room for 3 entries.
+    if (3 if only_terms else COLUMNS) < _last_index(start) <= MANY:  # Even the smallest screen has room for 3 entries.
         return MANY
     return min(COLUMNS if longest < 6 else 4 if longest == 6 else 3, max(3, _last_index(end) or COLUMNS))
 
@@ -310,7 +311,7 @@ def _command(entry: Entry) -> str:
 def _change(cluster: Cluster, node: Node, entry: Entry) -> str:
     """Return what a membership entry does to the voters, such as "+n4"."""
     if added := re.fullmatch(r"member add (n\d+) \w+ \S+", entry.text):  # not for people
-        return f"+{added[1]}"  # etcd's entry names one node, and not the whole list.
+        return f"+{added[1]}"  # etcd's entry names only the added node, and not all voters.
     new = Config.parse(entry.text)
     if new.outgoing:
         return JOINT
@@ -338,9 +339,10 @@ def snapshot_text(last: int) -> str:
 
 def short_name(name: str) -> str:
     """Return a node's name in at most 3 characters, such as "L1" for "leader1". A final "+" is kept."""
-    if re.fullmatch(r"[1-9a-f][0-9a-f]{11,}\+*", name):  # People know a long id by its start.
+    if re.fullmatch(r"[1-9a-f][0-9a-f]{11,}\+*", name):  # People recognize a long ID by its first characters.
         return name[:2] + "+" if name.endswith("+") else name[:3]
-    if port := re.fullmatch(r"127\.0\.0\.1:(\d\d)(379|380|\d00)", name):  # etcd uses 12380, 22380 and 32380.
+    if port := re.fullmatch(r"127\.0\.0\.1:(\d\d)(379|380|\d00)", name):
+        # A local etcd cluster often uses the ports 12380, 22380 and 32380.
         return ":" + port[1]
     if subnet := re.fullmatch(r"10\.0\.([1-9])\.(\d+)(:\d+)?", name):  # In a cloud, often only the subnets differ.
         return subnet[1] + f".{subnet[2]}"[-2:]
@@ -366,7 +368,7 @@ def _row_order(timeline: Timeline, end: Cluster) -> list[str]:
 def side_by_side(names: list[str], groups: Sequence[list[list[str]]]) -> list[str]:
     """Sort the nodes so that the nodes on the same side of a partition are neighbours.
 
-    If no order works for all partitions, the last partition decides, because the user has just made it. More than 7
+    If no order works for all partitions, use an order that works for the newest partition. More than 7
     nodes keep their order.
     """
     if not groups or len(names) > 7:

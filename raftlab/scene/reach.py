@@ -39,7 +39,10 @@ _PHRASES: Final = {
 
 
 def share_in_words(count: int, total: int, kind: str) -> str:
-    """Return a count such as "2 of 5 nodes" for use in a sentence. Chinese needs more words there than in a label."""
+    """Return a count such as "2 of 5 nodes" for use in a sentence.
+
+    In Chinese, it is longer than the label from `share_of`.
+    """
     return _PHRASES[kind].format(count=count, total=total)
 
 
@@ -67,7 +70,10 @@ def config_of(cluster: Cluster, name: str) -> Config:
 
 
 def groups(config: Config) -> list[tuple[str, tuple[str, ...]]]:
-    """Return (name, voters) for each group that needs a majority. Two groups are "old" and "new". One has no name."""
+    """Return (name, voters) for each group that needs a majority.
+
+    During joint consensus, the names are "old" and "new". Otherwise the only group has the name "".
+    """
     return [("old", config.outgoing), ("new", config.voters)] if config.outgoing else [("", config.voters)]
 
 
@@ -81,7 +87,10 @@ def weakest(config: Config, names: Collection[str]) -> tuple[int, int, str]:
 
 
 def enough(config: Config, names: Sequence[str]) -> list[str]:
-    """Take nodes from the start of `names` until they are a majority, and return them. Without one, return all."""
+    """Take nodes from the start of `names` until they are a majority, and return them.
+
+    If all of them together are no majority, return them all.
+    """
     counts = range(1, len(names) + 1)
     return list(next((names[:n] for n in counts if is_quorum(config, names[:n])), names))
 

@@ -135,14 +135,14 @@ class Show:
         act = self._director.act(self.beats[number])
         if self.beats[number].kind == "elect.start" and number + 1 < len(self.beats):
             # The user can interrupt the run before the next beat.
-            # So a node that hasn't received the vote request by then must keep its old term in the picture.
+            # So a node that gets the vote request only after that beat must keep its old term in the picture.
             nodes = self.timeline.state(self.beats[number + 1].position).nodes
             pairs = ((act.start.row(new.name) or new, new) for new in act.end.rows)
             rows = (
                 old if old.name in nodes and nodes[old.name].current_term == old.term else new for old, new in pairs
             )
             act = replace(act, end=replace(act.end, rows=tuple(rows)))
-        if self._director.stage.is_recording:  # In a recording, a term or a commit index can really fall.
+        if self._director.stage.is_recording:  # In a recording, a bug can really make a term or a commit index go down.
             return act
         if number and self._start_us(number) - self.beats[number - 1].at_us < SOON_US:
             # The previous beat may have shown a slightly later state. The picture must not jump back in time.
@@ -187,7 +187,10 @@ class Show:
         return max(last, arrived)
 
     def moment(self, number: int) -> tuple[Timeline, int] | None:
-        """Return the timeline of a beat and the position of its last event, or None if it has no single timeline."""
+        """Return a beat's timeline and the position of its last event.
+
+        A subclass can return None for a beat without a timeline.
+        """
         return self.timeline, self.last_of(number)
 
     def reading_ms(self, number: int, *, by_key: bool = False) -> int:
@@ -235,7 +238,7 @@ class Show:
         Args:
             by_key: If true, a key press has started the beat, so the animation begins sooner.
             lit: This option of the question is highlighted.
-            is_revealed: If true, the answer is visible. With None, it appears after people had time to think.
+            is_revealed: If true, the answer is visible. With None, it appears after a pause for thinking.
         """
         beat, act = self.beats[number], self.act(number)
         before = self.shown_before(number)
@@ -274,7 +277,8 @@ class Show:
 def _not_before(picture: Picture, before: Picture, end: Picture) -> Picture:
     """Return `picture` with the progress that the picture `before` has already shown.
 
-    Terms don't fall, and committed entries stay committed. An entry stays visible if both `before` and `end` have it.
+    Terms don't go down, and committed entries stay committed.
+    An entry stays visible if both `before` and `end` have it.
     """
     rows = []
     for row in picture.rows:

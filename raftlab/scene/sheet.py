@@ -1,4 +1,4 @@
-"""Describe a sheet as plain data. A lesson uses a sheet to show a table or nodes without a running cluster."""
+"""Describe a sheet as plain data. With a sheet, a lesson can show a table or nodes although no cluster runs."""
 
 from __future__ import annotations
 

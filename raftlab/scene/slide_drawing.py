@@ -116,7 +116,7 @@ class SlideDrawing(Drawing):
         for place, (_, whole) in enumerate(slide.clusters):
             picture = replace(whole, bars=(), client=None)
             places = replace(narrow(len(picture.columns)), top=top, bottom=bottom)
-            if 2 < len(picture.columns) <= COLUMNS:  # No messages fly here, so one more entry fits.
+            if 2 < len(picture.columns) <= COLUMNS:  # This picture needs no room for messages, so one more entry fits.
                 places = replace(places, line_x=250, log_x=342, columns=3)
             shapes = Painting(self.theme, picture, picture, places).shapes()
             key = f"cluster {place} "  # not for people

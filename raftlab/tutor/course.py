@@ -1,4 +1,4 @@
-"""The course has groups of lessons. This module lists them, and says how far a learner is in each lesson."""
+"""The course has groups of lessons. This module lists them, and describes a learner's progress in each lesson."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ class Entry(Struct, frozen=True):
     is_exam: bool = False
 
     def progress(self, record: LessonRecord) -> str:
-        """Return how far a learner is: "done", "step 4 of 10", or "" before the first step is done."""
+        """Return a learner's progress: "done", "step 4 of 10", or "" before the first step is done."""
         if record.done:
             return tr_as("lesson", "done")
         if not record.steps or record.at not in self.steps:

@@ -77,7 +77,8 @@ def _title(name: str, entries: dict[str, Entry]) -> str:
 
 
 def _entries() -> dict[str, Entry]:
-    with suppress(LessonError):  # An exam can go on without the titles.
+    with suppress(LessonError):
+        # If the course has mistakes, an exam still works, but without the titles of the lessons.
         return {entry.name: entry for group in course() for entry in group.lessons}
     return {}
 

@@ -69,6 +69,7 @@ class WatchedGoal:
     def _weigh(self, now_us: int) -> None:
         if not (self._board_holds and all(self._holding.values())):
             self._since_us = None
-        elif self._since_us is None or self._since_us > now_us:  # The learner can go back and act in the past.
+        elif self._since_us is None or self._since_us > now_us:
+            # `_since_us` can be in the future, because the learner can rewind the run.
             self._since_us = now_us
         self.pass_time(now_us)

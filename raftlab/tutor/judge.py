@@ -65,7 +65,8 @@ class Judge:
         self.verdict = self.chosen = None
         self._fails = [(fail.name, WatchedGoal(fail.goal, clusters, now_us)) for fail in self.step.fails]
         self._watch_goal(clusters, now_us)
-        self.open = self._goal is not None and not self.step.answer  # For a prediction, `begin_reveal` sets this.
+        # For a prediction, `begin_reveal` sets `open` later.
+        self.open = self._goal is not None and not self.step.answer
 
     def begin_reveal(self, clusters: Mapping[str, Cluster], now_us: int) -> None:
         """Start to check the goal of a prediction. Call this when the step's script has ended."""
@@ -87,7 +88,7 @@ class Judge:
 
     @property
     def already_met(self) -> bool:
-        """Return whether the goal is met. At the start of a step, this shows a mistake in the lesson."""
+        """Return whether the goal is met. If it is met at the start of a step, the lesson has a mistake."""
         return self._goal is not None and self._goal.met
 
     # -- what happens ----------------------------------------------------------------------------------------
@@ -114,7 +115,7 @@ class Judge:
             self._judge(now_us)
 
     def due_us(self) -> int | None:
-        """Return the time at which the verdict comes if no event happens, or None if there is no such time."""
+        """Return the next time at which a verdict can come without an event, or None if there is no such time."""
         return self._goal.due_us() if self.open and self._goal is not None else None
 
     def _expected(self) -> list[WatchedGoal]:

@@ -100,7 +100,7 @@ def last_change(lesson: Lesson) -> int | None:
     try:
         return max((file.stat().st_ctime_ns for file in lesson.folder.glob("[!.]*") if file.exists()), default=0)
     except OSError:
-        return 0  # An editor is replacing a file.
+        return 0  # A file can be missing for a moment while a text editor saves it.
 
 
 def lesson_names() -> list[str]:

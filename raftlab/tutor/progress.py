@@ -202,7 +202,10 @@ class Progress:
         self._change_all(dict.fromkeys(lessons, LessonRecord.clear))
 
     def save(self) -> None:
-        """Write the changes. After an error, only set `notice`, because the lesson can continue without the file."""
+        """Write the changes.
+
+        If this fails, set `notice` and raise nothing: the lesson can continue without the file.
+        """
         path = self.path
         if path is None or not self._unsaved:
             return
@@ -268,7 +271,7 @@ def loses_answers(lessons: dict[str, LessonRecord], others: dict[str, LessonReco
 
 
 def _keep_copy(lessons: dict[str, LessonRecord], beside: Path, before: str) -> Path:
-    """Write a backup with a new name, and return its path. Merging into an older backup could lose first tries."""
+    """Write a backup to a new file, and return its path. Reusing an older backup could lose an exam's first tries."""
     paths = (beside.with_suffix(f".before-{before}-{number}.json") for number in count(1))
     copy = next(path for path in paths if not os.path.lexists(path))
     with whole_file(copy) as file:

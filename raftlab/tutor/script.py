@@ -1,4 +1,4 @@
-"""A script is a list of actions from lesson.yaml. It returns each action when it is due, and the caller runs it."""
+"""A script is a list of actions from lesson.yaml. It returns each action when it is due, for the caller to run."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ class Script:
             self._expected.see(name, event, cluster)
 
     def due_us(self) -> int | None:
-        """Return when the script's wait ends, if no event happens before."""
+        """Return the time at which the script stops waiting, unless an event ends the wait earlier."""
         return self._expected.due_us() if self._expected is not None else self._wait_until_us
 
     def _is_over(self, action: Wait | Until, clusters: Mapping[str, Cluster], now_us: int) -> bool:

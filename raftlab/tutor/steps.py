@@ -42,7 +42,7 @@ class Step(Struct, frozen=True, kw_only=True):
 
     `beats` are moments that the picture must show, in this order. Their times count from the start of the step.
 
-    `tables` are shown below the cluster. `offer` has commands that the learner can send without typing them.
+    `tables` are shown below the cluster. `offer` has commands that the learner can choose instead of typing them.
 
     A question with `taught_in` belongs to an exam. The lesson of that name teaches the answer.
 
@@ -64,7 +64,7 @@ class Step(Struct, frozen=True, kw_only=True):
     parameters: tuple[str, ...] = ()
     experiment: bool = False
     real_etcd: tuple[str, ...] = ()  # These are names of optional demonstrations from `lab.demos`.
-    game: bool = False  # If this is true, the step offers the game of the Break Raft room.
+    game: bool = False  # If this is true, the step offers the game in which the learner tries to break Raft.
     beats: tuple[StoryLine, ...] = ()
     tables: tuple[Table, ...] = ()
     offer: tuple[str, ...] = ()
@@ -115,7 +115,7 @@ class Step(Struct, frozen=True, kw_only=True):
 
     @property
     def spoken_answer(self) -> str:
-        """Return the right typed answer, with commas between its numbers."""
+        """Return the right answer of a question without options, with commas between its numbers."""
         return ", ".join(self.answer.split())
 
     def lines_for_a_hall(self, labels: Mapping[str, str], *, solved: bool) -> list[str]:

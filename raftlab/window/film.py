@@ -19,7 +19,7 @@ from raftlab.language import tr
 from raftlab.scene.slide_drawing import SlideDrawing
 from raftlab.window.paint import Painter
 
-# Nothing here needs a display. We must set this variable before pygame starts.
+# This variable lets pygame work without a display. We must set it before pygame starts.
 os.environ.setdefault("SDL_VIDEODRIVER", "dummy")
 
 import pygame
@@ -104,7 +104,7 @@ class Film:
 def export(
     show: Show, path: Path, theme: Theme, size: tuple[int, int], fps: int = 30, progress: Progress | None = None
 ) -> None:
-    """Write a show to a .gif or .mp4 file as a film, or write its last picture to a .png file.
+    """Save a show as a film in a .gif or .mp4 file, or write its last picture to a .png file.
 
     Raises:
         RaftlabError: The file can't be written.
@@ -133,14 +133,18 @@ def _new_file(path: Path) -> Iterator[IO[bytes]]:
 
 
 def _write_gif(film: Film, file: IO[bytes], fps: int, progress: Progress | None) -> None:
-    """Write a GIF frame by frame, with only the area that changed. Pillow's own writer keeps all frames in memory."""
+    """Write a GIF frame by frame.
+
+    Each frame has only the area that has changed.
+    We don't use Pillow's own writer, because it keeps all frames in memory.
+    """
     before = None
     for place, image in enumerate(map(_image, film.frames(fps, progress))):
         box = (0, 0, *image.size) if before is None else ImageChops.difference(before, image).getbbox() or (0, 0, 1, 1)
         part = image.crop(box).quantize(255, dither=Image.Dither.NONE)
         if before is None:
             file.writelines(GifImagePlugin.getheader(part, info={"loop": 0})[0])
-        # A GIF counts time in hundredths of a second. Round the start and the end, so that the errors don't add up.
+        # A GIF counts time in hundredths of a second. We round a frame's start and end, so that errors don't add up.
         duration_ms = 10 * (round(100 * (place + 1) / fps) - round(100 * place / fps))
         file.writelines(GifImagePlugin.getdata(part, box[:2], duration=duration_ms, include_color_table=True))
         before = image

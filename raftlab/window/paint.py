@@ -236,7 +236,8 @@ class Painter:
                 part_size = size if text.mono or not code else size * CODE_SIZE
                 font = self._font(_font_file(part, bold=text.bold, mono=code), part_size)
                 if _CHINESE.match(part) and font.metrics("\u9fff")[0] in font.metrics(part):
-                    font = self._font("NotoSansSC-Regular.otf", part_size)  # The bold font lacks a character.
+                    # We use the regular font if the bold font lacks a character.
+                    font = self._font("NotoSansSC-Regular.otf", part_size)
                 key = ("text", part, text.bold, code, round(part_size * self.scale * FINE), text.colour)
                 pieces.append((self._kept(key, lambda font=font, part=part: _word(font, part, text.colour)), font))  # type: ignore[misc]
         width = sum(piece.get_width() for piece, _ in pieces)

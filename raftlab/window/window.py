@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 FRAMES_PER_S: Final = 60
 NAP_S: Final = 0.025
-"""While nothing moves, the window sleeps this long between two checks for keys. It then uses 0.4% of a core."""
+"""While nothing moves, the window sleeps this long between two checks for keys. So it uses only 0.4% of a core."""
 _DISPLAYS: Final = ("DISPLAY", "WAYLAND_DISPLAY", "SDL_VIDEODRIVER", "SDL_VIDEO_DRIVER")
 _NAMES: Final = {  # not for people
     "page down": "pagedown", "page up": "pageup", "return": "enter", "[enter]": "enter", "[.]": ".",
@@ -42,7 +42,7 @@ def check_display() -> None:
     check_pygame()
     try:
         if sys.platform == "linux" and not any(name in os.environ for name in _DISPLAYS):
-            raise pygame.error  # SDL would try every video driver, and print errors.
+            raise pygame.error  # Without a display, SDL would try every video driver and print errors.
         pygame.display.init()
         driver = pygame.display.get_driver()
     except pygame.error:

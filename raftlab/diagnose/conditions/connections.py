@@ -10,7 +10,7 @@ from raftlab.diagnose.signs import SECOND, Sign
 
 
 def should_answer(case: Case) -> bool:
-    """Check that a connection fails although both nodes have run for a while. Failures around a start are normal."""
+    """Check that a connection fails although both nodes started a while ago. Failures around a start are normal."""
     history = case.history
     signs = [it for it in case.signs if not _is_near_a_start(case, it)]
     if not signs:
@@ -57,7 +57,7 @@ def _waits_for_first_contact(case: Case, sign: Sign) -> bool:
 
 
 def only_one_link_fails(case: Case) -> bool:
-    """Check that only the link between two followers fails. The leader's log file must be there to prove this."""
+    """Check that only the link between two followers fails. We need the leader's log file to prove this."""
     history, first = case.history, case.marks["first"]
     case.nodes = sorted({case.node, first.node})
     near = history.all("unreachable", "", first.at_us - OLD_NEWS, first.at_us + OLD_NEWS)
@@ -73,7 +73,7 @@ def only_one_link_fails(case: Case) -> bool:
 
 
 def gets_plain_http(case: Case) -> bool:
-    """Check that the node closes connections, and logs at the same time that they don't use TLS."""
+    """Check that the node closes connections, and that its log lines at this time say that they don't use TLS."""
     history, at_us = case.history, case.marks["first"].at_us
     flags = history.last("flags", case.node, end_us=at_us)
     rejected = history.all("connection-rejected", case.node, flags.at_us if flags else -EVER, case.end_us + OLD_NEWS)
@@ -97,7 +97,7 @@ def lookup_fails(case: Case) -> bool:
 def peer_runs(case: Case) -> bool:
     """Check that the node still runs, although its address refuses connections.
 
-    The node must log more lines, or keep another connection open.
+    As proof, we need later log lines of the node, or another connection that stays open.
     """
     history, node, at_us = case.history, case.node, case.marks["first"].at_us
     after = history.first("line", node, at_us + MOMENT)
@@ -164,7 +164,7 @@ def reconnects_at_once(case: Case) -> bool:
 
 
 def note_waiting_reads(case: Case) -> bool:
-    """Record whether at least 3 reads wait for ReadIndex. Such reads are slow before they look at any key."""
+    """Record whether at least 3 reads wait for ReadIndex. These reads are slow because of Raft, not the database."""
     waits = sum("waiting for ReadIndex" in it.values.get("text", "") for it in case.signs)  # not for people
     case.values["reads_wait"] = waits >= 3
     return True

@@ -32,7 +32,7 @@ def empty_nodes_elect(case: Case) -> bool:
 
 
 def _empty_without_a_file(case: Case, new: Sign) -> list[str]:
-    """Return the nodes without a log file that win or vote in a term which already had a leader."""
+    """Return the nodes that win or vote in a term which already had a leader. Skip nodes whose log file we have."""
     history = case.history
     old = history.last("new-leader", end_us=case.start_us)
     if not old or new.values.get("term", EVER) > old.values.get("term", 0):
@@ -42,7 +42,10 @@ def _empty_without_a_file(case: Case, new: Sign) -> list[str]:
 
 
 def term_is_won_again(case: Case) -> bool:
-    """Check that the restarted node sees a second election for its old term. The winner must have no log file."""
+    """Check that the restarted node sees a second election for its old term.
+
+    The check fails if we have the winner's log file.
+    """
     history, node, start = case.history, case.node, case.first
     roles = (history.last(it, node, end_us=start.at_us - 1) for it in ("follows", "leads"))
     old = max(filter(None, roles), key=lambda it: it.at_us, default=None)
@@ -122,7 +125,8 @@ def note_a_single_file(case: Case) -> bool:
 
 def name_all_who_stop(case: Case) -> bool:
     """Add to the case the nodes that a start with `--force-new-cluster` has removed."""
-    for sign in case.signs[1:]:  # The cluster can grow again while the flag is still set.
+    for sign in case.signs[1:]:
+        # If the flag stays set, a later start also removes the nodes that were added in between.
         grown = case.history.last("voters", case.node, case.start_us, sign.at_us - 1)
         if grown and len(grown.values["voters"]) > 1:
             case.first = case.marks["first"] = sign
@@ -227,7 +231,7 @@ def find_refused_add(case: Case) -> bool:
 def both_were_restored(case: Case) -> bool:
     """Check that two nodes with different cluster IDs both started from restored snapshots.
 
-    One of these nodes can have had a leader for up to 10 minutes before the first error.
+    The check also passes if one of these nodes had a leader for up to 10 minutes before the first error.
     """
     leader = case.history.last("new-leader", end_us=case.start_us - 600 * SECOND)
     starts = case.history.all("started", "", leader.at_us if leader else -EVER, case.end_us + SECOND)
@@ -238,7 +242,8 @@ def both_were_restored(case: Case) -> bool:
     starts = [it for it in starts if it.at_us > since_us]
     restored = {it.node for it in restores if it in starts}
     case.nodes = sorted({name for it in case.signs if {it.node, it.peer} <= restored for name in (it.node, it.peer)})
-    early = {it.node for it in starts if it.at_us < case.start_us + SECOND}  # A later restore can be the repair.
+    # We ignore later restores, because they may be the repair.
+    early = {it.node for it in starts if it.at_us < case.start_us + SECOND}
     # If the errors end before the restores, and all these nodes then have a leader, the restores were the repair.
     again = [case.history.first("started", it, case.end_us + 1) for it in case.nodes]
     if all(it and any(case.history.first(role, it.node, it.at_us) for role in ("leads", "follows")) for it in again):
@@ -270,7 +275,7 @@ def learner_never_connects(case: Case) -> bool:
 def count_both_sides(case: Case) -> bool:
     """Check that this case isn't a duplicate. If two nodes log errors about each other, only the first report counts.
 
-    Also record that the result is unsure if no majority reports the node.
+    If no majority logs errors about the node, also mark the result as unsure.
     """
     case.values["unsure"] = 2 * len(case.others) <= max(3, len(case.voters))
     own = case.history.all(case.first.name, case.node, case.start_us - OLD_NEWS, case.start_us - 1)
@@ -349,7 +354,7 @@ def was_added_again(case: Case) -> bool:
         return False
     case.mark("asked", asked)
     case.mark("empty", history.last("wiped", case.node, case.start_us - OLD_NEWS, case.end_us))
-    # Wait for a new start, because the old process can still hear the leader for a moment.
+    # Look only after the next start, because the old process can still hear the leader for a moment.
     start = history.first("started", case.node, case.end_us)
     case.mark("back", back := start and history.first("follows", case.node, start.at_us))
     case.nodes = sorted({case.node, asked.peer})
@@ -374,13 +379,13 @@ def address_was_updated(case: Case) -> bool:
 
 
 def starts_after_removal(case: Case) -> bool:
-    """Check that the node learns right after a start that it was removed."""
+    """Check that the node starts, and then learns at once that it was removed."""
     start = case.history.last("started", case.node, case.last.at_us - 3 * SECOND, case.last.at_us)
     case.mark("refused", case.last)
     case.mark("start", start)
     if not start:
         return False
-    # A node that was added again can hear the leader, although its old ID is no longer a member.
+    # If somebody has added the node again, it can hear the leader, although its old ID is no longer a member.
     is_out = bool(case.history.first("wrong-id", case.node, start.at_us, case.end_us + SECOND))
     return is_out or not case.history.first("follows", case.node, start.at_us, case.end_us)
 
@@ -400,7 +405,7 @@ def nobody_saw_a_removal(case: Case) -> bool:
 
 
 def has_another_address(case: Case) -> bool:
-    """Check that the failed connection uses another IP address or port than the node's flags name."""
+    """Check that the IP address or port of the failed connection differs from the one in the node's flags."""
     flags = case.history.last("flags", case.node, end_us=case.marks["first"].at_us)
     own = flags and re.fullmatch(r"https?://([1-9][\d.]+:\d+)", flags.values["url"])
     tried = re.search(r"dial tcp ([\d.]+:\d+)", case.values["error"])
@@ -422,7 +427,7 @@ def alarm_stays(case: Case) -> bool:
 
 
 def no_data_was_replaced(case: Case) -> bool:
-    """Check that no node lost its data or got old data. With such data, Raft's rules can break without a bug."""
+    """Check that no node lost its data or got old data. Both can break Raft's rules even if there is no bug."""
     history = case.history
     if not history.simulated and len(history.lone_leaders()) > 1:
         return False

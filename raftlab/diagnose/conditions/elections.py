@@ -88,7 +88,7 @@ def arrive_one_by_one(case: Case) -> bool:
 
     After a partition, the waiting requests would all arrive together.
     """
-    # A request can wait in the network until its sender has a leader again.
+    # A delayed request may arrive when its sender already has a leader again. We prefer the other requests.
     signs = [it for it in case.signs if case.history.period("search", case.node, it.at_us + MOMENT, 2 * MOMENT)]
     signs = signs if len(signs) >= 3 else case.signs
     times = [[it.at_us for it in signs if it.node == name] for name in case.others]
@@ -105,10 +105,10 @@ def arrive_one_by_one(case: Case) -> bool:
 
 
 def is_after_the_first_start(case: Case) -> bool:
-    """Check that the case isn't about the first elections of a new cluster. Failed elections are normal then."""
+    """Check that the case isn't about the first elections of a new cluster. Those often fail without any fault."""
     history = case.history
     leaders = history.all("new-leader")
-    late_us = 0 if case.first.name == "search" else 2 * SECOND  # A node can refuse a vote after the election is over.
+    late_us = 0 if case.first.name == "search" else 2 * SECOND  # A refusal to vote can come after the election is over.
     settled = history.first("new-leader", start_us=max(case.start_us, case.end_us - SECOND) - late_us)
     if not settled or max(abs(it - leaders[0].at_us) for it in (case.start_us, settled.at_us)) > 3 * SECOND:
         return True
@@ -117,7 +117,7 @@ def is_after_the_first_start(case: Case) -> bool:
 
 
 def keeps_asking(case: Case) -> bool:
-    """Check that the node loses its majority, or loses several elections.
+    """Check that the node no longer reaches a majority, or loses several elections.
 
     A new cluster can need up to 30 s for its first leader, because its nodes start one after the other.
     """
@@ -139,14 +139,14 @@ def few_answer(case: Case) -> bool:
     answered = {it.peer for it in _answers(case, end_us)}
     failed = case.history.all("unreachable", case.node, case.start_us - OLD_NEWS, end_us)
     case.mark("failed", next((it for it in reversed(failed) if it.values.get("error")), None))
-    if case.history.is_etcd:  # Other systems don't log each answer.
+    if case.history.is_etcd:  # Only etcd logs each answer to a vote request.
         # With more than 3 voters, a leader can step down although some nodes answer.
         # Only the answers in an election show which nodes are silent.
         if len(case.voters) <= 3 or case.history.first("election", case.node, case.start_us, end_us):
             case.values["silent"] = [name for name in case.voters if name not in {case.node, *answered}]
     elif "gave_up" not in case.marks and not failed:
         return False
-    # The voters are unknown, so these answers can be a majority.
+    # The voters are unknown, so the nodes that answered may be a majority.
     if answered and not case.voters and "gave_up" not in case.marks:
         return False
     return not case.is_majority(len(answered) + 1)
@@ -220,7 +220,7 @@ def name_all_who_search(case: Case) -> bool:
 def all_are_alone(case: Case) -> bool:
     """Check that each voter asks for votes again and again, and that no voter hears another voter."""
     history, period = case.history, (case.start_us + SECOND, case.end_us - 2 * SECOND)
-    if not history.is_etcd or len(case.voters) < 2:  # Other systems don't log each answer.
+    if not history.is_etcd or len(case.voters) < 2:  # Only etcd logs each answer to a vote request.
         return False
     if any(history.first(name, "", *period) for name in ("yes", "no", "higher-term", "down", "started")):
         return False
@@ -235,7 +235,7 @@ def is_refused(case: Case) -> bool:
 
 
 def refusal_matters(case: Case) -> bool:
-    """Check that several nodes refuse the candidate, or that no leader is elected afterwards. One refusal is normal."""
+    """Check that several nodes refuse to vote, or that no leader is elected afterwards. One refusal is normal."""
     new = case.history.first("new-leader", start_us=case.start_us)
     case.mark("new_leader", new)
     leader = case.history.last("new-leader", end_us=case.start_us)

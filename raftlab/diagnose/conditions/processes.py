@@ -55,7 +55,7 @@ def old_leader_stays_silent(case: Case) -> bool:
 def misses_a_step_down(case: Case) -> bool:
     """Check that the node gets at least 3 vote requests from its own leader at the same time.
 
-    This shows a pause, because a running node would have started an election by then.
+    This shows a pause: a running node would have handled each request when it arrived.
     """
     leader = case.history.last("follows", case.node, end_us=case.start_us)
     requests = case.history.all(case.first.name, case.node, case.start_us, case.start_us + MOMENT)
@@ -135,7 +135,7 @@ def all_time_out_at_once(case: Case) -> bool:
 def _writer_is_cut_off(case: Case) -> bool:
     """Return whether only one node reports the errors, and this node isn't the leader.
 
-    Then it can be cut off itself.
+    In that case, the reporting node may be the one that is cut off.
     """
     leader, _ = case.history.leaders_around(case.marks["first"])
     return len(case.others) == 1 and (not leader or leader.node not in case.others)
@@ -157,7 +157,7 @@ def until_resumed(case: Case) -> bool:
     case.mark_new_leader(case.node or (leader.node if leader else ""))
     if not case.node and (new := case.marks.get("new_leader")) and case.start_us < new.at_us <= case.end_us:
         case.values["until_leader_us"] = new.at_us - case.start_us
-    if crash := case.marks.get("crash"):  # A later election is an effect of the crash, not of the pause.
+    if crash := case.marks.get("crash"):  # An election after the crash is no effect of the pause.
         case.marks = {name: it for name, it in case.marks.items() if it.position <= crash.position}
     return True
 
@@ -202,7 +202,7 @@ def too_few_run(case: Case) -> bool:
     case.marks = {"first": case.first}
     case.mark("back", needed.marks.get("back"))
     case.mark("stop", min((it for it in downs if it is not case.first), key=lambda it: it.at_us, default=None))
-    # A leader can still vote while it shuts down. That election finds a majority, so it doesn't count here.
+    # A leader can still vote while it shuts down. So we ignore an election that succeeds in this time.
     searches = history.all("search", "", case.start_us, needed.end_us)
     case.mark("alone", next((it for it in searches if "back" not in it.marks or it.end_us >= needed.end_us), None))
     config = history.last("voters", case.node, end_us=case.start_us)
@@ -217,7 +217,7 @@ def too_few_run(case: Case) -> bool:
 def _recent_removal(case: Case) -> Sign | None:
     """Return the last event in the 10 minutes before the case in which somebody removed a node, or None.
 
-    Ignore the removals that `--force-new-cluster` logs, and old removals that a new node logs again.
+    Ignore removals by `--force-new-cluster`. Also ignore old removals that a new node logs again.
     """
     history = case.history
     sign = history.last("removed", "", case.start_us - 600 * SECOND, case.start_us)

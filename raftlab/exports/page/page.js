@@ -87,7 +87,7 @@ function play(wanted) {
 const modes = document.body.classList;
 function fillScreen(wanted) {
   modes.toggle("hall", wanted);
-  // If the browser refuses, the picture still fills its window.
+  // If the browser refuses full-screen mode, the picture still fills its window.
   if (wanted) document.documentElement.requestFullscreen?.().catch(() => {});
   chooseLayout();
 }

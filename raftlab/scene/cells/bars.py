@@ -54,7 +54,7 @@ class Bars:
             start = place + 1
 
     def _together(self, bars: list[Bar], ys: list[int], away: int, *, is_titled: bool) -> None:
-        """Draw neighbouring bars with one title above and one label below. If the label doesn't fit, put it above."""
+        """Draw neighbouring bars with one title above and one label below. Without room below, the label goes above."""
         fits = ys[-1] + away <= self.places.bottom
         for bar, y in zip(bars, ys, strict=True):
             self._bar(bar, y, bar.title if is_titled and fits and y == ys[0] else "")

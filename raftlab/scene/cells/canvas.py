@@ -49,7 +49,7 @@ class Canvas:
                 continue  # A combining character has no cell of its own.
             wide = letter >= "\u1100" and east_asian_width(letter) in "WF"
             if 0 <= x < self.width - wide:
-                if not row[x][0]:  # We overwrite half of a wide character, so its other half must go, too.
+                if not row[x][0]:  # We overwrite half of a wide character, so we must erase its other half, too.
                     row[x - 1] = (" ", *row[x - 1][1:])
                 if (after := x + 1 + wide) < self.width and not row[after][0]:
                     row[after] = (" ", *row[after][1:])
@@ -110,7 +110,8 @@ class Canvas:
 
 def between(one: Canvas, other: Canvas, part: float) -> Canvas:
     """Fade from one canvas to the other while `part` goes from 0 to 1. All colours must have the form "#RRGGBB"."""
-    found, part = one.copy(), round(part * 8) / 8  # With only 8 steps, `mix` often finds a colour in its cache.
+    # We round the fade to 8 steps, so that `mix` can reuse cached colours.
+    found, part = one.copy(), round(part * 8) / 8
     for row, later in zip(found.rows, other.rows, strict=True):
         if row == later:
             continue

@@ -76,7 +76,10 @@ class CellDrawing:
         return painting
 
     def _words(self, canvas: Canvas, scene: Scene) -> None:
-        """Write the sentence and its reason. Below 18 lines, a reason wraps only if the picture leaves room for it."""
+        """Write the sentence and its reason.
+
+        On a canvas with fewer than 18 lines, the reason wraps only if the picture leaves room for it.
+        """
         width, roomy = self.width - 2 * MARGIN, self.height >= 18
         sentence, reason_x = _fitting(scene.sentence, width, 1), MARGIN
         if sentence[0].endswith("…"):  # The sentence is too long. Its end can share line 2 with a short reason.
@@ -114,7 +117,10 @@ def _walking(before: Picture, after: Picture) -> Collection[str]:
 
 
 def _fitting(text: str, width: int, lines: int) -> list[str]:
-    """Wrap a text into at most `lines` lines. If it is too long, drop its last sentences, and then cut it with "…"."""
+    """Wrap a text into at most `lines` lines.
+
+    Drop the last sentences if they don't fit. If the rest is still too long, cut it and add "…".
+    """
     text = text.replace("`", "")
     found = wrap(text, width)
     while len(found) > lines and (shorter := re.match(r".*(\.(?= )|。(?=.))", text)):

@@ -133,7 +133,8 @@ class Painting:
             canvas.block(x, y, width, palette.fills[term], high=high, lines=len(lines))
             canvas.block(x, y, len(tag), palette.ends[term], high=high, lines=len(lines))
         else:
-            needs_gap = cell.text in SHORTER and cells(text) == width - start  # The frame then uses the gap, too.
+            # If the text fills the entry, its frame extends into the gap after the entry.
+            needs_gap = cell.text in SHORTER and cells(text) == width - start
             canvas.frame(x, y, width + needs_gap, rim, high=high, dashed=True, lines=len(lines))
         canvas.text(x, y, tag, palette.on_ends[term] if filled else rim, style=_style(cell.term))
         ink = palette.on_fills[term] if filled else palette.muted if lost else palette.ink
@@ -237,9 +238,10 @@ class Painting:
     # -- questions ------------------------------------------------------------------------------------------------
 
     def question(self, question: Question, lit: int | None, *, is_revealed: bool) -> None:
-        """Write the options in the largest free space at the left. Mark the chosen option, and a revealed answer.
+        """Write the options in the largest free space at the left.
 
-        If the options don't fit, write nothing. Then the caller must show them below the picture.
+        Mark the chosen option. With `is_revealed`, also mark the right answer. If the options don't fit, write nothing.
+        Then the caller must show them below the picture.
         """
         (top, room), count = self._free_place(), len(question.options)
         if room < count:
@@ -272,7 +274,10 @@ class Painting:
     # -- client and network ---------------------------------------------------------------------------------------
 
     def _client_with_room(self) -> Client | None:
-        """Return the client with its text cut to fit at the left of its node. Return None if no client can be shown."""
+        """Return the client, and shorten its text to fit at the left of its node.
+
+        Return None if no client can be shown.
+        """
         client = self.picture.client
         if client is None or client.node not in self.rows:
             return None
@@ -313,7 +318,7 @@ def client_end(client: Client, *, high: bool) -> int:
 def _wrapped(text: str, width: int, most: int) -> list[str]:
     """Wrap a command into at most `most` lines. If a word is too long, break it after its "="."""
     if most == 1 and width < len(text) <= LONGEST and text.isascii() and " " not in text:
-        return ["…" + text[1 - width :]]  # We keep the end, because such entries differ in their value.
+        return ["…" + text[1 - width :]]  # We keep the end of the command, because "x=10" and "x=11" differ only there.
     if most > 1:
         text = " ".join(re.sub("(=+)", r"\1 ", word) if cells(word) > width else word for word in text.split())
         text = " ".join(_with_number_apart(word, width) for word in text.split())

@@ -1,6 +1,7 @@
 """Define the colours for terminals with 16 million, 256, 16 or no colours.
 
-Each kind of terminal has its own table. Choosing the nearest colour wouldn't work: orange would become red, and dark
+Each kind of terminal has its own table.
+We can't simply choose the nearest colour that the terminal has: orange would become red, and dark
 blue would become grey.
 
 A colour is a string such as "#0072B2", or the number of a terminal colour such as "25". It can also be "ground" or

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 MARGIN: Final = 2
 BAR: Final = 28
-"""Every majority bar has this width, for 3 voters as for 9. So "more than half" always looks about the same."""
+"""Every majority bar has this width, even with 9 voters. So "more than half" always looks about the same."""
 LEAST_FAN: Final = 11
 MOST_FAN: Final = 26
 """`LEAST_FAN` and `MOST_FAN` limit the width of the space in which messages fly."""
@@ -66,10 +66,11 @@ def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> 
     least = 4 if many else 7 if narrow else 8
     if picture.longest > 5 and not many:  # We show fewer entries, so that long commands stay readable.
         least = max(least, min(picture.longest + 4, (room - LEAST_FAN) // (2 if narrow else 3)))
-    fewest = 2 if room >= 3 * least else 1  # It takes two entries to show where logs begin to differ.
+    fewest = 2 if room >= 3 * least else 1  # We need at least two entries to show where logs begin to differ.
     columns = min(wanted, max(fewest, (room - LEAST_FAN) // least))
     column = max(least, min(11, (room - 20) // columns))
-    if picture.only_ends:  # One column has the text. It grows only for very long numbers, so the nodes rarely move.
+    if picture.only_ends:
+        # One column says where each log ends. It gets wider only for very long numbers, so the nodes rarely move.
         column = 1 + max(cells(tr("last {last}", last=it)) for it in (" " * 13, *(row.last for row in picture.rows)))
     line_x = forward_x + forward_width + 1 + min(MOST_FAN, room - columns * column + 1)
 

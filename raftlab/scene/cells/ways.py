@@ -115,7 +115,7 @@ def _width(flight: Flight) -> int:
     if flight.kind == "vote":
         return 4
     width = max(7 if flight.kind in ("entry", "snapshot") else 4, cells(flight.text) + 2)
-    return width + (width - cells(flight.text)) % 2  # This lets us centre the text exactly.
+    return width + (width - cells(flight.text)) % 2  # With equal space on both sides, the text is exactly centred.
 
 
 def _paint(painting: Painting, flight: Flight, x: int, y: int, width: int) -> None:

@@ -112,7 +112,8 @@ def tell(
     first = timeline.event(start) if 0 < start < len(timeline) else None
     _weigh(found, about, has_setup=not (isinstance(first, e.CommandGiven) and isinstance(first.command, SetTimer)))
     _lift_causes(found)
-    # `teaches` becomes the sentence and the reason of the last beat. It can be false if a rule is off.
+    # `teaches` becomes the sentence and the reason of the last beat.
+    # We don't use it if a rule is off, because it may then be false.
     text, *rest = (
         re.split(r"(?<=\.) |(?<=。)", teaches, maxsplit=1) if teaches and not cluster.off else [status(cluster)]
     )
@@ -187,7 +188,7 @@ def _explain_terms(beats: list[Beat], timeline: Timeline) -> list[Beat]:
 def _way_to_broken_rule(timeline: Timeline, start: int, position: int, broken: e.InvariantBroken) -> Story:
     """Return the story of a recording up to its first broken rule: the last few beats, and then the proofs."""
     found, walk, cluster, _ = _find(timeline, start, position)
-    # We drop normal beats for the lines that are proofs, because their usual reasons can be false there.
+    # A line that proves the broken rule gets no normal beat, because the usual reason may be false for it.
     told = {timeline.origin(at) for at, _ in broken.proofs}
     kinds = (
         "fault",
@@ -265,7 +266,10 @@ def _without_roles(walk: Walk) -> None:
 
 
 def _without_shutdown(found: list[Beat], end: int) -> tuple[list[Beat], int]:
-    """Remove the beats of the final shutdown of all nodes. Return the other beats and the new last position."""
+    """If all nodes shut down at the end, remove the beats about this.
+
+    Return the other beats and the new last position.
+    """
     alive = max((beat.position for beat in found if beat.is_about("elect.win", "entry.", "elect.seen")), default=0)
     stop = next((beat for beat in found if beat.kind == "fault" and beat.position > alive), None)
     if stop is None:
@@ -330,7 +334,7 @@ def _weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> Non
 
 
 def _lift_causes(found: list[Beat]) -> None:
-    """Give the cause of each important beat at least the same weight, so that the story doesn't lose the cause."""
+    """Give the cause of an important beat at least the weight of this beat, so that the story keeps the cause."""
     for beat in found:
         if beat.weight < ENOUGH:
             continue
@@ -344,8 +348,10 @@ def _lift_causes(found: list[Beat]) -> None:
             causes.append([it for it in faults if it.facts["network"] or nodes & set(it.facts["who"])])
         if beat.is_about("read.no", "read.answer"):
             asked = [it for it in earlier if it.kind == "read.ask" and it.facts["key"] == beat.facts["key"]]
-            causes.append([it for it in asked if it.facts["node"] == node] or asked)  # A follower can forward a read.
-        if beat.kind == "conf.yes":  # After "That isn't enough", the story must also show when it is enough.
+            # The client may have asked another node, which has forwarded the read.
+            causes.append([it for it in asked if it.facts["node"] == node] or asked)
+        if beat.kind == "conf.yes":
+            # If a beat says that the confirmations aren't enough, a later beat must show the missing ones.
             later = (it for it in found if it.kind == beat.kind and it.position > beat.position)
             causes.append([it for it in later if it.facts["index"] == beat.facts["index"]])
         for latest, *_ in filter(None, causes):
@@ -374,7 +380,7 @@ def _best(found: list[Beat], most: int) -> list[Beat]:
         lost = [beat for beat in kept if not makes_sense(beat, kept)]
         if not lost:
             return sorted(kept, key=found.index)
-        # The next best beats replace the lost ones.
+        # The next best beats replace the dropped ones.
         best = [beat for beat in best if not any(beat is it for it in lost)]
 
 
@@ -461,7 +467,10 @@ def _written(beats: list[Beat], cluster: Cluster) -> list[Beat]:
 
 
 def _times(again: Beat, beats: list[Beat]) -> str:
-    """Return the sentence that a node asks "again", or "again and again" after several tries since its last beat."""
+    """Return a sentence that says that a node asks for votes "again".
+
+    If the node has tried several times since its last beat, say "again and again".
+    """
     node = again.facts["node"]
     told = [
         beat.position
@@ -492,7 +501,8 @@ def _write(beat: Beat, cluster: Cluster) -> None:
         beat.sentence = beat.sentence[0].upper() + beat.sentence[1:]
     elif LANGUAGE == "en" and beat.sentence[0].islower() and beat.sentence[1:2] in (" ", ","):
         several = beat.sentence[1] == "," or beat.sentence[2:].startswith("and ")
-        beat.sentence = f"Node{'s' * several} {beat.sentence}"  # The name "a" would look like an English word.
+        # In a sentence, a node with the name "a" would look like the English article.
+        beat.sentence = f"Node{'s' * several} {beat.sentence}"
     # A reason that relies on a rule can be false when a rule is off.
     unsure = bool(cluster.off) and beat.is_about(*_BY_RULES)
     if beat.reason or unsure or facts.get("yes") is UNKNOWN:

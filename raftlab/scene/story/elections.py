@@ -93,7 +93,7 @@ class Elections:
     def start(self, event: e.BecameCandidate | e.BecamePreCandidate) -> None:
         """Record a new election or PreVote round, and why the node started it."""
         name, walk = str(event.node), self.walk
-        is_live = walk.timeline.header.source == LIVE_ETCD  # A user of `etcd up` may not know about timers.
+        is_live = walk.timeline.header.source == LIVE_ETCD  # Perhaps a user of `etcd up` doesn't know about timers.
         cause = tr("Its timer has run out.")
         waited = tr("Each node waits a random time for a leader, and {node} has waited long enough.", node=name)
         trigger = None if event.cause is None else walk.timeline.event(event.cause)
@@ -171,7 +171,7 @@ class Elections:
         walk.situation += 1
 
     def end(self, event: e.Event) -> None:
-        """Record the end of the node's election, for example after a crash or a higher term."""
+        """Record that the node's election ends, for example because the node crashes or hears of a higher term."""
         election = self._running.pop(str(event.node), None)
         if election is not None:
             election.end_us = min(election.end_us, event.at_us)
@@ -184,7 +184,7 @@ class Elections:
             self.walk.situation += 1
 
     def follow(self, event: e.BecameFollower) -> None:
-        """Add a beat if a leader steps down, or if a node of `etcd up` finds its leader late."""
+        """Add a beat if a leader steps down, or if a node of `etcd up` learns of the leader long after the election."""
         if self.walk.before.role is not LEADER:
             self._follow_late(event)
             return
@@ -361,7 +361,7 @@ class Elections:
             self._lost(end + 1, max(group, key=lambda it: len(it.yes)))
 
     def _alone(self, election: Election, rivals: list[Election]) -> Beat:
-        """Add the beats of one candidate's election, if it isn't a split vote. Return the first beat."""
+        """Add the beats of one candidate's election. Don't call this for a split vote. Return the first beat."""
         text, needs = tr("{node} asks the others for their votes.", node=election.node), need_words(election.config)
         if any(it.position < election.position for it in rivals):
             text = tr("{node} asks the others for their votes, too.", node=election.node)

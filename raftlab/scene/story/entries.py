@@ -51,7 +51,7 @@ class Entries:
         # `_waiting` maps an uncommitted entry's (index, term) to (leader, entry, position of the storing event).
         self._waiting: dict[tuple[int, int], tuple[str, Entry, int]] = {}
         self._told_in = -1  # This is the value of `walk.situation` at the last commit that got its own beat.
-        self._more: Beat | None = None  # This beat counts further commits that happen in the same way.
+        self._more: Beat | None = None  # This beat counts the later commits that need no beat of their own.
         # `_stored` has the position and the term at which each follower last got entries.
         self._stored: dict[str, tuple[int, int]] = {}
         # `_missing` maps a node that is catching up to (its old last index, the start position, its leader).
@@ -169,7 +169,8 @@ class Entries:
         have = [leader.name] if leader.name in voters and on_disk else []
         progress = leader.progress.items()
         have += [name for name, it in progress if name in voters and _matches(it.match_index, entry.index)]
-        if walk.timeline.header.source == OWN_RAFT:  # A recording shows who has the entry, but not who confirmed it.
+        if walk.timeline.header.source == OWN_RAFT:
+            # A recording can lack the confirmations, so we look for the entry in the logs.
             logs = {name: it.log for name, it in walk.cluster.nodes.items() if name != leader.name}
             have = [*enough(config, [*have, *(it for it in logs if logs[it].term_at(entry.index) == entry.term)])]
         others = [name for name in have if name != leader.name]
@@ -203,7 +204,8 @@ class Entries:
             known = walk.timeline.state(walk.position - 1).nodes[leader.name].commit_index
             older = () if known is UNKNOWN else leader.log.between(max(known + 1, entry.index - 1), entry.index)
             with_older = any(it.term != entry.term for it in older)
-            if with_older or not is_own:  # Copies alone don't commit an entry of an older term (5.4.2).
+            if with_older or not is_own:
+                # A leader can't commit an entry of an older term just because a majority has it (5.4.2).
                 because = tr(
                     "{leader} commits an entry of term {current_term}, and all entries before it.",
                     leader=leader.name,
@@ -248,7 +250,7 @@ class Entries:
         enough = is_quorum(config, have)
         told = walk.commits.has(index, entry.term) or walk.has("entry.old", index=index, node=leader.name)
         if enough and not told:
-            # More nodes can have the entry than the leader knows of.
+            # Some nodes may have the entry although the leader doesn't know this yet.
             logs = {name: walk.cluster.nodes[name].log for name in voters_of(config) if name not in have}
             have += [
                 name for name, log in logs.items() if log.last_index is not UNKNOWN and log.term_at(index) == entry.term

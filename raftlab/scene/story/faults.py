@@ -74,14 +74,15 @@ class Faults:
         }
 
     def collect(self, event: e.Event) -> None:
-        """Remember a fault or a repair until the time moves on."""
+        """Remember a fault or a repair. Its beat is made later, when an event has a new time."""
         if not self._now:
             self._first, self._config = self.walk.position, configuration(self.walk.cluster)
         self._last = self.walk.position
         if isinstance(event, e.NodeCrashed) and event.never_ran:
             self._unstarted.add(str(event.node))
         if isinstance(event, _BACK):
-            self.walk.note_return(str(event.node))  # This can't wait: a resumed node reads its old messages at once.
+            # We can't leave this to `finish`: after a pause, a node handles its waiting messages at once.
+            self.walk.note_return(str(event.node))
         self._now.append((event, self.walk.before.role))
 
     def parameter(self, event: e.ParameterSet) -> None:
@@ -134,7 +135,7 @@ class Faults:
         about_them = ""  # This text begins with "It" or "They", so it must be about the nodes of the last sentence.
         kinds: list[type[e.Event]] = list(_DONE_TO_NODES)
         if any(isinstance(event, _BACK) and not runs(cluster, str(event.node)) for event, _ in now):
-            # A node restarted and stopped again, so the restart comes first.
+            # A node has restarted and then stopped again, so the sentence about the restart comes first.
             kinds.sort(key=lambda kind: kind not in _BACK)
         for kind in kinds:
             hit = {event.node for event, _ in now if isinstance(event, kind)}
@@ -449,7 +450,7 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
     parts = sides(cluster, only_running=True)
     works = any(is_quorum(config, part) for part in parts)
     for part in parts:
-        own = configuration(cluster, part)  # A part may have missed a membership change.
+        own = configuration(cluster, part)  # The nodes in this part of the network may have missed a membership change.
         if not works and is_quorum(own, part):
             who = [name for name in part if name in voters_of(own)]
             known = tr_count(

@@ -61,7 +61,7 @@ def broken_reason(timeline: Timeline, position: int, broken: e.InvariantBroken) 
 
 
 def _old_answer(timeline: Timeline, position: int) -> str:
-    """Return a text that says why the answer to the last read is old. If possible, name a command that it missed."""
+    """Return a text that says why the last read got an old value. If possible, name a command that the read missed."""
     events, missed = timeline.events(0, position + 1), ""
     for read in [it for it in events if isinstance(it, e.ReadAnswered)][-1:]:
         reader = timeline.state(position).nodes.get(read.node or "")
@@ -149,7 +149,7 @@ class NodeStep:
 
 
 def _tell(step: NodeStep, beats: list[Beat], *, is_on_time: bool) -> None:
-    """Add the beats of a step to `beats`. If the last beat sent the arriving message, extend that beat instead."""
+    """Add the beats of a step to `beats`. If the last beat sent this step's message, extend that beat instead."""
     first = step.events[0]
     if not isinstance(first, e.MessageReceived):
         words = _own_step(step)
@@ -385,7 +385,7 @@ def _mistake(steps: list[NodeStep], beats: list[Beat]) -> Iterator[Beat]:
         others = tuple(it for it in off if it != variant.id)
         wrong = [it for it in steps if _played(it, off) != _played(it, others)]
         restarts = {it.name: it.start for it in steps if it.all(e.NodeRestarted)}
-        # A shortest run has a restart only if it needs one. So the mistake that matters is probably on that node.
+        # A shortest run has no needless restart. So the important mistake is probably on the node that restarts.
         for step in ([it for it in wrong if it.start <= restarts.get(it.name, 0)] or wrong)[-1:]:
             told = next((it for it in beats if it.facts["start"] <= step.start <= it.position), step.beat(""))
             sentence = tr("Here {name} makes a mistake.", name=step.name)
@@ -401,7 +401,7 @@ def _played(step: NodeStep, off: tuple[str, ...]) -> list[e.Event]:
     try:
         Simulation.resume(step.timeline.state(step.start - 1), events.append, done=step.events[:1], rules=Rules(off))
     except (AssertionError, IndexError, KeyError, RaftlabError):
-        return []  # Correct rules can fail in a broken state, and a file can contain anything.
+        return []  # Even correct rules can fail if the state is already broken, or comes from a damaged file.
     return events
 
 

@@ -28,7 +28,7 @@ class Members:
         self.walk = walk
         self._voters = walk.voters  # If the story starts in the middle of a run, the cluster already has voters.
         self._joint: tuple[int, Config] | None = None
-        # The leader comes first, then the nodes that have confirmed its joint configuration.
+        # `_counted` has the leader, and then the nodes that have confirmed its joint configuration.
         self._counted: list[str] = []
         self._own: tuple[str, ...] = ()  # `_own` has the leader's name if the joint configuration is on its disk.
         self._half: Beat | None = None  # This beat says that only the old or only the new voters have a majority.
@@ -56,7 +56,7 @@ class Members:
         n, need = len(config.voters), majority(len(config.voters))
         if _has_two_lists(config):
             old = config.outgoing
-            # In etcd, the old voters have already committed this entry alone.
+            # In etcd, this entry is already committed, and only the old voters counted for that.
             kind = "conf.both" if walk.cluster.parameters.config_on == "apply" else "conf.joint"
             walk.note(
                 kind, node=event.node, n=len(old), need=majority(len(old)), n2=n, need2=need, old=old,
@@ -105,7 +105,7 @@ class Members:
         walk.situation += 1
 
     def finish(self) -> None:
-        """After the last event, correct the beats that would show a result that comes much later or never."""
+        """After the last event, correct each beat whose result doesn't happen in the run, or happens much later."""
         walk, timeline = self.walk, self.walk.timeline
         if timeline.header.source != "raftlab":
             return  # Log files don't show every commit.
@@ -210,7 +210,7 @@ class Members:
             self.walk.note("conf.end", node=event.node, because=because)
 
     def lose_catch_up(self, event: e.BecameLeader) -> None:
-        """A catch-up is only in the memory of its leader, so the next leader knows nothing of it."""
+        """Add a beat if the leader changes while new nodes catch up. The new leader doesn't know about these nodes."""
         if self._catching_up:
             self.walk.note("conf.lost", node=event.node, new=listed(self._catching_up))
             self._catching_up = ()
@@ -285,7 +285,7 @@ class Clients:
         self._asked[event.client, event.sequence] = event
 
     def start_read(self, event: e.ReadStarted) -> None:
-        """Add a beat if a leader checks that it still leads before a read, or a follower asks for the commit index."""
+        """Add a beat if a read begins: a leader checks that it still leads, or a follower asks for the commit index."""
         cluster = self.walk.cluster
         node = cluster.nodes[str(event.node)]
         if node.role is not LEADER:
@@ -311,7 +311,7 @@ class Clients:
             self.walk.once("read.noop", node=event.node, index=event.entry.index, term=event.entry.term)
 
     def wait_in_vain(self, event: e.ReadConfirmed) -> None:
-        """A removed node must apply more entries before it answers a read, but the leader sends it none."""
+        """Add a beat if a removed node can't answer a read, because the leader sends it no more entries."""
         cluster, name = self.walk.cluster, str(event.node)
         read, leader = cluster.nodes[name].reads.get(event.context), cluster.leader()
         if read is None or leader is None or name in (leader.name, *leader.progress):
@@ -329,7 +329,8 @@ class Clients:
     def answer_read(self, event: e.ReadAnswered) -> None:
         """Add a beat when a node answers a read. Its reason says whether the value can be old."""
         for waits in [it for it in self.walk.noted("read.no") if it.facts.get("context") == event.context]:
-            self.walk.forget("read.no", waits)  # The removed node has the entries after all.
+            # The removed node does answer, so the beat from `wait_in_vain` was wrong.
+            self.walk.forget("read.no", waits)
         revision, newest = self._newest.get((event.client, event.sequence), (0, None))
         if self.walk.timeline.header.source != "raftlab":
             revision = 0  # raftlab doesn't know the keys of a real cluster.
@@ -417,7 +418,7 @@ class Clients:
             because = tr("{name} can't prove that it leads, so its value could be old.", name=name)
         elif node is not None and outcome == "refused" and self.walk.cluster.parameters.read_mode == "log":
             because = tr("It isn't the leader.")
-        # The leader can step down later in this step. That is the cause, so this beat must come after it.
+        # The leader can step down later in this step. The answer is an effect of that, so its beat must come later.
         last = min(self.walk.position + 1, self.walk.stop - 1)
         if self.walk.timeline.event(last).starts_step:
             last = self.walk.position
@@ -459,7 +460,7 @@ class Others:
         self.walk.note("broken", node=event.node, text=text, because=because)
 
     def store_again(self, event: e.Event, entry: Entry) -> None:
-        """With a rule off, a follower stores an entry of its snapshot again, at another index."""
+        """Add a beat if a disabled rule makes a follower store an entry again that is already in its snapshot."""
         if "append-compacted-again" not in self.walk.cluster.off or event.cause is None:
             return
         arrival = self.walk.timeline.event(event.cause)

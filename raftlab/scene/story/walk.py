@@ -42,7 +42,7 @@ class Before:
 class Commits:
     """Records which entries were committed, and when. An entry counts as committed as soon as one node knows this.
 
-    The function `earlier` gets an index. It returns the committed entries from there on that a snapshot has replaced.
+    The function `earlier` gets an index. It returns the entries that a snapshot has replaced, from this index on.
     """
 
     def __init__(self, earlier: Callable[[int], tuple[Entry, ...]] | None = None) -> None:
@@ -65,7 +65,7 @@ class Commits:
             self._terms.setdefault(log.snapshot_index, log.snapshot_term)
         at = min(index, highest)
         while at and (term := log.term_at(at)) and (self._terms.get(at) != term or at - 1 not in self._terms):
-            if self._terms.setdefault(at, term) != term:  # Another term was committed at this index.
+            if self._terms.setdefault(at, term) != term:  # An entry of another term was committed at this index.
                 self._second.setdefault((at, term), position)
             at -= 1
         if index <= highest:
