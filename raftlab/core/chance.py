@@ -48,7 +48,7 @@ class Chance:
         self._streams: dict[str, dict[str, Stream]] = {}  # The outer key is `purpose`, the inner key is `who`.
 
     def stream(self, purpose: str, who: str) -> Stream:
-        """Return the Stream for a purpose and an owner (`who`). For many draws, using the Stream directly is faster."""
+        """Return the Stream for a purpose and an owner (`who`). For many draws, it is faster than `word`."""
         owners = self._streams.setdefault(purpose, {})
         found = owners.get(who)
         if found is None:

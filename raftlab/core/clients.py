@@ -27,8 +27,8 @@ class Workload(Struct, frozen=True):
 class Request(Struct, frozen=True, gc=False):
     """A request that has no answer yet.
 
-    `asked` is the node that got the latest attempt first, before any redirect to the leader. The client repeats the
-    request after `retry_us`, or never if `retry_us` is None.
+    `asked` is the node that the client chose when it last sent the request. A redirect doesn't change `asked`. The
+    client repeats the request after `retry_us`, or never if `retry_us` is None.
     """
 
     sequence: int
@@ -39,7 +39,10 @@ class Request(Struct, frozen=True, gc=False):
 
 
 class Client(Struct, frozen=True, gc=False):
-    """The state of a client. `sequence` numbers its latest request. `outstanding` has its unanswered requests."""
+    """The state of a client.
+
+    `sequence` is the number of its latest request. `outstanding` has its unanswered requests.
+    """
 
     sequence: int = 0
     outstanding: tuple[Request, ...] = ()

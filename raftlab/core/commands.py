@@ -155,7 +155,7 @@ class SetClock(Command, frozen=True):
 
 
 class SetDisk(Command, frozen=True):
-    """Change the speed of a node's disk. Values that aren't given become 0."""
+    """Change the speed of a node's disk. Each delay that the command doesn't give becomes 0."""
 
     node: str
     write_us: int = 0

@@ -1,4 +1,4 @@
-"""The settings of etcd that raftlab compares. Other flags could contain secrets, so a trace never stores them."""
+"""The etcd flags that raftlab compares between nodes. A trace stores no other flags: they could contain secrets."""
 
 from typing import Final
 

@@ -227,6 +227,6 @@ def _mod_revision(found: KeyValue) -> int:
 
 
 def _before(positions: dict[str, list[int]], length: int) -> dict[str, list[int]]:
-    """Return a copy of the table with only the positions below `length`. Leave out the names without a position."""
+    """Return a copy of the table with only the positions below `length`. Leave out keys that have none left."""
     kept = {name: found[: bisect_left(found, length)] for name, found in list(positions.items())}
     return {name: found for name, found in kept.items() if found}

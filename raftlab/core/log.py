@@ -1,8 +1,8 @@
 """The Raft log: the list of entries that the nodes replicate (section 5.3).
 
-Several Logs can share one list of entries, so a copy costs the same for ten entries as for a million. This makes copies
+Several Logs can share one list of entries, so copying a million entries is as fast as copying ten. This makes copies
 of a cluster's state cheap. Sharing is safe because a Log never reads past its own length. When a Log appends an entry,
-the list can already have an entry in that place. If the two entries are equal, the Log keeps sharing the list.
+another Log may already have put an entry in that place. If the two entries are equal, the Log keeps sharing the list.
 Otherwise, the Log copies its part of the list first.
 
 Indices count from 1. A snapshot has replaced the entries up to `snapshot_index` (section 7). An imported log can have
@@ -129,7 +129,7 @@ class Log:
         entries, length = self._entries, self._length
         if length == len(entries):
             entries.append(entry)
-            # Perhaps another thread appended to the shared list first. Then this Log needs its own list.
+            # Perhaps another thread appended to the shared list first. If so, this Log needs its own list.
             if entries[length] is not entry and entries[length] != entry:
                 self._entries = [*entries[:length], entry]
         elif entries[length] != entry:

@@ -1,9 +1,9 @@
 """The replicated state machine (5.3): a small etcd with revisions, transactions, leases and client sessions.
 
 The machines of all nodes share one History. A Machine stores only its revision and its number of results.
-So a copy costs the same for ten keys as for a hundred thousand. All nodes apply the same entries, so the next result is
-usually in the History already, and the Machine only moves forward. If another result is there, the Machine continues
-with its own copy of the History.
+So copying a Machine with many keys is as fast as copying an empty one. All nodes apply the same entries, so the next
+result is usually in the History already, and the Machine only moves forward. If the History has a different result in
+that place, the Machine continues with its own copy of the History.
 
 Applying entries takes two steps. First `plan` computes the results, and the engine puts them into an event. Then the
 event calls `record`, which stores the results in the Machine. `record` computes nothing, so a saved trace always gives
@@ -83,8 +83,8 @@ class Store:
 class Machine(Store):
     """The state machine of one node. It starts at revision 1, and the first write makes revision 2.
 
-    Two machines are equal if their keys, leases, sessions and revisions are equal. Older revisions don't count, because
-    a snapshot doesn't contain them.
+    Two machines are equal if their keys, leases, sessions and revisions are equal. The values at older revisions aren't
+    compared, because a snapshot doesn't contain them.
     """
 
     __slots__ = ("_length", "_oldest", "_text")
@@ -126,7 +126,7 @@ class Machine(Store):
         return self._history.sizes[self.revision - self._history.base]
 
     def __bool__(self) -> bool:
-        """Return True. Otherwise, a machine without keys would be false, because its length is 0."""
+        """Return True. Without this method, a machine with no keys would be false, because its length is 0."""
         return True
 
     def __eq__(self, other: object) -> bool:
@@ -216,7 +216,7 @@ class Machine(Store):
         return tuple(history.results[start:])
 
     def _write(self, start: int, results: Sequence[Result]) -> None:
-        """Add results to the history, or to a copy if the history already has other results there."""
+        """Add results to the history, or to a copy of it if it already has other results from position `start` on."""
         history = self._history
         if _take(history.pen):
             standing = history.results[start : start + len(results)]

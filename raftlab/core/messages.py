@@ -26,7 +26,7 @@ class Message(Struct, frozen=True, gc=False, tag_field="type", tag=True, omit_de
 
 
 class RequestVote(Message, frozen=True, gc=False):
-    """A candidate asks for a vote (5.2, 5.4.1). If `transfer` is set, the leader asked for this election."""
+    """A candidate asks for a vote (5.2, 5.4.1). If `transfer` is set, the election is part of a leadership transfer."""
 
     last_log_index: int = UNKNOWN
     last_log_term: int = UNKNOWN
@@ -55,8 +55,8 @@ class PreVoteReply(Message, frozen=True, gc=False):
 class AppendEntries(Message, frozen=True, gc=False):
     """A leader sends the entries that follow `prev_log_index` (5.3). A message without entries is a heartbeat (5.2).
 
-    `clock_us` is the time on the leader's own clock. The answer repeats this time, and so proves that the follower
-    still accepted the leader then (dissertation 6.4).
+    `clock_us` is the time on the leader's own clock. The answer contains the same value, and so proves that the
+    follower still accepted the leader at that time (dissertation 6.4).
     """
 
     prev_log_index: int = UNKNOWN
@@ -94,7 +94,7 @@ class AppendEntriesReply(Message, frozen=True, gc=False):
 
 
 class InstallSnapshot(Message, frozen=True, gc=False):
-    """A piece of the leader's snapshot, for a follower that needs deleted entries (section 7).
+    """A piece of the leader's snapshot, for a follower that needs entries which the leader has deleted (section 7).
 
     `offset` counts the characters of the snapshot before `data`.
     """
@@ -121,7 +121,7 @@ class InstallSnapshotReply(Message, frozen=True, gc=False):
 
 
 class TimeoutNow(Message, frozen=True, gc=False):
-    """The leader asks the next leader to start an election at once (dissertation 3.10)."""
+    """The leader asks the target of a leadership transfer to start an election at once (dissertation 3.10)."""
 
 
 class Heartbeat(Message, frozen=True, gc=False):

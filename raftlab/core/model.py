@@ -101,17 +101,17 @@ class Node(Struct):
     - `config` is the configuration in use, and `first_config` is the configuration at the start.
     - `config_index` is the log index of `config`. It is 0 if `config` is the first one or comes from a snapshot.
     - `votes` has the answers that a candidate has counted, including its own vote.
-    - `committed_at_crash` is the commit index just before the last crash. Only pictures need it.
+    - `committed_at_crash` is the commit index just before the last crash. It is used only for drawing.
 
     Clients:
-    - `reads` and `watches` have the waiting reads and the watches, by ID.
+    - `reads` has the reads that wait for an answer, and `watches` has the watches. Both use IDs as keys.
     - `waiting` has the requests that a leader must still answer, by log index.
     - `leases` has the time when each etcd lease ends.
 
     Read leases (the times are on the leader's own clock):
     - `acked[peer]` is when the leader sent the latest message that `peer` has answered.
     - Only messages that the leader sent after `lease_after_us` count for its lease.
-    - `lease_broken` is set if the leader has started a transfer in this term. Then the lease is not safe.
+    - `lease_broken` is set if the leader has started a transfer in this term. A transfer makes a lease unsafe.
 
     Simulated times:
     - `started_us` is when the node last restarted.
@@ -229,7 +229,10 @@ class Nodes(dict[str, Node]):
     if TYPE_CHECKING:
 
         def __getitem__(self, name: str | None) -> Node:
-            """Return the node with this name. The type allows None only because `Event.node` does."""
+            """Return the node with this name.
+
+            The type of `name` includes None only because `Event.node` can be None.
+            """
 
     def __missing__(self, name: str | None) -> Node:
         if name is None:
@@ -246,8 +249,8 @@ class Cluster:
     from a to b. Copies share `links`, so a change must replace the whole table. `link_model` describes the links that
     are not in the table. `script[script_done:]` are the commands that have not been given yet.
 
-    This is a plain class with slots, because every event sets its attributes. With a Struct, this would take five times
-    as long.
+    This is a plain class with slots, because every event sets its attributes. In a Struct, setting them would take five
+    times as long.
     """
 
     __slots__ = (

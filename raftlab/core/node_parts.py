@@ -49,7 +49,7 @@ class Config(Struct, frozen=True, gc=False):
     def parse(cls, text: str) -> Config:
         """Return the configuration from the text of an entry. Missing parts are empty."""
         words = text.split()
-        auto = "auto" in words[0::2]  # The other words are lists of nodes, and a node can be named "auto".
+        auto = "auto" in words[0::2]  # Skip every second word: it lists nodes, and a node can be named "auto".
         pairs = dict(zip(words[0::2], words[1::2], strict=False))
         names = {field: tuple(pairs[field].split(",")) for field in _FIELDS if field in pairs}
         return cls(**names, auto_leave=auto)
@@ -141,7 +141,7 @@ class Held(Struct, frozen=True, gc=False):
 class PendingRead(Struct, frozen=True, gc=False):
     """A read that waits for an answer.
 
-    First the leader must prove that it was still the leader at `since_us` on its own clock. Then the node must apply
+    First the leader must prove that it still led at `since_us`, a time on its own clock. Then the node must apply
     the entries up to `index`. If a follower has forwarded the read, `origin` names this follower. `asked_us` is when
     the read began, or when a follower last asked the leader about the read (simulated time).
     """

@@ -2,7 +2,7 @@
 
     x=3                  Write a value.
     x=3 @L1              Write a value, and attach the key to the lease L1.
-    get x                Read a key through the log.
+    get x                Read a key when this entry is applied.
     del x                Delete a key.
     add x 1              Add to an integer. A missing key counts as 0.
     x=3; del y           Do several operations in one revision.

@@ -9,7 +9,7 @@ from msgspec import Struct
 OWN_RAFT: Final = "state-lines"
 """A trace has this source if it comes from a recording of a user's own Raft."""
 LIVE_ETCD: Final = "etcd-live"
-"""A trace has this source if it comes from `raftlab etcd up`. Its log files are deleted with the cluster."""
+"""A trace has this source if it comes from `raftlab etcd up`. etcd's log files are deleted when the cluster ends."""
 
 
 class Origin(Struct, frozen=True, gc=False):

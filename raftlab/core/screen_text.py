@@ -1,4 +1,4 @@
-"""Make text from outside safe to show on a screen.
+"""Clean text that comes from outside raftlab, so that a screen can show it safely.
 
 A log or a trace can contain control characters. These characters can make a terminal clear the screen, change its title
 or reverse the text. raftlab cleans a text only when it sends the text to a screen.

@@ -25,12 +25,13 @@ class Parameters(Struct, frozen=True):
 
     Elections:
     - With `pre_vote`, a node asks if it could win before it starts an election (dissertation 9.6).
-    - With `pre_vote_heeds_leader`, a node that hears from a leader refuses a PreVote. In etcd, this needs CheckQuorum.
+    - With `pre_vote_heeds_leader`, a node that hears from a leader refuses a PreVote. etcd does so only with
+      CheckQuorum.
     - With `vote_heeds_leader`, a node that hears from a leader ignores vote requests (dissertation 4.2.3).
-    - With `check_quorum`, a leader without a majority steps down (dissertation 6.2). As in etcd, this setting also has
-      the effect of `vote_heeds_leader`.
-    - With `noop_on_election`, a new leader starts its term with an empty entry (section 8). Without it, a leader
-      adds this entry only when a read or an unfinished membership change needs it.
+    - With `check_quorum`, a leader steps down if it doesn't hear from a majority (dissertation 6.2). As in etcd, this
+      setting also has the effect of `vote_heeds_leader`.
+    - With `noop_on_election`, a new leader starts its term with an empty entry (section 8). Without this setting, a
+      leader adds the entry only when a read or an unfinished membership change needs it.
 
     Replication:
     - A leader sends up to `max_inflight` messages to a node without waiting for an answer. If this is 0, nextIndex
@@ -40,8 +41,8 @@ class Parameters(Struct, frozen=True):
 
     Membership:
     - `membership` is "joint" or "single". With `auto_leave`, a joint configuration ends by itself.
-    - A new node gets at most `catch_up_rounds` rounds to copy the log. If this is 0, the node becomes a voter at once.
-      If the leader gives up, the node stays a learner.
+    - A new node gets at most `catch_up_rounds` rounds to copy the log. If the node is still behind after them, it stays
+      a learner. With 0 rounds, the node becomes a voter at once.
     - If `config_on` is "append", a node uses a new configuration as soon as it stores the entry, as in the paper.
       If it is "apply", the node waits until it applies the entry, as in etcd.
 
@@ -166,8 +167,8 @@ CHOICES: Final = {
 PAPER: Final = Parameters(vote_heeds_leader=True)
 """The parameters of the paper's Figure 2, with the rule against disruptive nodes from section 6.
 
-Section 8 adds an empty entry at the start of each term, for reads. This preset leaves it out, as Figure 2 does.
-Additions of the dissertation to elections, such as PreVote, are off.
+Section 8 adds an empty entry at the start of each term, because reads need it. This preset leaves that entry out, as
+Figure 2 does. The dissertation's extra election rules, such as PreVote, are off.
 """
 
 ETCD: Final = Parameters(

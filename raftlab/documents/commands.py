@@ -1,8 +1,8 @@
 """The commands in scenarios and lessons: `crash: n1`, `partition: [[n1, n2], [n3, n4, n5]]`, `heal:`.
 
 The table COMMANDS defines how each command is written. Reading and writing both use it. Many commands have a short form
-without their first key: `crash: n1` means `crash: {node: n1}`. If a client's command names no `node`, it goes to the
-leader.
+that leaves out the first key: `crash: n1` means `crash: {node: n1}`. If a client's command names no `node`, it goes to
+the leader.
 """
 
 from __future__ import annotations
@@ -175,6 +175,6 @@ def read_commands(fields: dict[str, Reader], at: Reader) -> list[c.AnyCommand]:
 
 def _set(reader: Reader) -> list[c.AnyCommand]:
     values = read_words(reader.fields((), PARAMETERS), PARAMETERS)
-    if "config_on" in values:  # After such a change, a node could skip a stored configuration.
+    if "config_on" in values:  # If this changed in a run, a node could skip a configuration in its log.
         reader.wrong(tr("`config-on` can't change during a run. Set it in `parameters`"))
     return [c.SetParameters(values)] if values else []

@@ -1,4 +1,6 @@
-"""Read a lecture from YAML. A lecture has scenes, and each scene has beats: one for each press of the clicker.
+"""Read a lecture from YAML.
+
+A lecture has scenes, and each scene has beats. Each press of the lecturer's remote control shows the next beat.
 
 title: The last seat
 scenes:

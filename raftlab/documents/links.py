@@ -8,7 +8,7 @@
     links:                            # exceptions; without `both`, only one direction
       - {from: n1, to: n5, both: true, loss: 2%}
 
-If a link doesn't give a setting, it gets the value from `wan` or from the scenario's `link`.
+If an item of `links` leaves out a setting, the value comes from `wan` or from the scenario's `link`.
 """
 
 from __future__ import annotations

@@ -116,7 +116,7 @@ def read_fields(reader: Reader, name: str) -> Scenario:
 def _nodes(reader: Reader) -> tuple[str, ...]:
     if not reader.is_list:
         count = reader.integer(1, MOST_NODES)
-        reader.stop_if_wrong()  # Without the nodes, every name in the file would look like a mistake.
+        reader.stop_if_wrong()  # If the nodes are unknown, every node name in the file would look like a mistake.
         return tuple(f"n{number}" for number in range(1, count + 1))
     names = reader.texts()
     for item in reader.items():
@@ -190,7 +190,8 @@ def _script(reader: Reader, nodes: tuple[str, ...], parameters: Parameters) -> t
         fields = item.fields(("at",), COMMANDS)
         at_us = fields.pop("at").duration() if "at" in fields else 0
         script += [(item, Scheduled(at_us, command)) for command in read_commands(fields, item)]
-    # Earlier commands can add nodes or set parameters, so check the commands in the order of their times.
+    # A command can depend on nodes or parameters from earlier commands.
+    # So check the commands in the order of their times.
     known = nodes
     for item, group in groupby(sorted(script, key=lambda it: it[1].at_us), key=lambda it: it[0]):
         for _, scheduled in group:

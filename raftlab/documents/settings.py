@@ -163,7 +163,8 @@ def wrong_variant(name: str) -> str:
 def apply_settings(scenario: Scenario, settings: Sequence[str]) -> Scenario:
     """Return the scenario, changed by several `--set KEY=VALUE`.
 
-    A preset is applied first, so that the other settings can change its values. Conflicts are checked at the end.
+    A preset is applied first, so that the other settings can change its values. Conflicts are checked after the last
+    setting.
 
     Raises:
         ScenarioError: A key is unknown, a value is invalid, or two values conflict.
@@ -184,7 +185,7 @@ def _apply(scenario: Scenario, setting: str) -> Scenario:
     try:
         return _changed(scenario, Document(f"{key}: {value}", "--set", ScenarioError))
     except ScenarioError as error:
-        raise ScenarioError(error.message, file=f"--set {setting}") from None  # A line number would not help.
+        raise ScenarioError(error.message, file=f"--set {setting}") from None  # A `--set` has no line numbers.
 
 
 def _changed(scenario: Scenario, document: Document) -> Scenario:

@@ -122,7 +122,10 @@ def _write(setting: Setting, values: Sequence[Any]) -> str:
 
 
 def _parameters(value: Parameters) -> dict[str, str]:
-    """Return the settings that differ from the defaults. If a preset is more similar, name it and start from there."""
+    """Return the settings that differ from the defaults.
+
+    If fewer differ from a preset, name that preset and list only those.
+    """
     bases = {"": Parameters(), **PRESETS}
     nearest = min(bases, key=lambda name: sum(map(ne, astuple(value), astuple(bases[name]))))
     changed = _changed(PARAMETERS, value, bases[nearest])
@@ -145,7 +148,7 @@ def _links(links: Links, base: LinkModel) -> Iterator[str]:
 
 
 def _load(load: Workload, number: int) -> str:
-    # The text is always written, because it says what the client does.
+    # Write `text` even if it has the default value, because it says what the client does.
     usual = {it.name: it.default for it in fields(load)} | {"text": NODEFAULT, "client": f"c{number}"}
     return write_mapping(
         {

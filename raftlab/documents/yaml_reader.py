@@ -1,4 +1,4 @@
-"""Read YAML in which every value knows its file, line and column. All mistakes are reported, not only the first.
+"""Read YAML, and remember the file, line and column of every value. Report all mistakes, not only the first.
 
 YAML has two traps. It reads the key `on` as true, and it silently takes the last of two equal keys. This module reports
 both cases as mistakes.

@@ -1,8 +1,8 @@
 """Apply committed entries to the state machine, and answer the waiting clients (§5.3; dissertation 6.3).
 
 The state machine (core.machine) is deterministic: the result of an entry depends only on the entries before it. So all
-nodes get the same state. As in etcd, a key can belong to a lease, which deletes the key after some time. Only the
-leader measures that time, and then appends an entry that ends the lease.
+nodes get the same state. As in etcd, a key can belong to a lease, and is deleted when the lease ends. Only the leader
+measures a lease's time. When the time is over, the leader appends an entry that ends the lease.
 """
 
 from __future__ import annotations
@@ -53,7 +53,7 @@ def apply_committed(step: Step) -> None:
     if node.leases:
         for result in results:
             if result.lease is not None and result.lease.lease in node.leases:
-                # This lease has ended. Forget its deadline, so that a new lease with the same name starts fresh.
+                # This lease has ended. Forget its deadline, so that a new lease with the same name gets its full time.
                 step.emit(LeaseRenewed(*step.stamp, "expire_leases", result.lease.lease, None))
     if parameters.snapshot_count or parameters.config_on == "apply" or node.reads or node.role is LEADER:
         follow_up(step, entries)
@@ -148,7 +148,7 @@ def expire_leases(step: Step) -> None:
     node = step.node
     clock_us = step.clock_us
     if node.transfer_to is not None:
-        # The leader appends nothing during a transfer, so it tries again later.
+        # The leader appends nothing during a transfer, so it revokes the leases later.
         step.set_timer("lease", step.cluster.parameters.heartbeat_interval_us, "expire_leases")
         return
     # Don't revoke a lease twice: the second entry could end a new lease with the same name.

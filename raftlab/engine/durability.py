@@ -1,8 +1,9 @@
-"""Write to the disk before a message is sent (Figure 2: "updated on stable storage before responding").
+"""Save a node's state before the node answers a message (Figure 2: "updated on stable storage before responding").
 
-A node must remember its vote and its confirmed entries after a crash. So it sends votes and confirmations only after
-the fsync. Writes that happen during an fsync wait for the next one, and share it (group commit). A leader can *send*
-entries at once. But the leader counts its own copy only when that copy is on disk (dissertation 10.2.1).
+After a crash, a node must still have its vote and the entries that it has confirmed. So it sends votes and
+confirmations only after the fsync. Writes that happen during an fsync wait for the next one, and share it (group
+commit). A leader can *send* entries at once. But the leader counts its own copy only when that copy is on disk
+(dissertation 10.2.1).
 """
 
 from __future__ import annotations

@@ -48,7 +48,7 @@ def randomize_timeout(step: Step) -> None:
     """Restart the election timer with a new random duration (§5.2)."""
     node, parameters = step.node, step.cluster.parameters
     shortest = parameters.election_timeout_min_us
-    # This line does the same as Chance.between, but faster. Speed matters, because it runs at every heartbeat.
+    # This line does the same as Chance.between, but faster. Speed matters, because each heartbeat runs this line.
     word = step.chance.word("election timeout", node.name, node.timeouts_drawn)  # not for people
     after_us = shortest + (word * (parameters.election_timeout_max_us - shortest + 1) >> 64)
     step.timer(step, "election", after_us, "randomize_timeout", True)
@@ -95,12 +95,12 @@ def time_out(step: Step) -> None:
 def can_start_election(step: Step) -> bool:
     """Return whether this node can start an election (dissertation 4.2.1, 4.2.2).
 
-    A voter can, and a learner can't. A removed voter can too, until its removal is committed. Its log may be the only
-    one that is new enough to win. Its own vote doesn't count.
+    A voter can, and a learner can't. A removed voter can too, until its removal is committed. The reason is that its
+    log may be the only one that is new enough to win. The removed voter doesn't count its own vote.
 
     With `config_on: apply`, there is one more case. A candidate that hasn't applied the removal can still need the
-    removed node's vote. If the removed node has just refused because its own log is newer, it can start an election
-    too. etcd doesn't allow this.
+    removed node's vote. If the removed node has just refused that vote because its own log is newer, it can start an
+    election too. etcd doesn't allow such an election.
     """
     node = step.node
     config, name = node.config, node.name
@@ -113,7 +113,7 @@ def can_start_election(step: Step) -> bool:
     if node.blocked_us is None or node.blocked_us < (node.heard_us or 0):
         return False
     if step.clock_us - node.clock(node.blocked_us) > step.cluster.parameters.election_timeout_max_us:
-        return False  # No candidate has asked for a whole timeout, so none still needs this node's vote.
+        return False  # A whole timeout has passed since the refusal, so no candidate still needs this node's vote.
     left = bool(config.voters) and name not in config.learners
     return left or is_voter(config_at(node, node.config_index - 1)[0], name)
 
@@ -175,7 +175,11 @@ def compare_logs(step: Step, request: RequestVote | PreVote) -> bool:
 
 
 def refuse_older_log(step: Step, candidate: str, *, pre: bool) -> None:
-    """Refuse a candidate whose log is behind (§5.4.1). A removed node also restarts its stopped election timer."""
+    """Refuse a candidate whose log is behind (§5.4.1).
+
+    This node's election timer can be off, because the node was removed. If the node is now allowed to start an
+    election, start the timer again.
+    """
     node = step.node
     step.emit(VoteRefused(*step.stamp, "compare_logs", candidate, "log", node.current_term, pre))
     if node.role is not LEADER and "election" not in node.timers and step.rules.can_start_election(step):
@@ -215,7 +219,7 @@ def count_votes(step: Step) -> None:
     """Become the leader if a majority has voted for this node, and its own vote is on disk (§5.2)."""
     node = step.node
     if node.disk is not None and (node.disk.term, node.disk.vote) != (node.current_term, node.voted_for):
-        return  # Wait for the fsync. This happens only if the node needs no vote except its own.
+        return  # Wait for the fsync. Only a node that needs no vote except its own can win before its fsync ends.
     if step.rules.is_quorum(step, [name for name, yes in node.votes.items() if yes]):
         step.rules.become_leader(step)
 

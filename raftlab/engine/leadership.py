@@ -46,7 +46,7 @@ def become_leader(step: Step) -> None:
             step.emit(ProgressChanged(*step.stamp, "become_leader", peer, 0, last + 1, last, "probe"))
     watch_quorum(step)
     # To finish a membership change, the leader must commit an entry of its own term.
-    # A client's next command can take a long time to come, so append an empty entry now.
+    # Perhaps no client sends a command for a long time, so append an empty entry now.
     unfinished = node.config.outgoing and node.config.auto_leave
     if parameters.noop_on_election or unfinished or step.rules.one_change_pending(step):
         step.rules.append_noop(step)
@@ -108,7 +108,8 @@ def count_pre_vote(step: Step, voter: str, reply: PreVoteReply) -> None:
 def keep_to_leader(step: Step, candidate: str, request: RequestVote | PreVote) -> bool:
     """Return whether this node refuses the candidate because there is still a leader (dissertation 4.2.3).
 
-    The node refuses if it leads or has recently heard from a leader. Parameters such as `check_quorum` turn this on.
+    The node refuses if it leads or has recently heard from a leader. This rule is off unless a parameter such as
+    `check_quorum` turns it on.
     """
     node, parameters = step.node, step.cluster.parameters
     pre = type(request) is PreVote
@@ -126,7 +127,7 @@ def keep_to_leader(step: Step, candidate: str, request: RequestVote | PreVote) -
 
 
 def promised_us(cluster: Cluster, node: Node, now_us: int) -> int:
-    """Return how much longer a node must refuse all candidates, on its own clock. At 0 or less, it can vote.
+    """Return how much longer a node must refuse all candidates, on its own clock. A result of 0 or less means no wait.
 
     The node waits for `election_timeout_min_us` after the leader's last message, even if it has seen a higher term
     since then. A read lease (dissertation 6.4.1) depends on this wait. So with read leases, a node also waits after a
@@ -191,8 +192,8 @@ def check_quorum(step: Step) -> None:
 def transfer_leadership(step: Step, target: str) -> None:
     """Start to transfer the leadership to `target` (dissertation 3.10).
 
-    The leader stops accepting commands, sends `target` the missing entries, and then tells it to start an election. A
-    transfer to the leader itself cancels the current transfer.
+    The leader stops accepting commands, sends `target` the missing entries, and then tells `target` to start an
+    election. A transfer to the leader itself cancels the current transfer.
     """
     node = step.node
     if target == node.name and node.transfer_to is not None:

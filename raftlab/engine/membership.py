@@ -1,9 +1,9 @@
 """Which nodes belong to the cluster, and how that changes (§6; dissertation 4).
 
-A configuration lists the voters and learners, and is an entry in the log. A node uses it as soon as it stores the
-entry. (etcd waits until the entry is applied.) During a change, the old and the new voters must not form two separate
-majorities. There are two safe ways. Change one voter at a time (dissertation 4.1). Or use a joint configuration, in
-which both majorities must agree (§6).
+A configuration lists the voters and learners, and is an entry in the log. A node uses a configuration as soon as it
+stores that entry. (etcd waits until the entry is applied.) During a change, the old and the new voters must not form
+two separate majorities. There are two safe ways. Change one voter at a time (dissertation 4.1). Or use a joint
+configuration, in which both majorities must agree (§6).
 """
 
 from __future__ import annotations
@@ -63,7 +63,8 @@ def follow_config(step: Step) -> None:
     last = node.log.last_index
     for peer in [peer for peer in node.progress if peer not in members]:
         if step.cluster.parameters.config_on == "apply":
-            step.rules.replicate(step, peer, "advance_commit")  # The node needs the commit index to apply its removal.
+            # The removed node needs the commit index to apply its removal.
+            step.rules.replicate(step, peer, "advance_commit")
         step.emit(PeerForgotten(*step.stamp, "see_config", peer))
     for peer in members:
         if peer not in node.progress and peer != node.name:
@@ -76,7 +77,7 @@ def follow_config(step: Step) -> None:
 
 
 def change_members(step: Step, command: ChangeMembers) -> None:
-    """Start a membership change, or refuse it (§6). With `catch_up_rounds`, new voters first get the log."""
+    """Start a membership change, or refuse it (§6). With `catch_up_rounds`, new voters first copy the log."""
     node, parameters = step.node, step.cluster.parameters
     wanted = Config(command.voters, (), tuple(name for name in command.learners if name not in command.voters))
     reason = step.rules.forbid_change(step, wanted)
@@ -201,7 +202,7 @@ def give_up_catch_up(step: Step) -> None:
         if number and step.clock_us - node.clock(max(since_us, node.active_us.get(peer, 0))) >= longest_us:
             _give_up(step, "silent", peer)
             return
-        # Each time the leader takes a new snapshot, it starts sending again. So a slow node might never catch up.
+        # After each new snapshot, the leader sends from the first chunk again. So a slow node might never catch up.
         restarted = number and peer in node.progress and node.progress[peer].pending_snapshot > up_to
         if restarted and step.clock_us - node.clock(since_us) >= step.cluster.parameters.catch_up_rounds * longest_us:
             _give_up(step, "slow", peer)
@@ -213,7 +214,7 @@ def _give_up(step: Step, outcome: str, peer: str) -> None:
 
 
 def promote_if_ready(step: Step) -> None:
-    """Give the new nodes their votes if all are up to date and no other change is pending (dissertation 4.2.1)."""
+    """Make the new nodes voters if all are up to date and no other change is pending (dissertation 4.2.1)."""
     node = step.node
     catch_up = node.catch_up
     if catch_up is None or node.transfer_to is not None or any(number for number, _, _ in catch_up.rounds.values()):
@@ -245,7 +246,8 @@ def after_commit(step: Step) -> None:
             if parameters.max_inflight or parameters.config_on == "apply":
                 send_commit_index(step)  # The other nodes need the commit index to apply the removal.
             if node.transfer_to is not None:
-                # The leader can't wait for the target's answer any longer. If the target is behind, it only loses.
+                # The leader steps down now, so it can't wait until the transfer's target has all entries.
+                # A target that is behind does no harm: it only loses its election.
                 step.rules.let_take_over(step, node.transfer_to)
             step.rules.step_down(step, "leave_cluster", stored("it is no longer a voter"))
             return
@@ -267,7 +269,7 @@ def leave_joint(step: Step) -> None:
 
 
 def leave_on_request(step: Step) -> None:
-    """End a joint configuration on a person's command, or refuse if that isn't possible now (§6)."""
+    """Handle the command LeaveJoint: end the joint configuration, or refuse if that isn't possible now (§6)."""
     node = step.node
     ready = node.role is LEADER and node.config.outgoing and not step.rules.one_change_pending(step)
     if node.transfer_to is not None:

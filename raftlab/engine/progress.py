@@ -32,11 +32,11 @@ def handle_append_entries_reply(step: Step, peer: str, reply: AppendEntriesReply
             # Skip answers that say nothing new, such as late answers and most answers to heartbeats.
             step.rules.record_progress(step, peer, reply.match_index)
         elif node.catch_up is not None:
-            step.rules.count_round(step, peer)  # A new node that has all entries must still answer before it is ready.
+            step.rules.count_round(step, peer)  # Even a new node that has all entries is ready only after an answer.
     elif step.cluster.parameters.max_inflight:
         step.rules.back_off_window(step, peer, reply)
     elif reply.rejected_index == node.progress[peer].next_index - 1 and node.progress[peer].state != "snapshot":
-        # Go back only if the follower refused the newest message. An older refusal is out of date.
+        # Lower nextIndex only if the follower refused the newest message. An older refusal is out of date.
         step.rules.back_off(step, peer, reply)
 
 
@@ -153,7 +153,7 @@ def believe(
 
 
 def advance_commit(step: Step) -> None:
-    """Commit up to the highest entry that a majority has on disk, if it is from this term (§5.3, §5.4.2)."""
+    """Commit up to the highest entry that a majority has on disk, if that entry is from this term (§5.3, §5.4.2)."""
     node, rules = step.node, step.rules
     commit_index, progress = node.commit_index, node.progress
     durable = node.log.last_index if node.disk is None else node.disk.index
@@ -171,7 +171,7 @@ def advance_commit(step: Step) -> None:
                 rules.apply_committed(step)
                 rules.after_commit(step)
                 if node.config is not config and node.role is LEADER:
-                    rules.advance_commit(step)  # A majority of the new voters can already have later entries.
+                    rules.advance_commit(step)  # The voters have changed, so later entries may have a majority now.
             return
 
 

@@ -29,7 +29,7 @@ def accept_proposal(step: Step, text: str, client: str, sequence: int, session: 
         _pass_on(step, text, client, sequence, session)
         return
     if node.transfer_to is not None:
-        outcome = "transferring"  # The client must ask the next leader (dissertation 3.10).
+        outcome = "transferring"  # During a transfer, the client must wait for the next leader (dissertation 3.10).
     elif len(text.encode(errors="replace")) > parameters.max_request_bytes:
         outcome = "too large"  # not for people
     else:

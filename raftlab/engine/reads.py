@@ -56,7 +56,7 @@ def ask_leader(step: Step, leader: str, context: str, key: str, client: str, seq
 
 
 def ask_again(step: Step, leader: str) -> None:
-    """Ask the leader again about each read that has had no answer for an election timeout (dissertation 6.4)."""
+    """If a read has waited for a whole election timeout, ask the leader about it again (dissertation 6.4)."""
     node, timeout_us = step.node, step.cluster.parameters.election_timeout_min_us
     for context, read in list(node.reads.items()):
         if read.since_us != -1 and step.clock_us - node.clock(read.asked_us) >= timeout_us:
@@ -72,7 +72,7 @@ def start_read(step: Step, context: str, key: str, client: str, sequence: int, o
     since_us = step.clock_us
     if node.clock(step.now_us - 2) == since_us and not (rules.lease_holds(step) or rules.is_quorum(step, [node.name])):
         # A very slow clock can show the same time before and after the read arrives.
-        # So only an answer to a later message proves that the node still led.
+        # So only an answer to a message with a later clock time proves that the node still led.
         since_us += 1
     lease = _has_lease(step)
     started = ReadStarted(*step.stamp, "read_index", context, key, client, sequence, index, since_us, origin, lease)
@@ -88,15 +88,15 @@ def start_read(step: Step, context: str, key: str, client: str, sequence: int, o
 
 
 def _has_lease(step: Step) -> bool | None:
-    """Return whether the read lease holds, or None if no lease decides how the leader answers."""
+    """Return whether the read lease holds, or None if the leader doesn't rely on a lease."""
     if step.cluster.parameters.read_mode != "lease" or step.rules.is_quorum(step, [step.node.name]):
         return None
     holds = lease_holds(step)
-    return holds if holds == step.rules.lease_holds(step) else None  # A broken rule can skip the check.
+    return holds if holds == step.rules.lease_holds(step) else None  # A broken variant may ignore the lease.
 
 
 def read_after_own_commit(step: Step) -> bool:
-    """Return whether the leader has committed an entry of its term (dissertation 6.4). Reads wait for that."""
+    """Return whether the leader has committed an entry of its term (dissertation 6.4). Until then, reads must wait."""
     node = step.node
     return node.log.term_at(node.commit_index) == node.current_term
 
@@ -140,7 +140,7 @@ def confirm_reads(step: Step) -> None:
 
 
 def handle_read_index(step: Step, follower: str, message: ReadIndex) -> None:
-    """Handle a follower's request for the index that it must apply before a read (dissertation 6.4)."""
+    """Handle a ReadIndex: a follower asks which index it must apply before it answers a read (dissertation 6.4)."""
     if step.node.role is LEADER:
         start_read(step, message.context, "", "", 0, follower)
 

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 
 def replicate(step: Step, peer: str, rule: str) -> None:
-    """Send a follower the entries from its nextIndex on (§5.3). If they are deleted, send the snapshot."""
+    """Send a follower the entries from its nextIndex on (§5.3). If the leader has deleted them, send the snapshot."""
     node, parameters = step.node, step.cluster.parameters
     log, progress = node.log, node.progress[peer]
     before = progress.next_index - 1
@@ -93,7 +93,7 @@ def entries_message(step: Step, before: int, entries: tuple[Entry, ...]) -> Appe
 
 
 def wants_proof(step: Step) -> bool:
-    """Return whether the leader must put its clock's time into messages. Reads, CheckQuorum and catch-ups need it."""
+    """Return whether the leader must put its clock's time into messages, for reads, CheckQuorum or a catch-up."""
     node, parameters = step.node, step.cluster.parameters
     return parameters.check_quorum or bool(node.reads) or parameters.read_mode == "lease" or node.catch_up is not None
 
@@ -177,7 +177,10 @@ def handle_append_entries(step: Step, leader: str, message: AppendEntries) -> No
 
 
 def check_consistency(step: Step, message: AppendEntries) -> bool:
-    """Return whether this node has the entry before the new ones, with the same term or in its snapshot (§5.3)."""
+    """Return whether this node has the entry that comes before the new ones (§5.3).
+
+    The entry must have the term that the message names, or be in this node's snapshot.
+    """
     log = step.node.log
     prev = message.prev_log_index
     if prev == log.last_index:
@@ -200,7 +203,10 @@ def refuse_entries(step: Step, leader: str, message: AppendEntries) -> None:
 
 
 def acknowledge(step: Step, leader: str, message: AppendEntries, equal_up_to: int) -> None:
-    """Tell the leader that the logs match up to `equal_up_to` (§5.3). Later entries can still differ."""
+    """Tell the leader that its log and this node's log match up to `equal_up_to` (§5.3).
+
+    This node doesn't confirm its later entries, because they might not be in the leader's log.
+    """
     node = step.node
     reply = AppendEntriesReply(node.current_term, True, equal_up_to, 0, 0, 0, message.clock_us)
     if node.disk is None:
@@ -223,7 +229,7 @@ def append_entries(step: Step, entries: tuple[Entry, ...]) -> None:
 def drop_conflict(step: Step, entries: tuple[Entry, ...]) -> tuple[Entry, ...]:
     """Delete this node's entries from the first conflict on (§5.3). Return the new entries that the node lacks.
 
-    Without a conflict, the node keeps its later entries, because the message can be a late copy.
+    Without a conflict, the node keeps its later entries, because the message might be a late copy of an old one.
     """
     log = step.node.log
     for place, entry in enumerate(entries):
@@ -257,7 +263,10 @@ def store_entries(step: Step, entries: tuple[Entry, ...]) -> None:
 
 
 def follow_commit(step: Step, message: AppendEntries, equal_up_to: int) -> None:
-    """Raise the commit index to the leader's, but at most to `equal_up_to` (§5.3). Later entries can differ."""
+    """Raise the commit index to the leader's commit index, but at most to `equal_up_to` (§5.3).
+
+    This node must not commit its later entries, because they might not be in the leader's log.
+    """
     index = message.leader_commit if message.leader_commit < equal_up_to else equal_up_to
     if index > step.node.commit_index:
         step.because(step.emit(CommitAdvanced(step.now_us, step.node.name, step.cause, "follow_commit", index)))

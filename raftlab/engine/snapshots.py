@@ -64,7 +64,7 @@ def send_chunk(step: Step, peer: str, offset: int) -> None:
     done = offset + len(data) >= len(text)
     match = node.progress[peer].match_index
     clock_us = step.clock_us
-    # While the leader sends a snapshot, two fields have another meaning.
+    # While the leader sends a snapshot, two fields of Progress have a special meaning.
     # `sent_index` is the offset of the last chunk, and `inflight` has the time at which that chunk was sent.
     state = (match, snapshot.index + 1, offset, "snapshot", (clock_us,), snapshot.index)
     step.because(believe(step, "send_snapshot", peer, *state))
@@ -76,7 +76,7 @@ def send_chunk(step: Step, peer: str, offset: int) -> None:
 
 
 def resume_snapshot(step: Step, peer: str) -> None:
-    """Repeat the chunk that was sent last, if the node has answered a later heartbeat but not that chunk (§7)."""
+    """Send the latest chunk again, if the node has answered a later heartbeat but hasn't answered the chunk (§7)."""
     node = step.node
     progress = node.progress[peer]
     if node.acked.get(peer, 0) > progress.inflight[0]:
@@ -85,7 +85,10 @@ def resume_snapshot(step: Step, peer: str) -> None:
 
 
 def handle_install_snapshot(step: Step, leader: str, message: InstallSnapshot) -> None:
-    """Store a chunk, and install the snapshot after the last chunk (§7). Skip a snapshot with nothing new."""
+    """Store a chunk, and install the snapshot after the last chunk (§7).
+
+    Skip the snapshot if this node's commit index has already reached the snapshot's last entry.
+    """
     node, rules = step.node, step.rules
     if node.role is LEADER:
         return

@@ -1,7 +1,7 @@
 """One step of one node: a message, a timer or a request reaches the node, and its rules emit events.
 
 A step is atomic, and it reads and changes only one node. The caller provides the network, the timers and the disks (see
-`World`). That caller is the simulation, the search or a test.
+`World`). That caller is the simulation, the search of `raftlab explore`, or a test.
 
 `receive` checks the term of each message before it passes the message to a rule (§5.1).
 """
@@ -113,7 +113,7 @@ def receive(step: Step, sender: str, message: Message) -> None:
             rules.reject_stale_term(step, sender, message)
             return
         if isinstance(message, RequestVote | PreVote) and rules.keep_to_leader(step, sender, message):
-            return  # The node doesn't even move to the higher term (dissertation 4.2.3).
+            return  # The node refuses, and doesn't move to the candidate's higher term (dissertation 4.2.3).
         # In a higher term, every node starts as a follower (§5.1).
         rules.adopt_term(step, message.term, sender)
     rules.handlers[type(message)](step, sender, message)

@@ -28,10 +28,13 @@ if TYPE_CHECKING:
     from raftlab.engine import Rules
 
 CALM_TIMEOUTS = 60
-"""After the faults, the cluster has this many election timeouts to recover. Many elections can fail in a row."""
+"""After the faults, the cluster has this many election timeouts to recover.
+
+The limit is high, because many elections in a row can fail.
+"""
 
 MOST_EVENTS = 500_000
-"""A run stops at this many events. Runs with correct rules need at most about a tenth of that."""
+"""A run stops at this many events. With correct rules, a run needs at most about a tenth as many."""
 
 NO_LEADER = tr("no leader among")
 NO_COMMIT = tr("committed nothing after the faults")
@@ -109,7 +112,7 @@ def run_calm(simulation: Simulation, calm: Calm) -> list[str]:
     before = highest_commit(cluster)
     until_us = calm.from_us
     while until_us < calm.to_us and dead(cluster, calm, before):
-        # Add to `until_us`, because `cluster.now_us` stands still while no event happens.
+        # Count from `until_us`, not from `cluster.now_us`, which doesn't change while no event happens.
         until_us = min(calm.to_us, until_us + cluster.parameters.election_timeout_max_us)
         if not run_until(simulation, until_us):
             break

@@ -21,7 +21,10 @@ _MOST_HINTS = 3
 
 
 def propose(simulation: Simulation, name: str, due_us: int, now_us: int) -> int:
-    """Send the next request of a client's workload, unless the session still waits. Return when to send again."""
+    """Send the next request of a client's workload, unless its session waits for an answer.
+
+    Return when to send again.
+    """
     client = simulation.cluster.clients[name]
     load = client.workload
     assert load is not None

@@ -234,7 +234,7 @@ def _why_useless(cluster: Cluster, command: AnyCommand) -> str:
     """Return why an allowed command would have no effect now, or "" if there is no such reason."""
     if isinstance(command, Propose) and command.retry_us is not None:
         # A session remembers only its newest request.
-        # So after a second request, the cluster could confirm the first request without applying it.
+        # If a newer request overtook an older one, the cluster could confirm the older one without applying it.
         client = cluster.clients.get(command.client)
         if client is not None and any(it.retry_us is not None for it in client.outstanding):
             return stored("this client still waits for an answer. Wait, or use another client")

@@ -1,7 +1,7 @@
 """Disks: how long an fsync takes, and what is left after a crash.
 
 In a crash, a node can lose some or all of the entries that it wrote after its last fsync. The older entries survive,
-unless the Crash command has `lose`. The node notices that kind of loss when it restarts.
+unless the Crash command has `lose`. If a node loses such older entries, it notices the loss when it restarts.
 """
 
 from __future__ import annotations
@@ -42,7 +42,8 @@ def crash(cluster: Cluster, node: Node, now_us: int, cause: int, chance: Chance,
         elif last > sure:
             last = chance.between(sure, last, "torn tail", node.name, node.crashes)  # not for people
             while last > sure and (log.term_at(last) or 0) > held.term:
-                last -= 1  # A node writes a term before the entries of that term. So this entry can't be on disk.
+                # A node saves a term before its entries. This entry's term isn't on disk, so the entry isn't either.
+                last -= 1
         saved = (held.term, held.vote)
         if node.snapshot is not None and node.snapshot.term > held.term:
             saved = (node.snapshot.term, node.voted_for if node.snapshot.term == node.current_term else None)

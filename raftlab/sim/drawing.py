@@ -146,7 +146,7 @@ class Drawing:
         )
 
     def workloads(self) -> tuple[Workload, ...]:
-        """Return clients that use a few keys: one without a session, some with sessions, and some that read."""
+        """Return clients that share a few keys. One client has no session, some have sessions, and some read."""
         dice = self.dice
         pace_us = self.pace()
         wait_us = 2 * self.parameters.election_timeout_max_us
@@ -162,8 +162,8 @@ class Drawing:
     def pace(self) -> int:
         """Return the time between two requests of a client.
 
-        With some parameters, a follower needs one round trip for each missing entry, and commits can stop for that
-        long. Then the clients must ask rarely, so that the follower catches up before the run ends.
+        With some parameters, a follower needs one round trip for each missing entry. Commits can stop until it has them
+        all. With such parameters, the clients must ask rarely, so that the follower catches up before the run ends.
         """
         dice, shortest = self.dice, self.shortest
         if self.parameters.back_off == "by_one" or self.parameters.max_entries_per_message < 8:
@@ -194,7 +194,7 @@ class Drawing:
         if kind <= 4:
             return Restart(dice.pick(nodes))
         if kind <= 6:
-            # The leader often ends up in a minority. Then it stores entries that it can't commit.
+            # Often put the leader in the minority, where it stores entries that it can't commit.
             side = tuple(dict.fromkeys((whom, *(name for name in nodes if dice.one_in(3)))))
             return Partition((side,)) if dice.one_in(3) else Partition((side, tuple(n for n in nodes if n not in side)))
         if kind == 7:
@@ -215,7 +215,7 @@ class Drawing:
         return self._manoeuvre(kind, whom, other)
 
     def _manoeuvre(self, kind: int, whom: str, other: str) -> AnyCommand:
-        """Return a random command of an operator, such as a transfer, or a fault of a disk or a clock."""
+        """Return a random disk fault, clock fault, or operator's command such as a leadership transfer."""
         dice, parameters = self.dice, self.parameters
         if kind == 14:
             return TransferLeadership(other)
@@ -233,7 +233,7 @@ class Drawing:
             learners = tuple(name for name in everybody if name not in voters and dice.one_in(3))
             mode = dice.pick(("joint", "single"))
             if mode == "single":
-                # A single change adds or removes exactly one node. A random set of voters would rarely do that.
+                # The mode "single" allows only one voter to change. A random set of voters would often change more.
                 voters = [name for name in self.nodes if name != other] or [other]
                 voters = [*self.nodes, *self.spares[:1]] if dice.one_in(2) else voters
                 learners = tuple(name for name in learners if name not in voters)

@@ -1,8 +1,8 @@
 """Check whether a scenario fails. sim.shrink calls these checks for each smaller scenario that it tries.
 
 A safety failure is easy to check, because a broken invariant is a bug in any scenario. Liveness is harder. If the
-shrinker removes "restart n1", the cluster can have no leader although all rules are correct. So a smaller scenario
-counts as a failure only if it is fair, which means:
+shrinker removes "restart n1", the cluster might stay without a leader although all rules are correct. So a smaller
+scenario counts as a failure only if it is fair, which means:
 
 - After its last command, a majority is up and connected, and no other node can disturb that majority.
 - It has the original's parameters, its clients ask equally often, and its links are no worse.
@@ -34,7 +34,10 @@ ASSERTION: Final = tr("a rule's own assertion")
 """In this kind of failure, an `assert` in the engine fails. A broken rule can cause that."""
 
 _RUN_AWAY_COSTS: Final = 20
-"""A run that reaches MOST_EVENTS takes as long as this many normal runs. So the shrinker gets fewer tries."""
+"""A run that reaches MOST_EVENTS takes as long as this many normal runs.
+
+So the shrinker's budget is smaller for such runs.
+"""
 
 
 def shrink_campaign(what: Campaign, *, budget: int, rules: Rules | None = None) -> Shrunk | None:

@@ -1,8 +1,8 @@
 """Check whether a cluster works: count how many commands it confirms in the last third of a run.
 
-One event can break safety, but only the whole run shows that a cluster doesn't work. When the faults are over, a
-working cluster confirms all commands. This module asks for only 9 of 10, because the last commands can be unfinished
-when the run ends.
+One event is enough to show that a cluster is unsafe. But only the whole run shows that it makes no progress. When the
+faults are over, a working cluster confirms all commands. This module requires only 9 of 10 commands, because the last
+ones may still be unfinished when the run ends.
 """
 
 from __future__ import annotations

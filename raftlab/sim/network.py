@@ -59,7 +59,7 @@ class Network:
         self._drawers: dict[str, dict[str, Drawer]] = {}
 
     def drawer(self, sender: str, to: str) -> Drawer:
-        """Return the function that decides when a link's messages arrive. Don't keep it, because links can change."""
+        """Return the function that decides when a link's messages arrive. It is valid only until a link changes."""
         if self._cluster.links is not self._links:
             # Each change of a link creates a new `cluster.links`. So the cached functions are out of date.
             self._links = self._cluster.links

@@ -28,8 +28,8 @@ from raftlab.core.scenario import Scenario, is_alias, names_in
 class Failure(Struct, frozen=True):
     """How a scenario failed.
 
-    `what` is the kind of failure, such as an invariant's name. It stays the same while shrinking. `text` describes the
-    failure. `at_us` is its time, so later commands can't be its cause.
+    `what` is the kind of failure, such as an invariant's name. Each smaller scenario must fail with the same `what`.
+    `text` describes the failure. `at_us` is the time of the failure. Commands after this time can't be its cause.
     """
 
     what: str
@@ -117,7 +117,10 @@ class _Search:
         return True
 
     def keep_command(self, place: int, command: AnyCommand) -> bool:
-        """Replace the command at `place`, if the scenario still fails in the same way. Return True if replaced."""
+        """Replace the command at `place`, if the scenario still fails in the same way.
+
+        Return whether it was replaced.
+        """
         return self.keep(
             _with_script(self.best, place, place + 1, (replace(self.best.script[place], command=command),))
         )
@@ -156,7 +159,7 @@ def _without(scenario: Scenario, gone: str) -> Scenario:
     changed["script"] = tuple(Scheduled(at_us, it) for at_us, it in changed["script"] if it is not None)
     changed["workloads"] = tuple(it for it in changed["workloads"] if it is not None)
     for name in scenario.__struct_fields__:
-        # A setting for single nodes, such as `histories`, is a dictionary with node names as keys.
+        # A setting with one value for each node, such as `histories`, is a dictionary with node names as keys.
         value = getattr(scenario, name)
         if isinstance(value, dict):
             changed[name] = _renamed_table(value, new)
@@ -223,7 +226,10 @@ def _fewer_requests(search: _Search) -> None:
 
 
 def _with_load(scenario: Scenario, place: int, every_us: int) -> Scenario:
-    """Return the scenario with a new interval for one client. Limit it to the run's length, so that shrinking ends."""
+    """Return the scenario with a new time between the requests of one client.
+
+    This time doesn't grow beyond the length of the run. Otherwise the shrinker could make it longer for ever.
+    """
     loads = scenario.workloads
     slowest = max(loads[place].every_us, scenario.end_us or 0)
     load = replace(loads[place], every_us=min(every_us, slowest))
@@ -314,7 +320,7 @@ def _without_a_member(groups: Groups, number: int) -> Groups | None:
 
 
 def _less_waiting(search: _Search) -> None:
-    """Try to remove the wait before each command, or else half or a quarter of it. Later commands move too."""
+    """Try to remove the wait before each command, or else half or a quarter of it. Later commands move earlier too."""
     place = 0
     while place < len(search.best.script):
         script = search.best.script

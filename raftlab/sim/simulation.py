@@ -66,7 +66,7 @@ class Simulation:
         sink: This function gets every event, in order.
         checker: The checker looks at every event. Each problem that it finds becomes an InvariantBroken event.
         rules: The nodes follow these rules. The default is `Rules(cluster.off)`.
-        skip: The sink doesn't get this many events at the start, because it has them already (see `resume`).
+        skip: The first `skip` events don't go to the sink, because the sink has them already (see `resume`).
     """
 
     _last_position = 1 << 62
@@ -136,7 +136,7 @@ class Simulation:
                 simulation._create(first)
             elif type(first) is CommandGiven and not first.scripted:
                 simulation.give(first.command, first.at_us)
-            elif type(first) is CommandGiven and not scripted:  # The heap has no script commands now.
+            elif type(first) is CommandGiven and not scripted:  # Without the script, this command isn't in the heap.
                 simulation._carry_out(first.command, first.at_us, scripted=True)
             else:
                 simulation.take_next()
@@ -192,7 +192,7 @@ class Simulation:
             sent = MessageSent(now_us, name, step.cause, rule, to, message, due_us, outcome, free_us)  # type: ignore[arg-type]
             position = emit(sent)
             heappush(heap, (due_us, position, _FLIGHT, sent))
-            # Don't copy a Proposal without a session, because the leader would append it twice.
+            # If a Proposal has no session, don't copy it, because the leader would append its command twice.
             if copy_due_us is not None and (type(message) is not Proposal or message.session):
                 self.duplicate(position, sent, now_us, copy_due_us, position)
 
@@ -205,7 +205,7 @@ class Simulation:
         def set_timer(step: Step, timer: str, after_us: int, rule: str, drawn: bool) -> None:
             node, now_us = step.node, step.now_us
             name, rate = node.name, node.clock_rate_ppm
-            # A fast clock must not round a timer down to 0: then time would never pass.
+            # A fast clock must not round a timer down to 0: with such a timer, time would never pass.
             due_us = now_us + (after_us if rate == _MILLION else after_us * _MILLION // rate or min(after_us, 1))
             position = emit(TimerSet(now_us, name, step.cause, rule, timer, due_us, drawn))
             item_due_us = armed.get((name, timer))
@@ -283,7 +283,7 @@ class Simulation:
         """Run the cluster up to `at_us`, and then carry out a person's command.
 
         Raises:
-            CommandError: The command isn't possible at that time. It has changed nothing.
+            CommandError: The command isn't possible at that time. The command has no effect.
         """
         self.run(at_us)
         command = commands.resolve(self.cluster, command)

@@ -47,7 +47,10 @@ class Sequences(Drawing):
     # -- parts of a sequence ------------------------------------------------------------------------------------
 
     def wait(self, now_us: int, low: int, high: int) -> int:
-        """Return `now_us` plus a random wait from `low` to `high`. Their unit is a quarter of an election timeout."""
+        """Return `now_us` plus a random wait from `low` to `high`.
+
+        Both limits count quarters of an election timeout.
+        """
         quarter = self.shortest // 4
         return now_us + self.dice.between(low * quarter, high * quarter)
 
@@ -93,7 +96,7 @@ class Members(Sequences):
         )  # fmt: skip
 
     def workloads(self) -> tuple[Workload, ...]:
-        # The clients write rarely. Then a few entries decide whether the old or the new leader has the longer log.
+        # The clients write rarely, so a few entries decide whether the old or the new leader has the longer log.
         pace_us = self.dice.between(self.shortest, 3 * self.shortest)
         return (
             Workload(pace_us, "k{n}=v{n}"),
@@ -104,7 +107,7 @@ class Members(Sequences):
         voters = list(self.nodes)
         order = self.shuffled()
         now_us = self.whole(now_us)
-        # An earlier sequence can have changed the voters, so restore them. Then let the first leader commit something.
+        # An earlier sequence may have changed the voters, so restore them. Then let the first leader commit something.
         self.give(now_us, ChangeMembers(tuple(voters), (), "joint"))
         now_us = self.wait(now_us, 4, 8)
         self.give(now_us, TransferLeadership(order[0]))
@@ -112,7 +115,7 @@ class Members(Sequences):
         return self._crossed(now_us, order) if len(order) == 4 and self.dice.one_in(2) else self._grown(now_us, order)
 
     def _grown(self, now_us: int, order: list[str]) -> int:
-        """Let a leader add nodes while few voters hear of it. Then cut off that leader, and start an election."""
+        """Let a leader add nodes while few voters get its messages. Then cut off that leader, and start an election."""
         first, second, *others = order
         early, joined = self.dice.one_in(2), [first, *self.spares]
         if early:
@@ -188,7 +191,7 @@ class Reads(Sequences):
 
     def workloads(self) -> tuple[Workload, ...]:
         dice, leases = self.dice, self.parameters.read_mode == "lease"
-        # A read under a lease sends no messages, so the clients can read more often.
+        # With a lease, a read needs no messages. So frequent reads don't make the run much longer.
         pace_us = self.shortest // (8 if leases else 2)
         readers = [
             Workload(pace_us, "a", dice.between(0, pace_us), f"r{name}", "linearizable", None, name)
@@ -280,7 +283,7 @@ class Disks(Sequences):
         )  # fmt: skip
 
     def sequence(self, now_us: int) -> int:
-        """Crash a voter between two vote requests, when its vote may not be on disk. Or let a disk lose entries."""
+        """Crash a voter between two vote requests, perhaps before its vote is on disk. Or let a disk lose entries."""
         dice = self.dice
         first, second, voter, *_ = self.shuffled()
         now_us = self.whole(now_us)

@@ -1,4 +1,4 @@
-"""Write and read recorded events, and jump quickly to any position of a trace.
+"""Write and read the events of traces, and jump quickly to any position of a trace.
 
 All displays read a Timeline. This package doesn't use the engine, so it treats simulated and real traces in the same
 way.

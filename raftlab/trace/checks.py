@@ -1,4 +1,4 @@
-"""Check the events of a trace file, because somebody may have edited it. All later code trusts the events."""
+"""Check the events of a trace file, because somebody may have edited the file. All other code trusts the events."""
 
 from __future__ import annotations
 

@@ -4,7 +4,8 @@
     {"kind":"ClusterCreated","at_us":0,"node":null,...}
 
 The line of an imported event also has "origin", the event's place in its source. The header has no date and no path, so
-the same seed gives the same bytes. This module encodes many lines at once, which is twice as fast.
+the same seed gives the same bytes. This module encodes many lines at once, which is twice as fast as one line at a
+time.
 """
 
 from __future__ import annotations
@@ -45,8 +46,8 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     node's clock was ahead, before raftlab corrected the times.
 
     `events` is the number of events in the trace, so that a reader can notice a missing end. It is None for a gzip file
-    and for a pipe. `cut_short` is set in a copy of an incomplete trace. If a search for bugs made this trace, `found`
-    names the invariant that the run breaks.
+    and for a pipe. If this trace was made from an incomplete file, `cut_short` says what is missing. If a search for
+    bugs made this trace, `found` names the invariant that the run breaks.
     """
 
     raftlab_trace: int
@@ -85,7 +86,8 @@ def _event_decoder() -> msgspec.json.Decoder[Event]:
 def encode_header(header: TraceHeader, events: int | None = None) -> bytes:
     """Return the header as one line, with a line break at the end.
 
-    The line is equally long with and without the number of events, so a writer can fill in the number at the end.
+    The line is equally long with and without the number of events, so a writer can fill in the number after the last
+    event.
     """
     room = len(_encoder.encode(replace(header, events=_MOST_EVENTS)))
     return _encoder.encode(replace(header, events=events)).ljust(room) + b"\n"

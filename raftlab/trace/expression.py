@@ -34,7 +34,7 @@ class Expression(Query):
         """Return the expression's value in this state: for example a text, a number, a tuple, None or UNKNOWN.
 
         The value doesn't change when the state changes later. An unknown name gives UNKNOWN, because a node with this
-        name can still appear. So check a user's text with `unknown_names` first.
+        name may join later. So check a user's text with `unknown_names` first.
         """
         scope = Scope(self._describe)
         scope.event, scope.cluster = event, cluster

@@ -20,8 +20,8 @@ logs_equal. Each node is available by its name.
 A node has name, status, role, up, leads, term, vote, leader, commit, applied and reads (the number of open reads).
 - Its log gives last_index, last_term, snapshot_index, disk_index (the last index on disk), log_has(text),
   log_term(index) and entry(index).
-- Its state machine gives value(key), keys (their number) and revision. after(index, command ...) tries commands on a
-  new store, and the result has value(key).
+- Its state machine gives value(key), keys (their number) and revision. after(index, command ...) returns a new store
+  with the log applied up to `index`, followed by the commands. This store has value(key).
 - Its configuration gives config (the voters), outgoing (the old voters of a joint configuration), learners and
   config_index (the index of its entry, or 0).
 - Its links give hears and reaches (lists of names).
@@ -95,7 +95,7 @@ class Query:
         except (RecursionError, MemoryError):
             raise QueryError(tr("this search has too many parts: make it shorter")) from None
         except SyntaxError as error:
-            column = error.offset or len(self.text) + 1  # The offset is 0 if something is missing at the end.
+            column = error.offset or len(self.text) + 1  # The offset is 0 if the query ends too early.
             raise QueryError(
                 tr(
                     "{text!r} is not a valid search: {problem} at column {column}",
@@ -112,7 +112,7 @@ class Query:
         self.asks_for = self._names - bound - set(FUNCTIONS)
         """The query needs the values of these names."""
         self.about_event = bool(self._names & EVENT_NAMES)
-        """This is True if the query reads the event. Such a query is true at single events, not for a period."""
+        """This is True if the query reads the event. Such a query is true at single events, not over a span of time."""
         self.about_state_alone = self.needs_state and not self._names & (EVENT_NAMES | {"seconds", "at"})
         """This is True if the answer can change only when the state changes."""
         self.required = required_keys(tree.body)

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from raftlab.trace.postings import Alternatives
 
 _MOST = 16
-"""An `or` gives at most this many groups of keys. With more, only the first group of each branch is used."""
+"""An `or` gives at most this many groups of keys. If it would give more, each branch keeps only its first group."""
 
 
 def required_keys(tree: ast.expr) -> list[Alternatives]:
@@ -50,7 +50,7 @@ def required_keys(tree: ast.expr) -> list[Alternatives]:
 
 def _either(parts: list[list[Alternatives]]) -> list[Alternatives]:
     """Combine the required keys of the branches of an `or`: (A and B) or C gives (A or C) and (B or C)."""
-    count = prod(map(len, parts))  # The count is 0 if one branch can match any event. Then no key is required.
+    count = prod(map(len, parts))  # The count is 0 if one branch can match any event. In that case, no key is required.
     chosen = product(*parts) if count <= _MOST else [tuple(part[0] for part in parts)]
     return [tuple(dict.fromkeys(key for alternatives in each for key in alternatives)) for each in chosen]
 

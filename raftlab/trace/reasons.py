@@ -1,7 +1,7 @@
 """Find the direct reasons for an event: its cause, and what its node knew.
 
-Some events also depend on the node's state. `_MORE` has a function for each such kind of event. These functions give
-only reasons that the trace shows.
+Some events depend not only on their cause, but also on the node's state. `_MORE` has a function for each such kind of
+event. These functions give only reasons that the trace shows.
 """
 
 from __future__ import annotations
@@ -121,7 +121,7 @@ def _sent(past: Past, event: e.MessageSent) -> list[Reason]:
 
 
 def _received(past: Past, event: e.MessageReceived) -> list[Reason]:
-    """Find the sender's election, if the trace shows only the arrival of a leader's message."""
+    """If the trace shows that a leader's message arrived but not that it was sent, find this leader's election."""
     if event.cause is not None or not from_leader(event):
         return []
     elected = past.last(e.BecameLeader, node=event.sender)
@@ -129,7 +129,7 @@ def _received(past: Past, event: e.MessageReceived) -> list[Reason]:
 
 
 def _near(past: Past, event: e.Event, *kinds: type[e.Event]) -> int | None:
-    """Find the node's last event of these kinds at exactly the same time."""
+    """Find the last event of these kinds that has the same node and the same time as `event`."""
     return past.last(*kinds, node=event.node, where=lambda it: it.at_us == event.at_us)
 
 

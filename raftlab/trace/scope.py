@@ -44,7 +44,7 @@ UNASKED_KINDS: Final = frozenset(
 )  # fmt: skip
 """These events change only timers and messages, which a query can't read.
 
-So they can't change a query's answer, unless they are the first event of a node.
+So such an event can't change a query's answer, unless it adds its node to the cluster.
 """
 
 
@@ -121,7 +121,7 @@ def _of_cluster(name: str, cluster: Cluster) -> Any:
 
 
 def _voters(cluster: Cluster) -> Collection[str]:
-    """Return the leader's voters. Otherwise return the voters of any known configuration, or else all nodes."""
+    """Return the voters in the leader's configuration, or else in any known configuration, or else all nodes."""
     leader = cluster.leader()
     for node in ([] if leader is None else [leader]) + list(cluster.nodes.values()):
         if node.config is not UNKNOWN and node.config.voters:
@@ -159,12 +159,12 @@ class NodeView:
 
     @property
     def hears(self) -> list[str]:
-        """Return the other nodes that can send to this node, because their link isn't cut."""
+        """Return the other nodes whose link to this node isn't cut."""
         return [it for it in self._cluster.nodes if it != self.name and not self._cluster.is_cut(it, self.name)]
 
     @property
     def reaches(self) -> list[str]:
-        """Return the other nodes to which this node can send, because its link isn't cut."""
+        """Return each other node for which the link from this node isn't cut."""
         return [it for it in self._cluster.nodes if it != self.name and not self._cluster.is_cut(self.name, it)]
 
     def __getattr__(self, name: str) -> Any:
@@ -240,7 +240,7 @@ class NodeView:
 
 
 def _snapshot_index(node: Node) -> int:
-    """Return the last index in the snapshot. A leader can still keep earlier entries."""
+    """Return the last index in the snapshot. The log may still contain some entries up to this index."""
     return node.log.snapshot_index if node.snapshot is None else node.snapshot.index
 
 

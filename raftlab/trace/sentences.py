@@ -1,7 +1,7 @@
-"""Keep the sentences of events for text searches. The first search makes them, block by block.
+"""Cache the sentence that describes each event, for text searches. The first search makes these sentences.
 
-The cache compresses the sentences to about 6 bytes per event. A second search is then about 10 times faster. The caller
-passes `describe`, because this package can't describe events.
+The cache compresses the sentences to about 6 bytes per event. With the cache, a second search is about 10 times faster
+than the first. The caller passes `describe`, because this package can't describe events.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ class Sentences:
             return []
         lines = text.split("\n")
         if len(lines) != count:
-            # An imported entry can contain a line break. Then lines and sentences no longer match.
+            # If an imported entry contains a line break, the text has more lines than sentences.
             lines = [self._describe(event).lower() for event in block(number)]
         return [place for place, line in enumerate(lines) if needle in line]
 

@@ -1,7 +1,7 @@
 """Find out why a node didn't hear its leader, or why a leader didn't hear a majority.
 
-A missing message starts an election, but the trace has no event for it. So this module finds the last message that
-arrived. Then it looks for a later crash, pause, cut link or lost message.
+A node starts an election because no message came, but the trace has no event for such a silence. So this module finds
+the last message that arrived. Then it looks for a later crash, pause, cut link or lost message.
 """
 
 from __future__ import annotations
@@ -65,7 +65,10 @@ def _kept_away(past: Past, leader: str, name: str | None, learned: int, heard: i
 
 
 def _down(past: Past, name: str, since: int, heard: int) -> list[Reason]:
-    """Find a node's last crash, pause or removal. Ignore it if the node has run again and was heard since then."""
+    """Find a node's last crash, pause or removal.
+
+    Ignore it if the node ran again later and one of its messages arrived.
+    """
     down = past.last(e.NodeCrashed, e.NodePaused, e.NodeRemoved, node=name, since=since)
     back = past.last(e.NodeRestarted, e.NodeResumed, node=name, since=down or 0)
     if down is None or (back is not None and down < heard):
@@ -92,7 +95,7 @@ def _between(past: Past, source: str, target: str | None, since: int) -> list[Re
     dropped = past.last(e.MessageDropped, node=target, since=since, where=lambda it: _died(it, source))
     cut = _cut(past, source, target)
     if cut is None and dropped is not None:
-        # The link may work again by now, so check it at the time when the message was lost.
+        # The link may have been repaired later, so check it at the time when the message was lost.
         cut = _cut(Past(past.timeline, dropped), source, target)
     if cut is not None:
         found.append(

@@ -73,7 +73,10 @@ class MemoryStore:
 
 
 class ForkStore(MemoryStore):
-    """This store begins with the first `length` events of `base`, and then adds its own. Both share the full blocks."""
+    """This store begins with the first `length` events of `base`, and then adds its own.
+
+    The two stores share the full blocks.
+    """
 
     def __init__(self, base: Store, length: int) -> None:
         super().__init__()
@@ -218,7 +221,8 @@ class FileStore:
     def _take(self, lines: int, end: int) -> None:
         """Add this many new lines to the index. They end at the offset `end`."""
         if self._length % BLOCK:
-            # Readers already use this block. Decode the new lines first, so that a bad line can't spoil the block.
+            # Readers already use this block.
+            # Decode the new lines before adding them, so that a bad line can't spoil the block.
             self._decode(self._end, end, lines)
         else:
             self._offsets.append(self._end)

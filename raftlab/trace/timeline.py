@@ -1,14 +1,14 @@
 """A timeline has the events of a trace, and quickly returns the cluster's state at any position.
 
 To fold events means to apply them to a state, in order. A keyframe is a copy of the state. The timeline keeps a
-keyframe before every block of 512 events. So it folds at most one block to get any state. A step forward folds only the
-events in between.
+keyframe before every block of 512 events. So it folds at most one block to get any state. If the new position is
+shortly after the previous one, it folds only the events between the two.
 
-A posting list has the positions of similar events, so "next election" is a binary search. The timeline of a file builds
-these lists while it loads. Other timelines build them when a search needs them.
+A posting list has the positions of similar events, such as all elections. So a binary search finds the next one. The
+timeline of a file builds these lists while it loads. Other timelines build them when a search needs them.
 
-Positions count from 0 and never change. `state(i)` is the state AFTER event i, and `state(-1)` is the first state. The
-caller can change a returned state. One thread can append or load while others read.
+Positions count from 0 and never change. `state(i)` is the state AFTER event i, and `state(-1)` is the first state. A
+returned state is a copy, so the caller is free to change it. One thread can append or load while others read.
 """
 
 from __future__ import annotations
@@ -79,7 +79,7 @@ class Timeline:
         return timeline
 
     def append(self, event: Event, origin: Origin | None = None) -> None:
-        """Put an event at the end."""
+        """Add an event at the end of the timeline."""
         store = self.store
         assert isinstance(store, MemoryStore)
         tail = store.tail
@@ -111,7 +111,7 @@ class Timeline:
         self._keyframes.append(state)
 
     def load_some(self, blocks: int) -> bool:
-        """Load more of a file. Return False at its end.
+        """Load more of a file. Return False at the end of the file.
 
         Raises:
             TraceError: A line isn't a valid event. The events that are already loaded stay.

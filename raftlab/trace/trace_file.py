@@ -1,7 +1,7 @@
-"""Read the bytes of a trace file in pieces. The file can be compressed, or still grow.
+"""Read the bytes of a trace file in pieces. The file may be compressed, or may still be growing.
 
-This module doesn't use mmap. Mapped pages count as used memory, and the process would crash if the file got shorter.
-All offsets count unpacked bytes.
+This module doesn't use mmap. With mmap, the file's pages would count as used memory, and the process would crash if the
+file got shorter. All offsets count unpacked bytes.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from raftlab.language import stored, tr
 
 _PACKED = b"\x1f\x8b"
 _SEAL = 64
-"""The reader remembers this many bytes from the file's end. Later, they show if somebody has overwritten the file."""
+"""The reader remembers this many bytes from the file's end. If they change, somebody has overwritten the file."""
 
 
 class TraceFile:

@@ -2,7 +2,8 @@
 
 The search follows each event's `cause`. There are two exceptions:
 
-- A leader's heartbeat timer sets itself again and again. So the search jumps from this timer to the leader's election.
+- Each heartbeat timer of a leader is caused by the previous one, which makes a long chain. So the search jumps from
+  this timer to the leader's election.
 - Some events follow from what a node knew, such as a refused vote or a commit. `reasons` finds the events that gave the
   node this knowledge.
 
@@ -26,8 +27,8 @@ MOST: Final = 60
 class Reason(Struct, frozen=True, gc=False):
     """A reason is an event that led to another event.
 
-    `words` say how the two events are related, unless this event is simply the `cause`. If `ends` is True, the search
-    doesn't look for earlier reasons.
+    `words` says how the two events are related. It is empty if this event is simply the `cause` of the other. If `ends`
+    is True, the search doesn't look for earlier reasons.
     """
 
     position: int

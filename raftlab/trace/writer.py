@@ -46,7 +46,8 @@ def keep_others(path: Path) -> None:
 class TraceWriter:
     """This class writes a trace file inside a `with` block. It packs the file with gzip if the name ends in .gz.
 
-    The new file replaces the old one when the block ends. After an error, the old file is still there.
+    If the file exists already, the new trace replaces it when the `with` block ends. After an error, the old file is
+    still there.
 
     Raises:
         RaftlabError: There is no such directory, or the disk is full.

@@ -13,7 +13,7 @@ Every event has four fields:
 """
 
 # A new event needs only a class in one of these modules and a sentence in raftlab/view/describe.
-# Each module exports all its classes, so there is no list to update.
+# Each module exports all its classes, so you don't have to list the new class here.
 # ruff: noqa: F403
 from __future__ import annotations
 

@@ -147,10 +147,10 @@ class ReadStarted(Event, frozen=True, gc=False):
     Before the node answers, the leader must prove that it still leads. The node must also apply all entries up to
     `read_index` (dissertation 6.4).
 
-    The proof must be for the time `since_us` on the leader's own clock. If a follower has forwarded the read, `origin`
-    names this follower. `context` is the ID of the read.
+    The leader must prove that it led at `since_us`, a time on its own clock. If a follower has forwarded the read,
+    `origin` names this follower. `context` is the ID of the read.
 
-    `has_lease` says whether the leader's read lease holds. It is None if no lease decides how the leader answers.
+    `has_lease` says whether the leader's read lease holds. It is None if the leader doesn't rely on a lease.
     """
 
     weight = STEP
@@ -204,7 +204,7 @@ class ReadForwarded(Event, frozen=True, gc=False):
 
 
 class ReadAbandoned(Event, frozen=True, gc=False):
-    """A node gives up a read, because the leadership can no longer be confirmed (dissertation 6.4)."""
+    """A node gives up a read, because its term or its role has changed (dissertation 6.4)."""
 
     weight = STEP
     section = "dissertation 6.4"

@@ -170,8 +170,8 @@ class ParameterSet(Event, frozen=True, gc=False):
         cluster.parameters = Parameters(**{**values, self.name: self.value})
         for node in cluster.nodes.values():
             if node.leader == node.name and self.name in ("election_timeout_min_us", "read_mode"):
-                # With each answer, a follower promised not to vote for a while. The old setting defined how long.
-                # That time can be too short now. So only answers to new messages count for the read lease.
+                # With each answer, a follower promised not to vote for a time that depends on the old setting.
+                # A read lease can now last longer than that promise. So only answers to new messages count.
                 node.lease_after_us = node.clock(self.at_us)
             cluster.spin_up(node)
 
@@ -181,7 +181,7 @@ class NodeCrashed(Event, frozen=True, gc=False):
 
     The node also loses the data that was not on disk yet. `last_index` is the new end of its log. `term` and `vote` are
     the values on its disk.
-    If `torn` is set, the disk lost data after an fsync, so the node won't start again (see DiskFoundTorn).
+    If `torn` is set, the disk lost data that an fsync had saved, so the node won't start again (see DiskFoundTorn).
     If `never_ran` is set, this is no real crash: nobody has started the node yet.
     If `stopped` is set, this is no real crash either: the process got a signal to stop.
     If `earlier` is set, the log file shows only the restart. The crash happened at an unknown time before it.
@@ -294,8 +294,8 @@ class ClockChanged(Event, frozen=True, gc=False):
 def _forget_volatile(node: Node, cluster: Cluster) -> None:
     """Reset the state that a node doesn't save on disk (Figure 2). An UNKNOWN commit index stays UNKNOWN.
 
-    With `config_on: apply` (etcd), the node stores its commit index together with each new configuration. Otherwise, a
-    restarted leader could start a second membership change too early.
+    With `config_on: apply` (etcd), the node stores its commit index together with each new configuration. Without this
+    stored index, a restarted leader could start a second membership change too early.
     """
     known = node.commit_index is not UNKNOWN
     snapshot = node.snapshot

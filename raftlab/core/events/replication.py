@@ -150,7 +150,7 @@ class PeerForgotten(Event, frozen=True, gc=False):
 
 
 class LeadConfirmed(Event, frozen=True, gc=False):
-    """A leader gets an answer from `peer`, to a message that it sent at `sent_us` on its own clock.
+    """`peer` has answered a message that the leader sent at `sent_us`, a time on the leader's clock.
 
     The answer proves that `peer` still accepted this leader at that time (dissertation 6.4).
     """

@@ -103,8 +103,9 @@ class TimerSet(Event, frozen=True, gc=False):
         if self.drawn:
             node.timeouts_drawn += 1
             if node.leader is not None:
-                # A follower resets this timer whenever it hears from its leader. So assume that this has happened.
-                # A late vote in the same term also resets the timer. Then `heard_us` is a little too late.
+                # A follower resets this timer whenever it hears from its leader.
+                # So count each reset as hearing the leader.
+                # Voting for a late candidate also resets the timer. In that case, `heard_us` is a little too late.
                 node.heard_us = self.at_us
 
 

@@ -11,7 +11,7 @@ state machines. It checks these invariants:
 - Election Quorum: A leader has the votes of a majority.
 - Quorum Commit: A majority has each committed entry on disk.
 - Joint Quorum: In a joint configuration, each election and each commit needs two majorities.
-- Own Term: A leader counts copies only for entries of its own term (5.4.2).
+- Own Term: A leader commits an entry by counting its copies only if the entry is from the leader's term (5.4.2).
 - Candidate Term: No log has an entry of a term before a node has won this term.
 - Linearizable Read: A read never returns an older state than a client knew when the read began.
 - At Most Once: A request takes effect only once, even if the client sends it several times.

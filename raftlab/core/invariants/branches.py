@@ -42,7 +42,7 @@ class Branch:
 
 
 class _Run:
-    """A range of indices, from `first` to `last`, at which entries of one term were seen."""
+    """A range of indices, from `first` to `last`, at which the checker has seen entries of one term."""
 
     __slots__ = ("first", "last")
 

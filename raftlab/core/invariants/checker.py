@@ -125,7 +125,7 @@ class Checker:
             self._hear_all(event)
 
     def _hear_all(self, event: ClusterCreated) -> None:
-        """Turn on the invariants that need a complete trace."""
+        """Turn on the checks that need a complete trace."""
         reads = Reads(self._machines, self._report)
         self._elections.whole = self._commits.whole = self._machines.whole = True
         self._disks.created(event)
@@ -201,8 +201,8 @@ class Checker:
     def _installed(self, event: SnapshotInstalled) -> None:
         """Update a node's log after it installs a snapshot.
 
-        If the log has the snapshot's last entry, the log stays. Otherwise, the committed entries up to this index
-        replace it.
+        If the log has the snapshot's last entry, the log stays. Otherwise, the new log consists of the committed
+        entries up to the snapshot's index.
         """
         mirror = self._nodes[event.node]
         index = event.index

@@ -3,7 +3,7 @@
 They are Leader Completeness (5.4), Own Term (5.4.2), Quorum Commit, Joint Quorum, Monotonic Commit and Monotonic Match.
 
 Leader Completeness depends on the term in which an entry was committed, not on the entry's own term. For example, an
-entry of term 2 can be committed in term 5. Then the leader of term 4 doesn't need to have this entry.
+entry of term 2 can be committed in term 5. In that case, the leader of term 4 doesn't need to have this entry.
 
 Only a leader's commit index counts as a commit here. If a follower commits a wrong entry, the check of State Machine
 Safety finds the mistake.
@@ -148,7 +148,7 @@ class Commits:
             )
 
     def _quorum(self, mirror: Mirror, index: int) -> None:
-        """Check that a majority has the entry on disk and has confirmed the entry to the leader.
+        """Check that a majority has the entry at `index` on disk, and has confirmed it to the leader.
 
         A joint configuration needs two majorities. If the trace shows no confirmations, only the disks count.
         """

@@ -36,7 +36,7 @@ class Elections:
         self._votes_are_told = False
 
     def config_changed(self, event: ConfigChanged) -> None:
-        """Remember the voters that a node knows. They show whether two leaders belong to different clusters."""
+        """Remember a node's list of voters. These lists show whether two leaders belong to different clusters."""
         self._known_voters.setdefault(event.node, set()).update(event.config.voters, event.config.outgoing)
 
     def _can_share_a_cluster(self, first: str, second: str) -> bool:
@@ -44,7 +44,7 @@ class Elections:
         return first not in ours or second not in theirs or not ours.isdisjoint(theirs)
 
     def term_advanced(self, event: TermAdvanced) -> None:
-        """Check that a node's term doesn't fall. Otherwise, the node could vote twice in a term."""
+        """Check that a node's term doesn't fall. A node that returns to an older term could vote twice in that term."""
         mirror = self._nodes[event.node]
         if event.term < mirror.term and self.whole:
             self._report(
@@ -61,7 +61,7 @@ class Elections:
     def became_candidate(self, event: BecameCandidate) -> None:
         """Start to count votes for a candidate. Check that its log has no entry from the election's term.
 
-        The logs of other nodes can have such an entry, because another node can already have won this term.
+        Such an entry is no mistake in the logs of other nodes, because another node may already have won this term.
         """
         mirror = self._nodes[event.node]
         term = mirror.term if event.term is UNKNOWN else event.term
@@ -173,7 +173,7 @@ class Elections:
         """
         mirror = self._nodes[event.node]
         if self.whole and (event.term is UNKNOWN or mirror.durable is None):
-            lost = []  # All votes must survive this crash.
+            lost = []  # This crash loses no unsaved data, so all votes must survive it.
         else:
             lost = [(term, vote) for term, vote in mirror.votes.items() if not self._stands(mirror, term, vote)]
         for term, vote in lost:

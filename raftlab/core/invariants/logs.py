@@ -33,7 +33,7 @@ class Logs:
             self.append(mirror, entry)
 
     def several_appended(self, event: EntriesAppended) -> None:
-        """Add several entries to a node's log, in one step if possible."""
+        """Add several entries to a node's log. If possible, add them all in one step."""
         mirror = self._nodes[event.node]
         new = event.entries
         count = len(new)

@@ -36,7 +36,7 @@ class Machines:
         self.whole = False
         self._nodes = nodes
         self._report = report
-        # The entries of `_branch` up to index `_last` are applied.
+        # At least one node has applied the entries of `_branch` up to index `_last`.
         # `_results[index]` is the result of an entry, or UNKNOWN.
         self._branch = forest.root
         self._last = 0
@@ -196,7 +196,10 @@ class Machines:
         )
 
     def _once(self, mirror: Mirror, entry: Entry, result: Result) -> None:
-        """Check that a client's request takes effect only once. A request without any effect can run again."""
+        """Check that a client's request takes effect only once.
+
+        A request that had no effect is allowed to run again.
+        """
         if not (result.changes or result.lease is not None or result.compacted):
             return
         assert entry.client is not None

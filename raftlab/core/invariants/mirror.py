@@ -88,7 +88,7 @@ class Mirrors(dict[str | None, Mirror]):
 def agree(branch: Branch, last: int, index: int, other: Branch) -> bool:
     """Return whether `branch` and `other` have the same entries up to `index`. `branch` counts only up to `last`.
 
-    If a branch begins with unknown entries, the result is True.
+    If either branch begins with unknown entries, the result is True.
     """
     if branch.base or other.base:
         return True

@@ -30,7 +30,7 @@ class Reads:
         self._asked: dict[tuple[str, int], int] = {}
 
     def asked(self, event: ClientAsked) -> None:
-        """Record the highest known revision when a linearizable read begins. The answer must not be older."""
+        """Record the highest known revision when a linearizable read begins. The read must not return an older one."""
         if event.reads == "linearizable":
             self._asked.setdefault((event.client, event.sequence), self._known)
             if len(self._asked) > MOST_READS:

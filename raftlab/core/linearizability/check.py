@@ -2,7 +2,7 @@
 
 Imagine that each operation happens at one moment between its request and its answer. A single store runs the operations
 in the order of these moments. The history is linearizable if some choice of moments gives the answers that the clients
-got. Each key can be checked alone. Only keys in one transaction are checked together.
+got. Each key is checked separately, except that keys in the same transaction are checked together.
 
 An operation without an answer can take effect at any time after its request, or never. If its effect can't explain any
 answer, the search ignores the operation.
@@ -122,7 +122,7 @@ def _check_unique(
 
 
 def _telling(members: list[Operation]) -> list[Operation]:
-    """Return the operations without unanswered reads, and without unanswered writes whose value no client saw."""
+    """Return the operations that matter. Drop unanswered reads, and unanswered writes whose value no client saw."""
     wanted: set[Value | UnsetType] = set()
     for operation in members:
         if operation.kind == READ:

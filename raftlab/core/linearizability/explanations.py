@@ -220,7 +220,7 @@ def _shown(value: object) -> str:
 
 def _either(values: Sequence[Value], most: int = 4) -> str:
     shown = [_shown(value) for value in values]
-    if len(shown) > most + 1:  # A single value is shorter than "and 1 other".
+    if len(shown) > most + 1:  # Showing one more value is shorter than writing "and 1 other".
         return tr("one of {shown} and {count} others", shown=", ".join(shown[:most]), count=len(shown) - most)
     *others, last = shown
     return tr("{others} or {last}", others=", ".join(others), last=last) if others else last
@@ -252,5 +252,5 @@ def _but_before(read: Operation, earlier: str, when: When) -> str:
 
 
 def _joined(*sentences: str) -> str:
-    """Return whole sentences with full stops between them."""
+    """Join sentences into one text, with full stops between them."""
     return tr_as("between sentences", ". ").join(filter(None, sentences)).replace(". you ", ". You ")

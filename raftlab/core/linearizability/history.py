@@ -1,14 +1,15 @@
 """Collect the requests and answers of clients from a trace, as a history for `check`.
 
-A repeated request is one operation, from the first attempt to the first final answer. If every attempt was refused, the
-operation never took effect and is left out. Any other operation without an answer may have taken effect.
+A client can send a request several times. These attempts are one operation, which lasts from the first attempt to the
+first final answer. If every attempt was refused, the operation never took effect and is left out. Any other operation
+without an answer may have taken effect.
 
 Logs can contain entries that no client requested. Either the run began with these entries, or a leader created them.
 Clients can read their values, so such entries count as unanswered operations of the client `NOBODY`.
 
-Two kinds of keys can't be checked. A key with a lease can disappear without a request. A key in a transaction that
-compares revisions depends on more than its value. These keys are left out, and so are all keys that share a transaction
-with them. `left_out` gives the reasons.
+Two kinds of keys can't be checked. A key with a lease can disappear without a request. And if a transaction compares
+revisions, the values of its keys don't explain its result. These keys are left out, and so are all keys that share a
+transaction with them. `left_out` gives the reasons.
 """
 
 from __future__ import annotations
@@ -39,7 +40,7 @@ NOBODY = "nobody"
 
 
 class _Request(Struct):
-    """A request without a final answer. `attempts` counts the attempts that were not refused."""
+    """A request without a final answer. `attempts` counts how often it was sent and not refused."""
 
     client: str
     text: str
@@ -50,7 +51,7 @@ class _Request(Struct):
 
 
 class History:
-    """Collects the operations of clients from a trace, for `check`. Trace positions serve as their moments.
+    """Collects the operations of clients from a trace, for `check`. It measures time in trace positions.
 
     Pass each event to `observe`. For more speed, call `handlers[type(event)]` yourself.
     Serializable reads are allowed to return old values, so they are not checked. The list `serializable` has them.

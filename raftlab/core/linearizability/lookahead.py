@@ -1,8 +1,8 @@
 """Look ahead in a history: which values will clients still read, and which operations can write them?
 
-Suppose that a client reads a value later, and no operation writes this value again. Then overwriting the value now
-can't lead to a valid order. So the search tries such choices last. The look-ahead only changes the order of the search,
-never its result.
+Suppose that a client reads a value later, and no operation writes this value again. If the search overwrites the value
+now, it can't find a valid order. So the search tries such choices last. The look-ahead only changes the order of the
+search, never its result.
 """
 
 from __future__ import annotations

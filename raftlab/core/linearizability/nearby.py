@@ -21,10 +21,10 @@ from raftlab.core.linearizability.search import Found, Search
 from raftlab.core.operations import as_integer
 
 WINDOW = 8
-"""The first try starts this many requests and answers before the place where the main search is stuck."""
+"""The first try goes back by this many requests and answers from the place where the main search is stuck."""
 
 MOST_STATES = 4096
-"""If more states than this are possible at the start, the proof fails."""
+"""If more states than this are possible at the start of the new search, `prove` gives up."""
 
 
 def prove(
@@ -71,8 +71,8 @@ def _from(
         [search.rules[it] for it in numbers],
         search.places,
         states,
-        # There can be hundreds of open operations, and tracking which ones took effect is slow.
-        # So let them repeat. Only an `add` must not repeat, because its sum would grow.
+        # There can be hundreds of open operations, and it is slow to track which ones took effect.
+        # So let each take effect any number of times, except for an `add`, whose sum would keep growing.
         [place for place, it in enumerate(flying) if operations[it].kind != ADD],
     )
     found = nearby.run(steps, steps)
@@ -92,7 +92,7 @@ def _states(
     """Return a list that includes every possible state at the place `begin`. Return [] if there are too many."""
     choices: list[list[Value]] = []
     for key in keys:
-        # Some operations show the key's value for certain. Ignore the operations that ended before these began.
+        # The operations in `sure` prove the key's value. Ignore each operation that ended before one of them began.
         sure = [it for it in before if answered.get(it, begin) < begin and held(operations[it], key) is not UNSET]
         since = max((asked[it] for it in sure), default=-1)
         values: dict[Value, None] = {} if sure else {initial.get(key): None}

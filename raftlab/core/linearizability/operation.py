@@ -72,7 +72,7 @@ class Verdict(Struct, frozen=True):
     """The result for one key, or for keys that share a transaction.
 
     `operations` counts all operations. After a violation, `offender` is the operation with the wrong answer.
-    `explained` counts the answers that a valid order explains, from the start of the history. `evidence` has the few
+    `explained` says how many of the first answers a valid order can explain. `evidence` has the few
     other operations that prove the violation. `values` are the values that a read could have returned, if they are
     known. `words` explains the result for people.
     """

@@ -1,15 +1,15 @@
 """Search for an order of the operations in which a single store would give the same answers.
 
 The backtracking comes from Wing and Gong ("Testing and verifying concurrent objects", 1993). Two ideas come from Lowe
-("Testing for linearizability", 2017). The search remembers failed attempts. And an operation takes effect only when an
-answer needs it.
+("Testing for linearizability", 2017). The search remembers the choices that have failed. And an operation takes effect
+only when an answer needs it.
 
 The search goes through the sorted list of all requests and answers. A *place* is an index in this list. An operation is
 *open* between its request and its answer. A *configuration* is a place, the state of the store, and the open operations
 that have already taken effect.
 
-When the search reaches an answer, the answered operation must take effect if it hasn't yet. Other open operations can
-take effect before it, so the search has a choice. Four rules reduce the choices without missing a valid order:
+When the search reaches an answer, the answered operation must take effect if it hasn't yet. The search must choose
+which other open operations take effect before that one. Four rules reduce the choices without missing a valid order:
 
 - A read-only operation takes effect as soon as the state matches its answer. It can't disturb other operations.
 - When a write takes effect, other open writes to the same key become *covered*. Perhaps they happened just before it,
@@ -70,7 +70,8 @@ class Search:
         self.moments = _moments(asked, answered)
         self.bits = _bits(self.moments, answered)
         for number in endless:
-            self.bits[number] = 0  # Without a bit, the operation is never marked as done, so it can repeat.
+            # An endless operation gets no bit. So it is never marked as done, and can take effect again.
+            self.bits[number] = 0
         self.demand = Demand(self.moments, rules)
         self.places = places
         self.lost = [moment >> 1 for moment in self.moments if not moment & 1 and answered[moment >> 1] is None]
@@ -91,8 +92,8 @@ class Search:
     def run(self, steps: int, patience: int) -> Found:
         """Search until a valid order is found, no choice is left, or a limit is reached.
 
-        The limits are `steps` steps in total, and `patience` steps in a row without progress. Each answer that needs a
-        choice is one step.
+        The limits are `steps` steps in total, and `patience` steps in a row without progress. A step is one answer at
+        which the search must choose.
         """
         waited = 0
         while self.stack or self.hopeless:
@@ -254,7 +255,7 @@ class Search:
 
 
 def _moments(asked: Sequence[int], answered: Sequence[int | None]) -> list[int]:
-    """Sort the requests and answers by time. The result has 2n for operation n's request, and 2n + 1 for its answer.
+    """Sort the requests and answers by time. In the result, 2n is operation n's request and 2n + 1 is its answer.
 
     At equal moments, requests come first, so these operations are concurrent.
     """

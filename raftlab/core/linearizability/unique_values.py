@@ -9,8 +9,8 @@ before A, the two families contradict each other.
 The history is linearizable if no families contradict each other, and no read ends before its write begins. This theorem
 is from Gibbons and Korach, "Testing shared memories" (SIAM J. Comput., 1997).
 
-The check goes through the answers in order, and stops at the first contradiction. This always happens at the answer to
-a read, because a new write can always be the last operation in the order.
+The check goes through the answers in order, and stops at the first contradiction. A contradiction always appears at the
+answer to a read, because a new write can always be the last operation in the order.
 """
 
 from __future__ import annotations
@@ -98,7 +98,8 @@ class _Pass:
             if operation.kind == WRITE:
                 value: object = operation.value
                 if value not in sources:
-                    self.add(operation, operation)  # No client reads this value, so it needs no place in `of_value`.
+                    # No client reads this value, so `of_value` doesn't need to store it.
+                    self.add(operation, operation)
                 elif value not in of_value:
                     of_value[value] = self.add(operation, operation)
                 continue

@@ -1,7 +1,7 @@
 """The rulebook: all rules of the algorithm, by name.
 
 Each rule has a name, a section in the paper, a short description, and the property that it protects. Events refer to a
-rule by its name. If the dissertation or etcd does something else, the description says so. The engine has a function
+rule by its name. If the dissertation or etcd differs from the paper, the description says so. The engine has a function
 for each rule. To break a rule on purpose, a *broken variant* replaces this function with a wrong function.
 """
 

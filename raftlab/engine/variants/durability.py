@@ -41,9 +41,10 @@ def execute_without_sessions(step: Step, entries: tuple[Entry, ...]) -> tuple[Re
 
 
 def append_compacted_again(step: Step, entries: tuple[Entry, ...]) -> None:
-    """Wrong: a node stores an entry again that is already in its snapshot.
+    """Wrong: a node stores an entry in its log although its snapshot already contains that entry.
 
-    In the real bug, entries didn't carry their index, so the old entries went to the end of the log.
+    A real implementation had this bug. Its entries didn't carry their index, so the old entries went to the end of the
+    log.
     """
     log = step.node.log
     if entries[0].index > log.snapshot_index:

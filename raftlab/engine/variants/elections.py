@@ -47,7 +47,7 @@ def recover_without_vote(step: Step) -> None:
 
 
 def count_answers(step: Step, voter: str, reply: RequestVoteReply) -> None:
-    """Wrong: a candidate counts answers, not voters. So a second copy of the same answer counts again."""
+    """Wrong: a candidate counts answers, not voters. So an answer that arrives twice counts as two votes."""
     node = step.node
     if node.role is CANDIDATE and reply.granted and voter in node.votes:
         number = len([name for name, yes in node.votes.items() if yes]) + 1

@@ -1,7 +1,7 @@
 """Broken variants that lose no data, but keep the cluster from making progress.
 
-Some of these rules work only if a parameter such as `pre-vote` or `check-quorum` is on. The scenario for such a variant
-turns the parameter on, and the variant then breaks the rule.
+Some of the correct rules are active only if a parameter such as `pre-vote` or `check-quorum` is on. The scenario for
+such a variant turns the parameter on, and the variant then breaks the rule.
 """
 
 from __future__ import annotations
@@ -49,7 +49,7 @@ def listen_to_anybody(step: Step, candidate: str, request: RequestVote | PreVote
 
 
 def refuse_as_no_voter(step: Step, candidate: str, request: RequestVote) -> None:
-    """Wrong: a node refuses to vote if its own log doesn't list it as a voter. But its log can be out of date."""
+    """Wrong: a node refuses to vote if its own log doesn't list it as a voter. But that log might be out of date."""
     node = step.node
     if election.is_voter(node.config, node.name):
         election.grant_vote(step, candidate, request)

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 def commit_any_term(step: Step, index: int) -> bool:
-    """Wrong: an entry on a majority of the nodes commits, even if it is from an older term (Figure 8)."""
+    """Wrong: a leader commits each entry that a majority has, even an entry from an older term (Figure 8)."""
     return True
 
 
@@ -39,7 +39,7 @@ def replace_tail(step: Step, entries: tuple[Entry, ...]) -> None:
 
 
 def follow_commit_to_the_end(step: Step, message: AppendEntries, equal_up_to: int) -> None:
-    """Wrong: a follower commits entries that the message doesn't cover. These can differ from the leader's entries."""
+    """Wrong: a follower commits entries that the message doesn't cover, although the leader might not have them."""
     index = min(message.leader_commit, step.node.log.last_index)
     if index > step.node.commit_index:
         step.because(step.emit(CommitAdvanced(*step.stamp, "follow_commit", index)))
@@ -47,7 +47,10 @@ def follow_commit_to_the_end(step: Step, message: AppendEntries, equal_up_to: in
 
 
 def beat_before_entries(step: Step, peer: str, rule: str) -> None:
-    """Send a heartbeat before the entries, as many first implementations do. This alone does no harm."""
+    """Send a heartbeat before the entries, as many first implementations do.
+
+    Without another mistake, this does no harm.
+    """
     node = step.node
     before = node.progress[peer].next_index - 1
     if rule == "send_heartbeat" and node.log.snapshot_index <= before < node.log.last_index:

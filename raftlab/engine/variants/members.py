@@ -17,7 +17,10 @@ if TYPE_CHECKING:
 
 
 def quorum_of_the_union(step: Step, names: Collection[str]) -> bool:
-    """Wrong: a node counts one majority of all old and new voters together. This majority can lack most old voters."""
+    """Wrong: a node counts one majority of all old and new voters together.
+
+    This majority might lack most old voters.
+    """
     config = step.node.config
     union = {*config.voters, *config.outgoing}
     return 2 * len(union.intersection(names)) > len(union)

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 def check_states(states: Sequence[State], claims: set[Claim]) -> list[Violation]:
-    """Return the first violation of each rule, the earliest first. Remove false assumptions from `claims`."""
+    """Return the first violation of each rule, sorted by time. Remove false assumptions from `claims`."""
     found = Findings(claims, states)
     elections = Elections(found, states)
     logs = Logs(found, elections, states)

@@ -29,7 +29,7 @@ class Disks:
         if state.has_new_snapshot or state.restarted or not state.term:
             return  # Many implementations save snapshots in code that doesn't call the recorder.
         if state.role is LEADER and state.added and state.term == old.term:
-            return  # A leader can save its entries while it sends them (dissertation 10.2.1). See `committed`.
+            return  # A leader is allowed to send unsaved entries (dissertation 10.2.1). `committed` checks leaders.
         if state.has_new_vote and state.vote == node:
             text = stored("{node} votes for itself, but doesn't save its vote.", node=node)
         elif state.has_new_vote:
@@ -50,7 +50,7 @@ class Disks:
         )
 
     def committed(self, state: State) -> None:
-        """Check that a leader doesn't commit an entry by counting its own copy before this copy is on disk."""
+        """Check that a leader counts its own copy of an entry for a commit only when this copy is on disk."""
         if not state.unsaved or state.role is not LEADER or not (entry := state.log.entry(state.commit)):
             return
         storing = state.since(entry)
@@ -109,7 +109,7 @@ class Disks:
         elif state.log.last_index < old.log.snapshot_index:
             self._lost_entry(state, state.log.last_index + 1)
         elif entry is not None and not state.log.snapshot_index > old.log.snapshot_index:
-            # The first line after a restart can come late. By then, a leader may have replaced the entry.
+            # The node may record its first line long after the restart. By then, a leader may have replaced the entry.
             if entry.index <= old.commit or (state.term == old.term and self._logs.leader_has(state.term, entry)):
                 self._lost_entry(state, entry.index)
             elif state.term == old.term and not state.added and state.term not in self._elections.leaders:
@@ -152,7 +152,7 @@ class Disks:
             if state.role is CANDIDATE and len(self._elections.voters[state.term, state.node]) == 1:
                 # A node that forgets term 1 restarts with an empty disk. Such a node probably never saves anything.
                 return state.term > 1
-        # A leader can write to its disk while it sends the entries (dissertation 10.2.1).
+        # A leader is allowed to send entries before they are on its own disk (dissertation 10.2.1).
         return while_killed or state.role is LEADER or _saved(state) == _saved(state.previous)
 
 

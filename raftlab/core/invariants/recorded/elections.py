@@ -14,7 +14,10 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
 _LATE_US: Final = 100_000
-"""Some implementations store the leader's name as their vote. A vote this long after the election suggests that."""
+"""Some implementations store the leader's name as their vote.
+
+A vote that appears this long after the election is probably such a name.
+"""
 
 
 class Elections:
@@ -28,7 +31,7 @@ class Elections:
         # The loop below fills `voters` from all lines. So a check also sees the votes of later lines.
         self.voters: defaultdict[tuple[int, str], dict[str, State]] = defaultdict(dict)
         self._found = found
-        for state in states:  # A killed process can still answer, so its votes count, too.
+        for state in states:  # A process can still answer while the test is killing it, so its votes count, too.
             if state.vote is not None and (state.vote != state.previous.vote or state.term != state.previous.term):
                 self.voters[state.term, state.vote].setdefault(state.node, state)
 

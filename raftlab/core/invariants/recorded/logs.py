@@ -31,7 +31,7 @@ class Logs:
         # Each value has three parts: an entry, the term of the previous entry, and the first state with the entry.
         self._stored: dict[tuple[int, int], tuple[Entry, int | None, State]] = {}
         self._committed: dict[int, tuple[Entry, State]] = {}
-        for state in states:  # A killed process can still answer, so its copies count, too.
+        for state in states:  # A process can still answer while the test is killing it, so its copies count, too.
             for entry in state.added:
                 self._copies[entry.index, entry.term].setdefault(state.node, state)
 
@@ -139,7 +139,7 @@ class Logs:
             self.leader_has(state.term, entry) and not state.has_new_snapshot and state.log.term_at(index) != entry.term
         ):
             text = stored("{node} deletes entry {index}, but its leader has the same entry.", node=node, index=index)
-            # If the term has changed, lines can be missing. In that gap, another leader may have deleted the entry.
+            # If the term has changed, the recording may lack a line in which another leader deleted the entry.
             needs = () if state.term == old.term else (Claim.EVERY_CHANGE,)
             self._found.add("Needless Truncation", text, has, deletes, needs=needs, index=index)
         if index <= old.commit:
@@ -156,7 +156,7 @@ class Logs:
         index, term = state.log.snapshot_index, state.log.snapshot_term
         if term and index in self._committed:
             entry, first = self._committed[index]
-            # The same line can also commit a wrong entry. Then that commit is the mistake, not the snapshot.
+            # If the line with the snapshot also commits a wrong entry, the mistake is that commit, not the snapshot.
             if entry.term != term and not (
                 state.previous.commit < index <= state.commit and self._differs(state, index)
             ):
@@ -224,14 +224,14 @@ class Logs:
             )
             self._found.add("Commit Within Log", text, _commit_index(old), _commit_index(state))
             commit = log.last_index
-        # A new leader can know this commit index from its time as a follower. Check only its own commits.
+        # A new leader may have learned this commit index as a follower. Check only what it commits as the leader.
         if (
             state.role is LEADER
             and (entry := log.entry(commit))
             and (entry.term == state.term or (old.term == state.term and old.role is not FOLLOWER))
         ):
             self._leader_commits(state, entry)
-        # Compare only the last entry. If it is the same in both logs, Log Matching checks the earlier entries.
+        # Compare only the last entry. If it is the same in both logs, the check of Log Matching covers the others.
         shared = min(commit, self.highest_commit)
         if shared > old.commit and self._differs(state, shared) and not self._found.has("State Machine Safety"):
             while shared - 1 > old.commit and self._differs(state, shared - 1):
@@ -290,7 +290,8 @@ class Logs:
 def commands_differ(one: str, other: str) -> bool:
     """Return whether two texts are certainly different commands.
 
-    Two nodes can print the same command differently. So memory addresses, brackets and the order of words are ignored.
+    Two nodes may print the same command in different ways. So memory addresses, brackets and the order of words are
+    ignored.
     """
     if not one or not other or max(len(one), len(other)) == _CUT_AT:
         return False
@@ -303,7 +304,7 @@ def _lacks(log: Log, entry: Entry) -> bool:
 
 
 def _committed_log(state: State) -> Log:
-    """Return the log that has the newly committed entries: this state's log, or the previous one.
+    """Return the log that has the newly committed entries: the log of this state or of the previous state.
 
     One recorded line can both commit entries and move them into a snapshot.
     """

@@ -119,13 +119,16 @@ class Findings:
         self._found.setdefault((invariant, (*needs, Claim.ENTRIES) if index else needs), violation)
 
     def has(self, invariant: str) -> bool:
-        """Return whether this rule about entries already has a violation. Then the caller can skip a slow check."""
+        """Return whether `invariant` has a violation that needs only Claim.ENTRIES.
+
+        If so, the caller can skip its check.
+        """
         return (invariant, (Claim.ENTRIES,)) in self._found
 
     def nodes_until(self, now: State, states: dict[str, State]) -> set[str]:
         """Return the nodes that may have reached their state in `states` before the state `now`.
 
-        A slightly later line also counts, because a node can send its answer just before it writes the line.
+        A line shortly after `now` also counts, because a node may send its answer just before it writes that line.
         """
         if Claim.ORDER not in self.claims:
             return set(states)
@@ -148,7 +151,7 @@ class Findings:
         if Claim.NUMBERED in self.claims:
             return True
         # If a node's first line has a term above 0, the recording began late.
-        # Then some nodes can be missing from the recording, and the size of a majority is unknown.
+        # Such a recording may lack some nodes, so the size of a majority is unknown.
         nodes = self._by_node.values()
         if 2 * len(against) > len(nodes) and not any(it[0].term for it in nodes if it):
             return True
