@@ -150,7 +150,7 @@ def output_target(path: Path | str) -> Path:
     """
     target = Path(os.path.realpath(path))
     if target.is_symlink():
-        raise OSError(errno.ELOOP, tr("this link leads back to itself. Choose another name"), str(path))
+        raise OSError(errno.ELOOP, tr("this symbolic link leads back to itself. Choose another name"), str(path))
     if target.is_dir() or str(path).endswith("/"):
         raise IsADirectoryError(errno.EISDIR, tr("this is a folder. Name a file to write to"), str(path))
     if not target.parent.is_dir():
@@ -258,7 +258,10 @@ def refuse_other_kind(path: Path, beginning: str) -> None:
         with path.open(encoding="utf-8", errors="replace") as file:
             old = file.read(2000)
         if old and not re.match(beginning, old):
-            text = tr("{path}: this is another kind of file, so raftlab doesn't replace it. Choose another name")
+            text = tr(
+                "{path}: this file doesn't look like an earlier output of this command. So raftlab doesn't "
+                "replace it. Choose another name"
+            )
             raise RaftlabError(text.format(path=path))
 
 

@@ -106,7 +106,7 @@ def test_a_link_that_leads_to_itself_is_refused(tmp_path: Path) -> None:
     loop = tmp_path / "loop"
     loop.symlink_to(loop)
 
-    with pytest.raises(OSError, match="this link leads back to itself"), whole_file(loop):
+    with pytest.raises(OSError, match="this symbolic link leads back to itself"), whole_file(loop):
         pass
 
 

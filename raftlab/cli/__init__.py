@@ -27,7 +27,7 @@ COMMANDS: Final[dict[str, str]] = {
     "diagnose": tr("Read the logs of a cluster, and say what went wrong."),
     "check": tr("Check your own Raft, and show the first rule that breaks."),
     "etcd": tr("Start, watch and measure a real etcd, or check its settings."),
-    "adapter": tr("Print the recorder for your own Raft in Go, Python, Rust or Java."),
+    "adapter": tr("Print a recorder to add to your Go, Python, Rust or Java code."),
     "run": tr("Run a scenario, and check the rules of Raft."),
     "scenarios": tr("List the scenarios that come with raftlab."),
     "import": tr("Turn the logs of a real cluster into a trace."),

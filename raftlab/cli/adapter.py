@@ -23,12 +23,12 @@ from raftlab.language import tr
 )
 @click.argument("language", type=click.Choice(list(RECORDERS), case_sensitive=False))
 @click.option(
-    "--example", is_flag=True, help=tr("Print a small Raft with a bug, to try `raftlab check` (Python only).")
+    "--example", is_flag=True, help=tr("Print a small Raft that has a bug (Python only). Try `raftlab check` on it.")
 )
 def command(language: str, example: bool) -> None:
-    """Print the recorder that lets `raftlab check` see your own Raft.
+    """Print the recorder: a source file that records what your own Raft does, for `raftlab check`.
 
-    Run this in the folder of your code. The first lines of the file say how to use it.
+    Save this file in the folder of your code, as in the examples. The file's first lines say how to use it.
     """
     if example and language != "python":
         raise click.UsageError(tr("the example is in Python. Type `raftlab adapter python --example`"))

@@ -12,10 +12,15 @@ from raftlab.language import tr
 @click.command(epilog=examples("raftlab break", "raftlab break figure-8", "raftlab break game"))
 @click.argument("name", default="")
 def command(name: str) -> None:
-    """Switch a rule of Raft off, and watch what goes wrong. In the game, you find out which rule is off."""
+    """Switch a rule of Raft off, and watch what goes wrong.
+
+    Or play a game with `raftlab break game`: raftlab secretly switches one rule off, and you find out which one.
+    """
     from raftlab.tui.starting import break_raft
     from raftlab.tui.terminal import has_terminal
 
     if not has_terminal():
-        raise RaftlabError(tr("`raftlab break` needs a terminal. `raftlab explore` prints its answer as plain text"))
+        raise RaftlabError(
+            tr("`raftlab break` needs a terminal. Without a terminal, use `raftlab explore`: it prints plain text")
+        )
     break_raft(name)

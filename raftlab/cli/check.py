@@ -77,7 +77,10 @@ class _WithTestCommand(click.Command):
     help=tr("Keep the recordings in this folder. The default is a new folder in `raftlab-runs`."),
 )
 @click.option(
-    "--gradescope", type=_PATH, metavar="FILE", help=tr("Write Gradescope's results: one point for each test.")
+    "--gradescope",
+    type=_PATH,
+    metavar="FILE",
+    help=tr("Write a results file for the grading site Gradescope. Each test is worth one point."),
 )
 @click.option(
     "--strict",
@@ -87,7 +90,7 @@ class _WithTestCommand(click.Command):
 @click.option(
     "--html",
     type=_PATH,
-    help=tr("Write a page for each student into this folder. If PATH ends in .html, write one page for all."),
+    help=tr("Write a page for each student into this folder. If PATH ends in .html, write one page for all students."),
 )
 @format_option
 def command(

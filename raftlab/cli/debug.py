@@ -17,7 +17,7 @@ from raftlab.language import tr
 @click.command(epilog=examples("raftlab debug n1.log n2.log n3.log"))
 @traces_argument
 @kind_option
-@click.option("--follow", is_flag=True, help=tr("Also show lines that are added to the files later."))
+@click.option("--follow", is_flag=True, help=tr("Keep reading the files, and show new lines when they appear."))
 def command(traces: tuple[str, ...], kind: str | None, follow: bool) -> None:
     """Step through a trace of raftlab, or through the logs of a real cluster."""
     # Imports take half of the start time and leave no garbage. So switch the garbage collector off for now.

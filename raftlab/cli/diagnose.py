@@ -36,7 +36,8 @@ def command(traces: tuple[str, ...], kind: str | None, form: str) -> None:
     raftlab names the problem and shows how it happened, with log lines as proof. Then it says what to do first.
     If nothing went wrong, or if the files don't show the cause, raftlab says so.
 
-    If you give a trace of raftlab, the line numbers refer to the trace file: event 0 is on line 2.
+    If you give a trace of raftlab, the line numbers refer to the trace file. Its first line is a header, so event 0 is
+    on line 2.
 
     Exit code 1 means that a rule of Raft is broken. If raftlab finds only other problems of the cluster, the exit code
     is 0.

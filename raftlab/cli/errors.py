@@ -55,7 +55,9 @@ def in_one_message() -> Iterator[None]:
     except UnicodeEncodeError as error:  # Only a file name or an argument can contain bytes that are not UTF-8.
         before, after = error.object[: error.start][-40:], error.object[error.start :][:40]
         near = re.split(r'[\s<>":]', before)[-1] + re.split(r'[\s<>":]', after)[0]
-        _say(tr("a name is not in UTF-8: {near}. Rename the file, or type the name again", near=near))
+        _say(
+            tr("a file name or an argument is not in UTF-8: {near}. Rename the file, or type the name again", near=near)
+        )
         raise SystemExit(MISTAKE) from None
     except OSError as error:
         _forget_output()

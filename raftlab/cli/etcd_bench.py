@@ -65,24 +65,31 @@ _EXAMPLES = examples(
     default="l",
     help=tr("Use linearizable (l) or serializable (s) reads."),
 )
-@click.option("--endpoints", metavar="URL,...", help=tr("Measure this cluster instead of a new one."))
-@click.option("--cacert", type=_FILE, help=tr("The CA certificate of that cluster."))
+@click.option("--endpoints", metavar="URL,...", help=tr("Measure the cluster at these addresses instead of a new one."))
+@click.option("--cacert", type=_FILE, help=tr("With --endpoints: the cluster's CA certificate."))
 @click.option("--cert", type=_FILE, help=tr("Your client certificate."))
 @click.option("--key", type=_FILE, help=tr("The key of your client certificate."))
-@click.option("--cpus", type=Number(1, 1024), default=8, show_default=True, help=tr("CPUs per node in that cluster."))
-@click.option("--yes", is_flag=True, help=tr("Measure that cluster without asking first."))
+@click.option(
+    "--cpus",
+    type=Number(1, 1024),
+    default=8,
+    show_default=True,
+    help=tr("With --endpoints: the number of CPUs per node."),
+)
+@click.option("--yes", is_flag=True, help=tr("With --endpoints: don't ask before the measurement starts."))
 @format_option
 def command(what: str, form: str, **options: Any) -> None:
     """Measure how fast etcd writes and reads.
 
-    Without --endpoints, raftlab starts a new cluster. In a table, the simulation's prediction is below each row.
+    Without --endpoints, raftlab starts a new cluster. Below each row of a table, raftlab prints what its simulation
+    predicts.
 
     \b
     all           Puts and reads, with 1 and 1,000 clients (the default).
     put           Puts, with your options.
     range [KEY]   Reads of one key, with your options.
-    plot [NAME]   Plots for nodes, clients, distance and batch, or one of them.
-    article       The published results of etcd 3.2. This needs no etcd.
+    plot [NAME]   One plot (nodes, clients, distance or batch), or all four.
+    article       Published results for etcd 3.2. raftlab measures nothing.
     """
     from raftlab.lab.bench.generator import import_grpc
     from raftlab.lab.bench.prediction import Hardware, with_predictions

@@ -33,7 +33,7 @@ _seconds_option = click.option(
 
 @click.command(epilog=examples("raftlab etcd up", "raftlab etcd up --nodes 5 --window -- --pre-vote=false"))
 @click.argument("flags", nargs=-1, metavar="[-- ETCD_FLAG...]")
-@click.option("--nodes", type=Number(1, 7), default=3, show_default=True, help=tr("How many nodes start."))
+@click.option("--nodes", type=Number(1, 7), default=3, show_default=True, help=tr("The number of nodes at the start."))
 @click.option("--window", is_flag=True, help=tr("Show the cluster in the large window of `raftlab show`."))
 @click.option("--etcd", type=_FILE, help=tr("The etcd program to start."))
 @_seconds_option
@@ -48,7 +48,7 @@ def up(
     trace: str | None,
     form: str,
 ) -> None:
-    """Start a real etcd cluster on this machine, and try faults on it.
+    """Start a real etcd cluster on this machine, and see how it handles faults.
 
     Press `c` to crash a node, `/` to cut the network, `x` to repair it, and `p` to write a value.
     When you quit, raftlab stops the cluster and deletes its data. It keeps the trace.
@@ -57,7 +57,7 @@ def up(
 
     if flags and not flags[0].startswith("-"):
         raise click.UsageError(
-            tr("{flags!r} is not a flag of etcd. For the size of the cluster, use --nodes", flags=flags[0])
+            tr("{flags!r} is not a flag of etcd. To set the number of nodes, use --nodes", flags=flags[0])
         )
     live = LiveEtcd(nodes, etcd=Path(etcd) if etcd else None, flags=flags)
     has_screen = not window and _has_screen(seconds, form)

@@ -52,7 +52,9 @@ class _WithKinds(click.Command):
 )
 @click.option("--term", type=Number(), metavar="T", help=tr("Print only events that belong to this term."))
 @click.option(
-    "--grep", metavar="TEXT", help=tr("Print only events whose sentence has this text, in upper or lower case.")
+    "--grep",
+    metavar="TEXT",
+    help=tr("Print only events whose sentence contains this text. Upper and lower case count as the same."),
 )
 @from_option
 @to_option
@@ -60,7 +62,7 @@ class _WithKinds(click.Command):
     "--import-kind",
     "import_kind",
     metavar="KIND",
-    help=tr("The log format, or a YAML file with patterns. Other commands call this option --kind."),
+    help=tr("The log format, or a YAML file with patterns. In other commands, this option is named --kind."),
 )
 @format_option
 def command(

@@ -35,7 +35,10 @@ if TYPE_CHECKING:
     "settings",
     multiple=True,
     metavar="KEY=VALUE",
-    help=tr("Change a limit, such as nodes=4, terms=3, commands=2, restarts=1 or step=message."),
+    help=tr(
+        "Change a limit of the search, such as nodes=4, terms=3, commands=2 or restarts=1. With step=message, the "
+        "search delivers messages one at a time."
+    ),
 )
 @click.option("--max-seconds", type=Number(1), help=tr("Stop after this time, even if the search is not complete."))
 @click.option(
@@ -47,7 +50,9 @@ if TYPE_CHECKING:
     ),
 )
 @click.option(
-    "--checkpoint", metavar="FILE", help=tr("Save a stopped search here. If the file exists, continue from it.")
+    "--checkpoint",
+    metavar="FILE",
+    help=tr("If the search stops early, save it in FILE. If FILE exists, continue the saved search."),
 )
 @click.option("--jobs", type=Number(1, 64), default=1, show_default=True, help=tr("The number of processes."))
 @dask_option
@@ -55,12 +60,12 @@ if TYPE_CHECKING:
     "--model",
     type=click.Choice(["engine", "tla", "tla-symmetry"]),
     default="engine",
-    help=tr("Search raftlab's own rules (the default), or the specification by Raft's authors."),
+    help=tr("Choose what to check: raftlab's own rules (the default), or the TLA+ specification of Raft."),
 )
 @click.option(
     "--graph",
     metavar="FILE.svg",
-    help=tr("Draw the states of a small search. The picture marks the run that was found."),
+    help=tr("Draw the states of a small search. If the search finds a run, the picture marks it."),
 )
 @trace_option()
 @format_option
@@ -79,11 +84,13 @@ def command(
     trace: str | None,
     form: str,
 ) -> None:
-    """Search all runs within limits, and show the shortest one that breaks a guarantee of Raft.
+    """Find the shortest run that breaks a guarantee of Raft.
 
-    With --off, raftlab chooses limits that fit the broken rule. If this rule depends on clocks, raftlab tries random
-    runs instead.
-    If a guarantee breaks, the exit code is 1. This doesn't apply to --reach.
+    raftlab tries all possible runs within limits. For example, the limits can be 3 nodes and 2 terms.
+
+    With --off, raftlab chooses limits that fit the broken rule. If this rule depends on clocks, raftlab tries only
+    random runs. If a guarantee breaks, the exit code is 1. With --reach, the exit code is 0 whether or not raftlab
+    finds a run.
     """
     from raftlab.explore import AllRuns, default_limits, reference
     from raftlab.jobs.question import Question
@@ -97,7 +104,9 @@ def command(
     if graph is not None and not graph.endswith(".svg"):
         raise click.UsageError(tr("--graph writes an SVG picture. Use a name that ends in .svg"))
     if graph is not None and not isinstance(exploration, AllRuns):
-        raise click.UsageError(tr("raftlab can't draw random runs or the specification. Leave out --graph"))
+        raise click.UsageError(
+            tr("--graph doesn't work with random runs or with the TLA+ specification. Leave out --graph")
+        )
     outputs = [os.path.realpath(path) for path in (trace, graph, checkpoint) if path]
     if len(set(outputs)) < len(outputs):
         raise click.UsageError(tr("--output, --graph and --checkpoint need different files"))

@@ -59,7 +59,7 @@ _BEGINNINGS: Final = {
 @to_option
 @kind_option
 def command(traces: tuple[str, ...], output: str, first: str | None, last: str | None, kind: str | None) -> None:
-    """Write a trace or a run of a scenario to a file that you can share. The ending of FILE chooses the format.
+    """Write a trace, or the run of a scenario, to a file that you can share. The ending of FILE chooses the format.
 
     \b
     .mmd     a Mermaid sequence diagram

@@ -31,8 +31,8 @@ def command(lesson: str | None) -> None:
     if not has_terminal():
         raise RaftlabError(
             tr(
-                "`raftlab learn {name}` needs a terminal. `raftlab lessons` lists the lessons. `raftlab` without "
-                "a command prints a short tour as plain text",
+                "`raftlab learn {name}` needs a terminal. Without a terminal, you can list the lessons with "
+                "`raftlab lessons`, or print a short tour with `raftlab`",
                 name=found.name,
             )
         )

@@ -90,7 +90,7 @@ language_option = click.option(
     callback=_use_language,
     is_eager=True,
     expose_value=False,
-    help=tr("English or Chinese, for any command. The default is RAFTLAB_LANG, or the language of your system."),
+    help=tr("Choose English or Chinese. The default is RAFTLAB_LANG if it is set, or else your system's language."),
 )
 
 

@@ -45,7 +45,7 @@ def export(file: Path) -> None:
 def import_(file: Path) -> None:
     """Add the progress in FILE to yours.
 
-    If FILE has a hint or a wrong first try for an exam question, that result replaces your right answer.
+    In an exam, the worse result counts: a hint or a wrong first try in FILE replaces your right answer.
     """
     progress = Progress.open()
     copy = progress.add(file)
@@ -75,7 +75,7 @@ def report(file: Path, name: str) -> None:
 def reset(lessons: tuple[str, ...]) -> None:
     """Reset your progress in some lessons, or in all.
 
-    raftlab keeps a copy of your progress.
+    raftlab first saves a copy, so you can get your old progress back.
     """
     progress = _checked(Progress.open())
     names = [open_lesson(name)[0].name for name in lessons] or list(progress.lessons)

@@ -21,7 +21,7 @@ _DEFAULT_END_US = 10_000_000
 @click.command(epilog=examples("raftlab run leader-crash -o crash.trace --seed 7"))
 @click.argument("scenarios", nargs=-1, required=True, metavar="SCENARIO")
 @trace_option()
-@click.option("--seed", type=Number(0), help=tr("Use this seed for random numbers, not the scenario's own."))
+@click.option("--seed", type=Number(0), help=tr("Use this random seed instead of the scenario's seed."))
 @click.option("--until", metavar="TIME", help=tr("Stop the run at this time, such as 12.5s or 250ms."))
 @off_option
 @click.option(
@@ -34,7 +34,10 @@ _DEFAULT_END_US = 10_000_000
 @click.option(
     "--dialect",
     type=click.Choice(["etcd"]),
-    help=tr("Run SCENARIO as a test script of etcd's Raft library. Check that raftlab gets the same states."),
+    help=tr(
+        "Run SCENARIO as a test script of etcd's Raft library. Check that raftlab gets the states that the script "
+        "expects."
+    ),
 )
 @format_option
 def command(

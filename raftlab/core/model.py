@@ -236,7 +236,7 @@ class Nodes(dict[str, Node]):
 
     def __missing__(self, name: str | None) -> Node:
         if name is None:
-            raise TraceError(tr("an event in this trace has no node. Use the original trace"))
+            raise TraceError(tr("an event in this trace has no node. Use an unchanged copy of the trace"))
         found = self[name] = Node.unseen(name)
         return found
 

@@ -27,7 +27,7 @@ _MOST_ROUNDS: Final = 1_000
 
 
 def _add_nodes(world: World, block: Block) -> None:
-    count, index = number_at(block, 0, tr("write how many nodes here, as a number")), number_of(block, "index", 0)
+    count, index = number_at(block, 0, tr("write the number of nodes here, such as 3")), number_of(block, "index", 0)
     config = Config(voters=names_of(block, "voters"), learners=names_of(block, "learners"))
     if index <= 1 and (index or config.members() or block.value("content")):
         return  # etcd says: "index must be specified as > 1 due to bootstrap"
@@ -128,7 +128,7 @@ def _tick(world: World, block: Block) -> None:
         count = getattr(world.members[name].options, options[block.command])
     else:
         (name,) = named_nodes(world, block, most=1)
-        count = number_at(block, 1, tr("write how many ticks here, as a number"))
+        count = number_at(block, 1, tr("write the number of ticks here, such as 3"))
     if count > _MOST_ROUNDS:
         raise Unsupported(tr("unsupported: more than {most_rounds} ticks in one command", most_rounds=_MOST_ROUNDS))
     for _ in range(count):

@@ -174,7 +174,7 @@ def _read_groups(reader: Reader) -> tuple[tuple[str, ...], ...]:
     groups = tuple(item.texts() for item in reader.items())
     names = [name for group in groups for name in group]
     if len(names) != len(set(names)):
-        reader.wrong(tr("a node is in two groups: keep it in one"))
+        reader.wrong(tr("a node is in two groups: keep it in only one group"))
     return groups
 
 

@@ -91,7 +91,7 @@ def _read_wan(fields: dict[str, Reader], nodes: tuple[str, ...], base: LinkModel
         at = fields.get("wan", fields["regions"])
         at.wrong(
             tr(
-                "`wan` needs {pairs}: add the links, such as {pair}: {{latency: 40ms}}",
+                "`wan` has no links for {pairs}: add them, such as {pair}: {{latency: 40ms}}",
                 pairs=", ".join(missing),
                 pair=missing[0],
             )
@@ -113,11 +113,17 @@ def _read_regions(reader: Reader, nodes: tuple[str, ...]) -> dict[str, list[str]
             if name is None:
                 continue
             if name in place:
-                item.wrong(tr("{name} is already in the region {place}: keep it in one", name=name, place=place[name]))
+                item.wrong(
+                    tr(
+                        "{name} is already in the region {place}: keep it in only one region",
+                        name=name,
+                        place=place[name],
+                    )
+                )
                 continue
             place[name] = region
             regions[region].append(name)
     missing = [name for name in nodes if name not in place]
     if missing:
-        reader.wrong(tr("every node needs a region: add {missing} to one", missing=", ".join(missing)))
+        reader.wrong(tr("every node needs a region: add {missing} to a region", missing=", ".join(missing)))
     return regions

@@ -204,7 +204,7 @@ def _script(reader: Reader, nodes: tuple[str, ...], parameters: Parameters) -> t
         if len(known) > MOST_NODES:
             item.wrong(
                 tr(
-                    "a cluster can have at most {most_nodes} nodes, including removed ones. This one has {count}",
+                    "a cluster can have at most {most_nodes} nodes, including removed ones. This cluster has {count}",
                     most_nodes=MOST_NODES,
                     count=len(known),
                 )

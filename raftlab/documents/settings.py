@@ -108,7 +108,9 @@ def read_parameters(reader: Reader | None, base: Parameters, disk: Reader | None
     for name, value in ({} if disk is None else disk.fields((), DISK)).items():
         word = _DISK_PARAMETERS[name]
         if word in fields:
-            (value.key or value).wrong(tr("the parameter {word!r} sets this already: keep one of the two", word=word))
+            (value.key or value).wrong(
+                tr("the parameter {word!r} sets the same value as this key: keep only one of them", word=word)
+            )
         fields[word] = value
     if PRESET in fields:
         base = PRESETS[fields[PRESET].choice(PRESETS)]

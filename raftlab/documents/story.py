@@ -40,7 +40,9 @@ def _line(item: Reader) -> StoryLine:
     options = fields["options"].texts() if "options" in fields else ()
     right = fields["right"].integer(1, max(1, len(options))) if "right" in fields else 0
     if words.get("ask") and (not 2 <= len(options) <= 4 or not right):
-        item.wrong(tr("a question needs two to four options and the number of the right one"))
+        item.wrong(
+            tr("a question needs 2 to 4 options. It also needs the key `right`, with the number of the right option")
+        )
     at_us = fields["at"].duration() if "at" in fields else None
     message = fields["message"].texts() if "message" in fields else ()
     if message and len(message) != 2:

@@ -194,7 +194,10 @@ class Reader:
         other = others.get(own[key].text())
         if other is None or not other.is_mapping:
             own[key].wrong(
-                tr("{text!r} has no keys and values above this line. Write them first", text=own[key].text())
+                tr(
+                    "there is no {text!r} with keys and values above this line. Define {text!r} before you use it",
+                    text=own[key].text(),
+                )
             )
         else:
             pairs += [pair for pair in other._node.value if str(pair[0].value) not in own]

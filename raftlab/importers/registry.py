@@ -256,8 +256,9 @@ def _check_one_cluster(names: Names) -> None:
     )
     raise SeveralClustersError(
         tr(
-            "these files are from {count} clusters. Name the files of one cluster only: {told}. If these "
-            "nodes should be one cluster, their data can differ: stop the clients, and keep all data. Then "
+            "these files are from {count} clusters. Name the files of one cluster only: {told}. If you meant "
+            "these nodes to be one cluster, they may have different data now. Stop the clients, and delete no "
+            "data. Then "
             "compare `--initial-cluster` and `--initial-cluster-token` on all nodes",
             count=len(clusters),
             told=told,

@@ -99,7 +99,7 @@ class Source:
                         progress(min(raw.tell(), self.size - 1), self.size)
             except _DAMAGES as error:
                 self.cut_short = stored(
-                    "the packed file breaks off here, after line {number} ({error}): copy it again",
+                    "the packed file ends too early, after line {number} ({error}): copy it again",
                     number=number,
                     error=error,
                 )

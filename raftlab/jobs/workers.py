@@ -28,7 +28,7 @@ def workers(processes: int, dask: str | None = None) -> Iterator[list[Executor]]
     """Yield a list of workers: the workers of the Dask cluster at `dask`, and `processes` new local workers.
 
     Raises:
-        RaftlabError: raftlab can't use the Dask cluster, or a worker has ended too early.
+        RaftlabError: raftlab can't use the Dask cluster, or a worker process has ended too early.
     """
     with ExitStack() as stack:
         started = [] if dask is None else _connect(dask, stack)
@@ -39,7 +39,7 @@ def workers(processes: int, dask: str | None = None) -> Iterator[list[Executor]]
             yield started
         except BrokenExecutor:
             raise RaftlabError(
-                tr("a worker has ended too early. Check that it has enough memory, and try again")
+                tr("a worker process has ended too early. Check that it has enough memory, and try again")
             ) from None
         finally:
             for worker in started:

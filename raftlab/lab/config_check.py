@@ -213,7 +213,7 @@ def _risks(config: ConfigFile) -> Iterator[_Found]:
         text = tr("The database can grow above 8 GB. etcd recommends at most 8589934592 bytes.")
         yield "warning", "quota-backend-bytes", text
     if config.is_on("force-new-cluster"):
-        text = tr("At each start, this node removes all other nodes. Use this only once.")
+        text = tr("At each start, this node removes all other nodes. Use this setting for only one start.")
         yield "warning", "force-new-cluster", text
     if config.value("logger") != "zap" and config.value("log-outputs") not in ("default", "stderr", "stdout"):
         yield "error", "log-outputs", tr("In etcd 3.4, this value works only if <logger> is `zap`.")

@@ -169,7 +169,7 @@ def _yaml_lines(text: str, file: str) -> Iterator[Line]:
     if len(re.findall(r"[\[{]|[-?] ", text)) > 400:  # The YAML library crashes on deeply nested values.
         raise Located(
             tr(
-                "this file has more than 400 brackets and dashes, so raftlab can't read it. Check that it is a "
+                "raftlab reads at most 400 brackets and dashes in a YAML file. This file has more. Check that it is a "
                 "configuration of etcd"
             ),
             file=file,

@@ -104,7 +104,8 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
     names = {str(name): printable(str(name)) for name in {it[0].node for it in lines}}
     if len(names) > MOST_NODES:
         text = tr(
-            "this recording has {count} nodes, but raftlab checks at most {most_nodes}. Give each node one name",
+            "this recording has {count} nodes, but raftlab checks at most {most_nodes}. Check that each node "
+            "always uses the same name",
             count=len(names),
             most_nodes=MOST_NODES,
         )

@@ -212,9 +212,9 @@ def _word_of(value: str, quoted: str | None, known: list[str], word: str) -> str
         if spelt(value, values):
             return name
     problem = tr(
-        "raftlab doesn't know {value!r}. Write {words} or invariant before this word, for example `text {value!r}`"
+        "raftlab doesn't know {value!r}. Put one of these words before it: {words}. For example, write `text {value!r}`"
     )
-    raise QueryError(problem.format(value=value, words=", ".join(WORDS[:-1])))
+    raise QueryError(problem.format(value=value, words=", ".join(WORDS)))
 
 
 def _meant(word: str, value: str, known: list[str]) -> str:

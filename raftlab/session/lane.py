@@ -180,10 +180,7 @@ class Lane:
         Raises:
             CommandError: the trace is imported, so it can't change.
         """
-        if not self.can_fork:
-            raise CommandError(
-                tr("this trace comes from another system. You can look at it, but you can't change what happens")
-            )
+        self.require_simulation()
         from raftlab.core.invariants import Checker
         from raftlab.sim import Simulation
 
@@ -206,6 +203,13 @@ class Lane:
         timeline.follow(simulation.cluster)
         self.live = Simulated(simulation)
         self.position = len(self.timeline) - 1
+
+    def require_simulation(self) -> None:
+        """Raise CommandError if raftlab can't simulate this run."""
+        if not self.can_fork:
+            raise CommandError(
+                tr("raftlab can't simulate this run. You can look at it, but you can't change what happens")
+            )
 
 
 def header_of(scenario: Scenario) -> TraceHeader:

@@ -134,4 +134,4 @@ def _may(played: PlayedStep, word: str) -> None:
         words = ", ".join(played.step.allow) or tr("no commands")
         raise CommandError(tr("you can't use `{word}` here: this step allows {words}", word=word, words=words))
     if played.judge.verdict is not None and not played.judge.verdict.right:
-        raise CommandError(tr("this attempt has failed: start the step again"))
+        raise CommandError(tr("you can't reach the goal now: start the step again"))

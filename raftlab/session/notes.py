@@ -211,7 +211,11 @@ class Notes:
                 else:
                     if old != _written(list(found.values())):  # Keep a copy: the new file loses the user's comments.
                         copy = Path(shutil.copy(file, free_name(file, "edited"))).name
-                        told = tr("Somebody has edited {name}. There is a copy in {copy}", name=file.name, copy=copy)
+                        told = tr(
+                            "Somebody has edited {name}. raftlab keeps the edited version in {copy}",
+                            name=file.name,
+                            copy=copy,
+                        )
             kept = {at: note for at, note in found.items() if note not in self._gone}
             for at, note in self._new.items():
                 other = kept.get(at)

@@ -152,7 +152,7 @@ class Player:
     def _moment(self) -> tuple[Timeline, int]:
         moment = self.show.moment(self.beat)
         if moment is None:
-            raise CommandError(tr("this works only in a picture of exactly one cluster"))
+            raise CommandError(tr("you can do this only when the picture shows exactly one cluster"))
         return moment
 
     def tick(self, elapsed_ms: float) -> None:

@@ -170,11 +170,12 @@ class Presenter:
         if self.player.has_acted and not self._leaving:
             self._leaving = True
             self._message = tr(
-                "Nothing more happens. Change something, or press the key again to go on with the lecture."
+                "Nothing more happens. Change something, or press the same key again to go on with the lecture."
             )
             if count := self.player.question_waits_for:
                 self._message = tr(
-                    "The question comes when {count} nodes are down. Crash a node, or press the key again to go on.",
+                    "A question appears when {count} nodes are down. Crash a node, or press the same key again to "
+                    "go on.",
                     count=count,
                 )
         elif not self.part.is_live and self.player.leave_actions():

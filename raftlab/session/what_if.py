@@ -39,7 +39,7 @@ def without(lane: Lane, position: int) -> Lane:
     Raises:
         CommandError: there is no command at that position, or the trace isn't a raftlab simulation.
     """
-    _ours(lane)
+    lane.require_simulation()
     old = lane.timeline
     given = old.event(position) if position >= 0 else None
     if not isinstance(given, CommandGiven):
@@ -71,7 +71,7 @@ def instead(lane: Lane, position: int, command: AnyCommand) -> Lane:
     Raises:
         CommandError: the command isn't possible there, or the trace isn't a raftlab simulation.
     """
-    _ours(lane)
+    lane.require_simulation()
     other = Lane(lane.timeline, title=tr("with: {command}", command=describe_command(command)))
     other.position = position
     other.do(command, other.now_us)
@@ -101,13 +101,6 @@ def course(timeline: Timeline) -> Course:
         max(commits, default=0),
         tuple(dict.fromkeys(event.invariant for event in broken)),  # type: ignore[attr-defined]
     )
-
-
-def _ours(lane: Lane) -> None:
-    if not lane.can_fork:
-        raise CommandError(
-            tr("this trace comes from another system. You can look at it, but you can't change what happens")
-        )
 
 
 def compared(was: Course, would: Course) -> list[tuple[str, str, str]]:

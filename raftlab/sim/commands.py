@@ -81,15 +81,15 @@ if TYPE_CHECKING:
 
 _STATUS = {UP: stored("up"), CRASHED: stored("crashed"), PAUSED: stored("paused"), REMOVED: stored("removed")}
 _NEEDS_STATUS = {
-    Crash: ((UP, PAUSED), stored("this command needs a node that runs, but {node} is {status}")),
+    Crash: ((UP, PAUSED), stored("this command needs a running node, but {node} is {status}")),
     Restart: ((CRASHED,), stored("this command needs a node that is crashed, but {node} is {status}")),
-    Pause: ((UP,), stored("this command needs a node that runs, but {node} is {status}")),
+    Pause: ((UP,), stored("this command needs a running node, but {node} is {status}")),
     Resume: ((PAUSED,), stored("this command needs a node that is paused, but {node} is {status}")),
     Remove: (
         (UP, PAUSED, CRASHED),
         stored("this command needs a node that is still in the cluster, but {node} is {status}"),
     ),
-    TakeSnapshot: ((UP,), stored("this command needs a node that runs, but {node} is {status}")),
+    TakeSnapshot: ((UP,), stored("this command needs a running node, but {node} is {status}")),
 }
 
 
@@ -132,7 +132,8 @@ def check(cluster: Cluster, command: AnyCommand, now_us: int = 0) -> None:
     if isinstance(command, DropMessage | DuplicateMessage) and command.flight not in cluster.flights:
         raise CommandError(
             stored(
-                "event {flight} is not a message on its way. Choose one that hasn't arrived yet", flight=command.flight
+                "event {flight} is not a message on its way. Choose a message that hasn't arrived yet",
+                flight=command.flight,
             )
         )
     if isinstance(command, SetParameters):
@@ -158,7 +159,7 @@ def _why_missing(cluster: Cluster, name: str) -> str:
     if name == "leader":
         return stored("the cluster has no leader at this time")
     if name.startswith("follower"):
-        return stored("too few followers run at this time, so there is no `{name}`", name=name)
+        return stored("too few followers are running at this time, so there is no `{name}`", name=name)
     return stored("too few nodes are crashed at this time, so there is no `{name}`", name=name)
 
 
@@ -189,8 +190,8 @@ def _check_timer(cluster: Cluster, command: SetTimer, now_us: int) -> None:
         if command.after_us < left_us:
             raise CommandError(
                 stored(
-                    "{node} must wait {left} before it starts an election, because of a read lease. Choose a longer "
-                    "time, or another read-mode",
+                    "{node} must wait {left} before it starts an election, because of a read lease. Give the "
+                    "timer more time, or choose another read-mode",
                     node=command.node,
                     left=format_us(left_us),
                 )
@@ -249,7 +250,7 @@ def _why_useless(cluster: Cluster, command: AnyCommand) -> str:
         return stored("this command needs a leader, but there is none now")
     if node.status is not UP:
         return stored(
-            "this command needs a node that runs, but {node} is {status}", node=node.name, status=_STATUS[node.status]
+            "this command needs a running node, but {node} is {status}", node=node.name, status=_STATUS[node.status]
         )
     return _why_no_transfer(node, command.target) if isinstance(command, TransferLeadership) else ""
 

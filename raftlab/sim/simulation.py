@@ -251,7 +251,7 @@ class Simulation:
             if cluster.position > last:
                 raise ScenarioError(
                     tr(
-                        "this run stopped after {most:,} events, because more events can fill the memory. "
+                        "this run stopped after {most:,} events, so that the memory doesn't fill up. "
                         "For a longer run, use `raftlab run` with --until",
                         most=MOST_LIVE_EVENTS,
                     )

@@ -30,14 +30,18 @@ def checked_fold(before: Cluster, events: Sequence[e.Event], file: str, *, names
     names = {event.node for event in events}
     for place, event in enumerate(() if all(names) else events, before.position):
         if not event.node and type(event) not in _NEED_NO_NODE:
-            raise TraceError(tr("event {place} has no node. Use the original trace", place=place), file=file)
+            raise TraceError(
+                tr("event {place} has no node. Use an unchanged copy of the trace", place=place), file=file
+            )
     state = before.copy()
     try:
         state.fold(events)
         if names_its_nodes and not {*state.nodes, *names} <= {None, *before.nodes}:
             _refuse_unknown_nodes(before.copy(), events, file)
     except MISFITS as error:
-        text = tr("event {place} is impossible in this cluster. Use the original trace", place=state.position)
+        text = tr(
+            "event {place} is impossible in this cluster. Use an unchanged copy of the trace", place=state.position
+        )
         raise TraceError(text, file=file) from error
     return state
 
@@ -50,5 +54,5 @@ def _refuse_unknown_nodes(state: Cluster, events: Sequence[e.Event], file: str) 
         if isinstance(event, e.ClusterCreated | e.NodeJoined):
             continue
         if state.nodes.keys() != known or (event.node not in known and type(event) not in _NEED_NO_NODE):
-            text = tr("event {place} is impossible in this cluster. Use the original trace", place=place)
+            text = tr("event {place} is impossible in this cluster. Use an unchanged copy of the trace", place=place)
             raise TraceError(text, file=file)

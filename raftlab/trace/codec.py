@@ -117,7 +117,7 @@ def decode_header(line: bytes, file: str) -> TraceHeader:
             line=1,
         )
     if len(set(header.nodes)) < len(header.nodes):
-        raise TraceError(tr("two nodes have the same name. Use the original trace"), file=file, line=1)
+        raise TraceError(tr("two nodes have the same name. Use an unchanged copy of the trace"), file=file, line=1)
     return header
 
 

@@ -218,15 +218,15 @@ def _check(tree: ast.AST, text: str) -> None:
             if not known or found.keywords:
                 raise QueryError(
                     tr(
-                        "{text!r} is not a valid search: the functions are {functions}. "
-                        "The functions of a node are {methods}",
+                        "{text!r} is not a valid search: you can call only the functions {functions}. On a node, "
+                        "you can call {methods}",
                         text=text,
                         functions=", ".join(sorted(FUNCTIONS)),
                         methods=", ".join(sorted(METHODS)),
                     )
                 )
     if _work(tree, {}) > _MOST_WORK:
-        raise QueryError(tr("{text!r} can take too long. Use fewer loops inside each other", text=text))
+        raise QueryError(tr("{text!r} could take too long. Use fewer loops inside each other", text=text))
 
 
 def _have_new_names(loops: list[ast.comprehension]) -> bool:

@@ -302,7 +302,7 @@ class FileStore:
         raise self._changed()
 
     def _changed(self) -> TraceError:
-        return TraceError(tr("somebody has changed the file. Open it again"), file=str(self.path))
+        return TraceError(tr("the file has changed. Open it again"), file=str(self.path))
 
     def origin(self, position: int) -> Origin | None:
         number, place = divmod(position, BLOCK)

@@ -154,17 +154,22 @@ class Timeline:
         if not all(map(le, times, times[1:])):
             place = next(at for at, (one, other) in enumerate(pairwise(times), first) if other < one)
             raise TraceError(
-                tr("event {place} is earlier than the event before it. Use the original trace", place=place), file=file
+                tr(
+                    "event {place} is earlier than the event before it. Use an unchanged copy of the trace", place=place
+                ),
+                file=file,
             )
         if times[-1] >= 1 << 63:
             place = first + len(events) - 1
-            raise TraceError(tr("event {place} has an impossible time. Use the original trace", place=place), file=file)
+            raise TraceError(
+                tr("event {place} has an impossible time. Use an unchanged copy of the trace", place=place), file=file
+            )
         late = [at for at, event in enumerate(events, first) if event.cause is not None and not 0 <= event.cause < at]
         if late:
             cause = events[late[0] - first].cause
             raise TraceError(
                 tr(
-                    "event {position} has an impossible cause: event {cause}. Use the original trace",
+                    "event {position} has an impossible cause: event {cause}. Use an unchanged copy of the trace",
                     position=late[0],
                     cause=cause,
                 ),

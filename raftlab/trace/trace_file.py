@@ -133,7 +133,7 @@ class TraceFile:
                 tr("another file has replaced this one. Open it again to see the new one"), file=str(self.path)
             )
         if ours.st_size < end or (ours.st_size != self.size and self.seal(end) != seal):
-            raise TraceError(tr("somebody has changed the file. Open it again"), file=str(self.path))
+            raise TraceError(tr("the file has changed. Open it again"), file=str(self.path))
         more = ours.st_size > self.size
         self.size = ours.st_size
         return more

@@ -121,7 +121,7 @@ class MembersScreen(Columns[ChangeMembers]):
     BINDINGS: ClassVar[list[BindingType]] = [
         shown("a", "add", tr("add a node")),
         shown("w", "way", tr("choose how the voters change")),
-        shown("s", "stay", tr("stay joint")),
+        shown("s", "stay", tr("stay in joint consensus")),
         shown("enter", "ask", tr("send the change")),
     ]
 

@@ -64,7 +64,7 @@ def _boards(reader: Reader, clusters: dict[str, Scenario], folder: Path) -> dict
     for name, value in reader.pairs().items():
         kinds = value.fields((), BOARDS)
         if name in clusters:
-            value.wrong(tr("a cluster has the name {name!r}, too: change one", name=name))
+            value.wrong(tr("a board and a cluster both have the name {name!r}: rename one of them", name=name))
         elif len(kinds) != 1:
             value.wrong(tr("a board needs exactly one of these keys: {boards}", boards=", ".join(BOARDS)))
         else:

@@ -51,8 +51,8 @@ def check_display() -> None:
         pygame.display.quit()
         raise RaftlabError(
             tr(
-                "there is no display for a window. `raftlab show ... --export FILE.png` draws without one, and "
-                "`raftlab` shows the same picture in the terminal"
+                "there is no display, so raftlab can't open a window. Save a picture with `raftlab show ... "
+                "--export FILE.png`, or watch in the terminal with `raftlab`"
             )
         )
 

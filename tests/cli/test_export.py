@@ -123,7 +123,7 @@ def test_only_an_earlier_export_is_replaced(trace: str, tmp_path: Path, ending: 
         raftlab("export", trace, "-o", str(path), "--to", last)
     path.write_text("mine")
 
-    assert "another kind of file" in raftlab("export", trace, "-o", str(path), "--to", "50", code=2).stderr
+    assert "an earlier output of this command" in raftlab("export", trace, "-o", str(path), "--to", "50", code=2).stderr
     assert path.read_text() == "mine"
 
 

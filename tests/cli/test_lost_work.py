@@ -126,13 +126,13 @@ def test_a_recording_of_etcd_survives_a_failed_save(tmp_path, monkeypatch):
 def test_an_output_replaces_its_older_version_but_no_other_file(line):
     path = Path("a.svg" if "svg" in line else "a.html")
     path.write_text("mine")
-    assert "another kind of file" in CliRunner().invoke(main, line).output
+    assert "an earlier output of this command" in CliRunner().invoke(main, line).output
     assert path.read_text() == "mine"
 
     path.unlink()
     CliRunner().invoke(main, line)
     assert path.exists()
-    assert "another kind of file" not in CliRunner().invoke(main, line).output
+    assert "an earlier output of this command" not in CliRunner().invoke(main, line).output
 
 
 def test_a_trace_replaces_an_empty_file():

@@ -124,7 +124,7 @@ def test_a_change_of_members_that_cannot_be_is_unsupported(change: str) -> None:
         ("", "x: there is no command in this file. A script needs at least one"),
         ("# words\n", "x: there is no command in this file. A script needs at least one"),
         ("campaign 1\n----\nok\n", "x:1: campaign: there is no node '1'. Create it with add-nodes"),
-        ("add-nodes many\n----\nok\n", "x:1: add-nodes: write how many nodes here, as a number"),
+        ("add-nodes many\n----\nok\n", "x:1: add-nodes: write the number of nodes here, such as 3"),
         (
             "add-nodes 1 voters=(1) index=two\n----\nok\n",
             "x:1: add-nodes: index must be a number such as index=3, not two",

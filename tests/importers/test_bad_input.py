@@ -124,7 +124,7 @@ def assert_breaks_off(path: Path) -> None:
     report = read([path]).files[0]
     assert report.told > 50
     assert report.lines == report.told + sum(report.skipped.values())
-    assert [count for reason, count in report.skipped.items() if "the packed file breaks off here" in reason] == [1]
+    assert [count for reason, count in report.skipped.items() if "the packed file ends too early" in reason] == [1]
 
 
 def test_a_packed_file_cut_short(tmp_path: Path) -> None:

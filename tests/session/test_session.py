@@ -114,7 +114,7 @@ def test_a_foreign_trace_says_why_it_can_not_fork() -> None:
     opened = open_traces([str(DATA / f"n{number}.log") for number in (1, 2, 3)])
     session = Session([Lane(opened.timeline)])
     session.seek(100)
-    with pytest.raises(CommandError, match="comes from another system"):
+    with pytest.raises(CommandError, match="can't simulate this run"):
         session.do(Crash("n1"))
     assert session.position == 100
 

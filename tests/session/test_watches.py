@@ -85,7 +85,7 @@ def test_mistakes_are_said_when_it_is_typed() -> None:
         ("n9.term", "raftlab doesn't know 'n9'"),
         ("n1.", "is not a valid search"),
         ("n1.colour", "has no 'colour'"),
-        ("open('x')", "the functions are"),
+        ("open('x')", "you can call only the functions"),
     ):
         with pytest.raises(QueryError, match=re.escape(says)):
             watches.add(text)

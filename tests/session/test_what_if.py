@@ -122,5 +122,5 @@ def test_only_commands_can_be_left_out() -> None:
 def test_a_recorded_cluster_says_why_it_cant_be_otherwise() -> None:
     lane = Lane(open_traces([str(log) for log in logs(COPY)]).timeline)
 
-    with pytest.raises(CommandError, match="comes from another system"):
+    with pytest.raises(CommandError, match="can't simulate this run"):
         without(lane, 5)

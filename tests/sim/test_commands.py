@@ -420,7 +420,7 @@ script:
     [
         ("crash: leader", "the cluster has no leader at this time"),
         ("partition: [[leader], [n2]]", "the cluster has no leader at this time"),
-        ("crash: follower-4", "too few followers run at this time, so there is no `follower-4`"),
+        ("crash: follower-4", "too few followers are running at this time, so there is no `follower-4`"),
         ("restart: crashed-1", "too few nodes are crashed at this time, so there is no `crashed-1`"),
     ],
 )

@@ -186,8 +186,8 @@ def replace(path: Path) -> None:
 @pytest.mark.parametrize(
     ("action", "message"),
     [
-        (cut, "somebody has changed the file"),
-        (write_anew, "somebody has changed the file"),
+        (cut, "the file has changed"),
+        (write_anew, "the file has changed"),
         (replace, "replaced"),
         (Path.unlink, "gone"),
     ],

@@ -69,4 +69,4 @@ async def test_what_isnt_a_command_and_what_isnt_ours_say_so() -> None:
     async with showing(lambda: screen, WIDE) as (app, pilot):
         await pilot.press("n", "K")
         await pilot.pause()
-        assert "comes from another system" in words_on(app)
+        assert "can't simulate this run" in words_on(app)

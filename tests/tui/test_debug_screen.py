@@ -74,7 +74,7 @@ async def test_a_trace_that_is_cut_while_it_is_open_closes_nothing(
 
         assert isinstance(app.screen, DebugScreen)
         assert app.is_running
-        assert "somebody has changed the file" in words_in(app, "#keys")
+        assert "the file has changed" in words_in(app, "#keys")
         assert app.failure is None
 
 
@@ -250,7 +250,7 @@ async def test_a_foreign_trace_shows_its_places_and_cant_be_changed() -> None:
         assert ".log:" in words_in(app, "#scene")
         await pilot.press("w")
         assert isinstance(app.screen, DebugScreen)
-        assert "This cluster did not run in raftlab" in words_in(app, "#keys")
+        assert "raftlab can't simulate this run" in words_in(app, "#keys")
 
 
 async def test_a_run_of_ours_can_be_taken_up() -> None:

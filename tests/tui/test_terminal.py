@@ -126,7 +126,7 @@ def test_the_debugger_stays_and_says_so_if_somebody_changes_its_trace(trace: Pat
 
     trace.write_text("something else")
     terminal.type(b"\x1b[F")
-    is_told = terminal.read_until(b"somebody has changed the file")
+    is_told = terminal.read_until(b"the file has changed")
     is_open = MAIN not in terminal.output
     terminal.type(b"q")
 

@@ -159,7 +159,7 @@ def test_a_wrong_turn_has_its_own_words_and_ends_the_try() -> None:
     assert it.verdict is not None
     assert (it.verdict.right, it.verdict.name, it.verdict.words) == (False, "no-leader", "The leader is gone.")
     assert (it.tries, it.passed) == (1, False)
-    with pytest.raises(CommandError, match="this attempt has failed"):
+    with pytest.raises(CommandError, match="you can't reach the goal now"):
         it.do(Propose("x=1"))
     assert not it.next()
 

@@ -88,9 +88,12 @@ def check_samples(format_: Format) -> None:
         found = [_as_texts(event) for event in _EventMaker(log).run().events[1:]]
         if not any(sample.gives.items() <= event.items() for event in found):
             texts = (", ".join(f"{key}: {it[key]}" for key in sample.gives if key in it) for it in found)
-            message = tr("this sample gives no such event. Correct the pattern or the sample")
+            message = tr("this sample doesn't give the expected event. Correct the pattern or the sample")
             if events := listed(f"{{{text}}}" for text in texts if text):
-                message = tr("this sample gives {events}. Correct the pattern or the sample", events=events)
+                message = tr(
+                    "this sample gives {events}, but not the expected event. Correct the pattern or the sample",
+                    events=events,
+                )
             raise TraceError(message, file=format_.file, line=sample.line)
 
 

@@ -35,7 +35,7 @@ class Room:
         elif name in ("", "game"):
             self.trial = None
         else:
-            text = tr("Break Raft has nothing with this name. Try one of these: {names}. Or name a rule: {rules}.")
+            text = tr("raftlab doesn't know this name. Try one of these names: {names}. Or name a rule: {rules}.")
             names, rules = ", ".join(["game", *content().famous]), ", ".join(content().rules)
             raise RaftlabError(text.format(names=names, rules=rules))
         self.name = name

@@ -39,7 +39,7 @@ DEBUG_KEYS: list[BindingType] = [
         hidden("E", "jump('election', -1)", tr("previous election")),
         shown("c", "jump('commit', 1)", tr_as("key", "commit"), tr("next commit")),
         hidden("C", "jump('commit', -1)", tr("previous commit")),
-        shown("f", "jump('fault', 1)", tr_as("key", "fault"), tr("next fault (such as a crash), or its end")),
+        shown("f", "jump('fault', 1)", tr_as("key", "fault"), tr("next start or end of a fault, such as a crash")),
         hidden("F", "jump('fault', -1)", tr("previous fault")),
         hidden("N,right_square_bracket", "jump('important', 1)", tr("next important event"), display="N ]"),
         hidden("P,left_square_bracket", "jump('important', -1)", tr("previous important event"), display="P ["),
@@ -60,7 +60,9 @@ DEBUG_KEYS: list[BindingType] = [
     ),
     *group(
         tr_as("key", "see"),
-        shown("tab", "tab(1)", tr_as("key", "view"), tr("next view (in a narrow window: list or picture)")),
+        shown(
+            "tab", "tab(1)", tr_as("key", "view"), tr("next view. In a narrow window, switch between list and picture")
+        ),
         hidden("shift+tab", "tab(-1)", tr("previous view, such as `why` or `node`")),
         hidden("t", "diagram", tr("show the space-time diagram")),
         hidden("1", "number(1)", tr("choose a diagnosis step or a node by its number"), display="1-9"),
@@ -78,7 +80,7 @@ DEBUG_KEYS: list[BindingType] = [
         hidden("R,shift+f5", "do('breaks.run', -1)", tr("run back to the previous breakpoint"), display="R"),
         hidden("b,f9", "do('breaks.ask')", tr("set a breakpoint"), display="b"),
         hidden("B", "do('breaks.all')", tr("list the breakpoints")),
-        hidden("escape", "stop", tr("stop, or clear the filter"), display="esc"),
+        hidden("escape", "stop", tr("stop playing or searching, or clear the filter"), display="esc"),
     ),
     *group(
         tr("watch and compare"),
@@ -100,7 +102,7 @@ DEBUG_KEYS: list[BindingType] = [
     *group(
         tr_as("key", "more"),
         hidden("H", "histories", tr("check the answers that clients got")),
-        hidden("K", "what_if", tr("show the same run without this command")),
+        hidden("K", "what_if", tr("repeat the run without this event's command, such as a crash")),
         hidden("w", "watch", tr("let the cluster continue from here")),
         shown("q", "app.go_back", tr_as("key", "quit"), tr("go back, or leave raftlab")),
     ),

@@ -503,7 +503,7 @@ class DebugScreen(Screen[None]):
             self.say(tr("These files don't show commits."))
         else:
             earlier, later = NOT_FOUND[kind]
-            reading = tr("raftlab has found none yet: it still reads the trace.")
+            reading = tr("raftlab is still reading the trace, and has found no match yet.")
             self.say(earlier if way < 0 else reading if self.scan.behind else later)
 
     def action_row(self, way: int) -> None:
@@ -657,10 +657,8 @@ class DebugScreen(Screen[None]):
         """Open a screen that continues the simulation from the current event."""
         from raftlab.tui.watch import WatchScreen
 
-        if not self.session.lane.can_fork:
-            self.say(tr("This cluster did not run in raftlab, so it can't continue here."))
-            return
         try:
+            self.session.lane.require_simulation()
             self.app.push_screen(WatchScreen.at(self.session.timeline, self.session.position, self._title))
         except RaftlabError as error:
             self.say(str(error))

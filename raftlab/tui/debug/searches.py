@@ -87,7 +87,9 @@ class Searches:
 
     def text(self) -> None:
         """Ask for a text to find."""
-        hint = tr("the text to find. Then enter goes to the next match, and backspace to the previous one.")
+        hint = tr(
+            "the text to find. After the search, enter goes to the next match, and backspace to the previous one."
+        )
         value = "" if self._last[1] else self._last[0]
 
         def find(text: str) -> None:

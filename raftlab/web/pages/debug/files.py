@@ -155,7 +155,7 @@ class Debug(Page):
             self._notice = self._refused(error)
         except OSError:
             self._notice = self._refused(
-                TraceError(tr("The files must not change while they open. Use copies of them"))
+                TraceError(tr("The files must not change while raftlab opens them. Use copies of the files"))
             )
         except MemoryError:
             self._notice = self._refused(TraceError(tr("The browser has too little memory. Use `raftlab debug`")))
