@@ -27,4 +27,4 @@ beats:
   - {skip: pre.again, at: 2290ms}
   - {see: pre.again, say: "n5 asks the others if it could win.", why: "n2, n3, n4 and n5 are 4 of 5 nodes. That would be a majority."}
   - {at: 2491ms, message: [n3, n5], say: "n3 would not vote for n5. n2 and n4 also say no.", why: "n5 lacks committed entries, so its log is too old for a leader."}
-  - {at: 2530ms, message: [n5, n3], say: "n3 has a newer log. But it reaches only n5.", why: "2 of 5 votes are not a majority. n2 and n4 are in the same situation."}
+  - {at: 2530ms, message: [n5, n3], say: "n3's log is newer than n5's. But n3 reaches only n5.", why: "2 of 5 votes are not a majority. n2 and n4 are in the same situation."}

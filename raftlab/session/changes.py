@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 OFFERED: Final = {
     "election-timeout": tr("a range, such as 1s-2s. Each timeout is random in this range"),
     "heartbeat-interval": tr("the time between two heartbeats, such as 100ms"),
-    "pre-vote": tr("a node asks the others before it raises its term"),
+    "pre-vote": tr("before an election, a node asks if it could win"),
     "check-quorum": tr("a leader without a majority steps down"),
     "noop-on-election": tr("a new leader adds an empty entry"),
     "read-mode": tr("log, read-index or lease"),

@@ -11,7 +11,6 @@ from raftlab.language import tr, tr_as, tr_count
 from raftlab.view.clauses import (
     close_gaps,
     with_and,
-    with_commas,
     with_detail,
     with_semicolons,
 )
@@ -127,17 +126,17 @@ def _set_link(command: c.SetLink) -> str:
         )
     if command.cut is UNKNOWN:
         both, one = (
-            tr("the link between {source} and {target} changes"),
-            tr("the link from {source} to {target} changes"),
+            tr("change the link between {source} and {target}"),
+            tr("change the link from {source} to {target}"),
         )
     elif command.cut:
-        both, one = tr("the link between {source} and {target} is cut"), tr("the link from {source} to {target} is cut")
+        both, one = tr("cut the link between {source} and {target}"), tr("cut the link from {source} to {target}")
     else:
-        both, one = tr("the link between {source} and {target} works"), tr("the link from {source} to {target} works")
+        both, one = tr("repair the link between {source} and {target}"), tr("repair the link from {source} to {target}")
     if command.cut is UNKNOWN and not changes:
         return tr("change no link")
     fact = (both if command.both else one).format(source=command.source, target=command.target)
-    return with_detail(fact, with_commas(*changes))
+    return with_detail(fact, with_and(*changes))
 
 
 def _set_parameter(name: str, value: Any) -> str:
@@ -179,25 +178,25 @@ def _crash(command: c.Crash) -> str:
 def _read(command: c.Read) -> str:
     if command.consistency == "serializable":
         yours = tr("read {key} from {node}, even if the answer is old")
-        theirs = tr("client {client} asks {node} for the value of {key}, and accepts an old value")
+        theirs = tr("let client {client} read {key} from {node}, even if the answer is old")
     else:
-        yours, theirs = tr("read {key} from {node}"), tr("client {client} asks {node} for the value of {key}")
+        yours, theirs = tr("read {key} from {node}"), tr("let client {client} read {key} from {node}")
     words = yours if command.client == "you" else theirs
     return words.format(client=command.client, key=code(command.key), node=_asked(command))
 
 
 def _propose(command: c.Propose) -> str:
     if command.retry_us is None:
-        yours, theirs = tr("send {text} to {node}"), tr("client {client} sends {text} to {node}")
+        yours, theirs = tr("send {text} to {node}"), tr("let client {client} send {text} to {node}")
     else:
         yours = tr("send {text} to {node}, with a retry if no answer comes in {retry}")
-        theirs = tr("client {client} sends {text} to {node}, with a retry if no answer comes in {retry}")
+        theirs = tr("let client {client} send {text} to {node}, with a retry if no answer comes in {retry}")
     words, retry = yours if command.client == "you" else theirs, format_span(command.retry_us or 0)
     return words.format(client=command.client, text=code(command.text), node=_asked(command), retry=retry)
 
 
 def _watch(command: c.Watch) -> str:
-    words = tr("watch {key} at {node}") if command.client == "you" else tr("client {client} watches {key} at {node}")
+    words = tr("watch {key} at {node}") if command.client == "you" else tr("let client {client} watch {key} at {node}")
     return words.format(client=command.client, key=keys_text(command.key), node=_asked(command))
 
 
@@ -229,11 +228,11 @@ _WORDS: dict[type[c.Command], Callable[[Any], str]] = {
     c.LeaveJoint: lambda command: tr("leave the joint configuration"),
     c.Remove: lambda command: tr("stop {node} for ever", node=command.node),
     c.SetClock: lambda command: tr(
-        "the clock of {node} runs {rate}", node=command.node, rate=clock_text(command.rate_ppm)
+        "make the clock of {node} run {rate}", node=command.node, rate=clock_text(command.rate_ppm)
     ),
-    c.SetDisk: lambda command: disk_text(command.node, command),
+    c.SetDisk: lambda command: with_detail(tr("change the speed of a disk"), disk_text(command.node, command)),
     c.StallDisk: lambda command: tr(
-        "the disk of {node} hangs for {time}", node=command.node, time=format_span(command.for_us)
+        "make the disk of {node} hang for {time}", node=command.node, time=format_span(command.for_us)
     ),
     c.Watch: _watch,
     c.KeepAlive: lambda command: tr("keep lease {lease} alive", lease=command.lease),

@@ -174,12 +174,12 @@ def _snapshot_label(message: m.InstallSnapshot) -> str:
 
 
 def _snapshot_parts(message: m.InstallSnapshot) -> tuple[str, str]:
-    upto = tr("up to {last_index}", last_index=_place(message.last_index, message.last_term))
+    upto = tr("the snapshot ends at {last_index}", last_index=_place(message.last_index, message.last_term))
     if message.done and not message.offset:
         return tr("a snapshot"), upto
     first, last = message.offset + 1, message.offset + len(message.data)
     name = tr("the last piece of a snapshot") if message.done else tr("a piece of a snapshot")
-    return name, tr("{upto}, characters {first} to {last}", upto=upto, first=first, last=last)
+    return name, tr("{upto}, and this piece has characters {first} to {last}", upto=upto, first=first, last=last)
 
 
 def _snapshot_reply_label(message: m.InstallSnapshotReply) -> str:
@@ -198,15 +198,15 @@ def _snapshot_answer(message: m.InstallSnapshotReply) -> str:
             else tr("ok, our logs match up to entry {index}", index=message.match_index)
         )
     return (
-        tr("ok, {stored} characters are stored", stored=message.stored)
+        tr("ok, I have stored {stored} characters of the snapshot", stored=message.stored)
         if message.stored
-        else tr("no, I did not store this")
+        else tr("no, I did not store this snapshot data")
     )
 
 
 def _read_answer(message: m.ReadIndexReply) -> str:
     if message.read_index is UNKNOWN:
-        return tr("no read index, ask again")
+        return tr("I can't tell you which entry to apply, so ask again")
     return tr("apply entry {read_index} before the read", read_index=message.read_index)
 
 
@@ -214,7 +214,7 @@ def _vote_answer(message: m.RequestVoteReply) -> str:
     if message.granted:
         return by_term(message.term, tr("I vote yes in term {term}"), tr("I vote yes"))
     return by_term(
-        message.term, tr("no, I refuse this vote request (answered in term {term})"), tr_as("message", "no vote")
+        message.term, tr("no, I refuse this vote request (this answer has term {term})"), tr_as("message", "no vote")
     )
 
 
@@ -227,10 +227,10 @@ def _vote_parts(message: m.RequestVote | m.PreVote) -> tuple[str, str]:
     )
     if message.last_log_index is UNKNOWN:
         return name, ""
-    said = tr("the candidate's log is empty")
+    said = tr("my log is empty")
     if message.last_log_index:
         said = tr(
-            "the candidate's log ends at {entry}",
+            "my log ends at {entry}",
             entry=_place(message.last_log_index, message.last_log_term),
         )
     asked = tr("The leader asked for this election") if isinstance(message, m.RequestVote) and message.transfer else ""

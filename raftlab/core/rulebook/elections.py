@@ -64,15 +64,15 @@ ELECTIONS: tuple[Rule, ...] = (
         tr(
             "A node raises its term when it starts an election. It votes for itself and asks the other voters "
             "for their votes. A removed voter can still start an election until it knows that its removal is "
-            "committed. A restart can make it forget this."
+            "committed. After a restart, the node might no longer know that the removal is committed."
         ),
         "Candidate Term",
         (
             Variant(
                 "stand-without-raising-term",
                 tr(
-                    "A candidate starts an election without raising its term. Perhaps it has already voted "
-                    "in this term."
+                    "A candidate starts an election without raising its term. So it can vote for itself in a term in "
+                    "which it has already voted for another node."
                 ),
                 "second-election",
                 ("Candidate Term", "Vote Once", "Election Safety"),
@@ -84,16 +84,16 @@ ELECTIONS: tuple[Rule, ...] = (
         "grant_vote",
         "5.2",
         tr(
-            "A node votes for a candidate only if the candidate's log is not behind. The node does not check "
-            "which nodes are voters, because its own configuration can be old."
+            "A node votes for a candidate only if the candidate's log is not behind the node's own log. The "
+            "node does not check which nodes are voters, because its own configuration might be out of date."
         ),
         "Election Safety",
         (
             Variant(
                 "learner-refuses-vote",
                 tr(
-                    "A node refuses to vote if its own configuration does not name it as a voter. This configuration "
-                    "can be old."
+                    "A node refuses to vote if its own configuration does not name it as a voter. But this "
+                    "configuration might be out of date."
                 ),
                 "promoted-learner",
                 ("Liveness",),
@@ -137,8 +137,9 @@ ELECTIONS: tuple[Rule, ...] = (
         "compare_logs",
         "5.4.1",
         tr(
-            "A node does not vote for a candidate if the candidate's log is behind. A log is behind if its "
-            "last entry has a lower term. If both terms are equal, the shorter log is behind."
+            "A node does not vote for a candidate whose log is behind the node's own log. The node compares "
+            "the last entries of both logs: the log with the lower term is behind. If the terms are equal, "
+            "the shorter log is behind."
         ),
         "Leader Completeness",
         (
@@ -205,8 +206,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "fall_back",
         "5.2",
         tr(
-            "A node follows the leader of its own term when a message from this leader arrives. A candidate "
-            "then gives up its election."
+            "When a node gets a message from the leader of its current term, it follows this leader. If the "
+            "node is a candidate, it gives up its election."
         ),
         "Election Safety",
     ),
@@ -235,9 +236,9 @@ ELECTIONS: tuple[Rule, ...] = (
         "grant_pre_vote",
         "dissertation 9.6",
         tr(
-            "A node says yes to a PreVote only if the candidate's log is not behind. This yes is not a vote, "
-            "so a node can say yes to several candidates. In raftlab, a node can learn a higher term from a "
-            "PreVote request. In etcd, it can't."
+            "A node says yes to a PreVote only if the candidate's log is not behind the node's own log. This "
+            "yes is not a vote, so a node can say yes to several candidates. In raftlab, a node can learn a "
+            "higher term from a PreVote request. In etcd, it can't."
         ),
         "Liveness",
     ),
@@ -275,9 +276,9 @@ ELECTIONS: tuple[Rule, ...] = (
         "check_quorum",
         "dissertation 6.2",
         tr(
-            "With CheckQuorum, a leader checks its followers once in each election timeout. If no majority has "
-            "answered since the last check, the leader steps down. At the first check after a node becomes a voter, "
-            "the leader assumes that this node has answered."
+            "With CheckQuorum, a leader checks its followers once in each election timeout. If no majority "
+            "has answered since the last check, the leader steps down. A new voter needs time to answer. So "
+            "the leader assumes for one check that this voter has answered."
         ),
         "Liveness",
         (
@@ -327,8 +328,9 @@ ELECTIONS: tuple[Rule, ...] = (
         "dissertation 3.10",
         tr(
             "A leader gives up an unfinished transfer after an election timeout. Then it accepts new commands "
-            "again. If the chosen node is no longer a voter, the leader gives up at once. After the start of a "
-            "transfer, the leader uses no read lease for the rest of its term."
+            "again. If the node that should lead next is no longer a voter, the leader gives up at once. A "
+            "`TimeoutNow` message can arrive late. So after the start of a transfer, the leader uses no read "
+            "lease in this term."
         ),
         "Liveness",
     ),

@@ -19,8 +19,9 @@ LOGS: tuple[Rule, ...] = (
         "accept_proposal",
         "5.3",
         tr(
-            "A leader stores a client's command in its log and sends it to the other nodes. A follower tells "
-            "the client which node leads. In etcd, the follower sends the command to the leader instead."
+            "A leader stores a client's command in its log and sends it to the other nodes. If a follower "
+            "gets a command, it tells the client which node leads. In etcd, the follower sends the command to "
+            "the leader instead."
         ),
         "Leader Append-Only",
     ),
@@ -38,9 +39,10 @@ LOGS: tuple[Rule, ...] = (
         "5.3",
         tr(
             "A leader sends each follower the next entries, starting at `nextIndex`. The message also names "
-            "the index and term of the entry before them. With pipelining, the leader does not repeat an "
-            "entry while it waits for the answer. If `max-inflight-msgs` is above 0, pipelining starts when the "
-            "follower accepts an AppendEntries. It stops when the follower refuses new entries."
+            "the index and term of the entry before them. With pipelining, the leader sends further entries "
+            "before the answer arrives, and does not repeat earlier entries. If `max-inflight-msgs` is above "
+            "0, pipelining starts when the follower accepts an AppendEntries. Pipelining stops when the "
+            "follower refuses new entries."
         ),
         "Log Matching",
     ),
@@ -90,7 +92,10 @@ LOGS: tuple[Rule, ...] = (
     Rule(
         "follow_commit",
         "5.3",
-        tr("A follower commits an entry when the leader has committed it. Both logs must be equal up to this entry."),
+        tr(
+            "A follower commits an entry when it hears that the leader has committed this entry. But first "
+            "the follower must know that both logs are equal up to this entry."
+        ),
         "State Machine Safety",
         (
             Variant(
@@ -113,14 +118,17 @@ LOGS: tuple[Rule, ...] = (
         "acknowledge",
         "5.3",
         tr(
-            "A follower confirms entries only up to the last index in the leader's message. The follower's "
-            "later entries can differ from the leader's."
+            "A follower confirms entries only up to the last index in the leader's message. It doesn't "
+            "confirm later entries, because they might differ from the leader's entries."
         ),
         "Quorum Commit",
         (
             Variant(
                 "acknowledge-past-message",
-                tr("A follower confirms its whole log. But its last entries can differ from the leader's."),
+                tr(
+                    "A follower confirms its whole log, although its last entries might differ from the leader's "
+                    "entries."
+                ),
                 "answer-to-a-heartbeat",
                 ("Quorum Commit", "Leader Completeness", "State Machine Safety"),
                 tr("Students' Guide to Raft, microsoft/CCF #6001"),
@@ -131,8 +139,8 @@ LOGS: tuple[Rule, ...] = (
         "record_progress",
         "5.3",
         tr(
-            "A leader remembers the last confirmed entry of each follower as `matchIndex`. A late answer "
-            "never lowers this number."
+            "For each follower, a leader keeps `matchIndex`: the index of the last entry that this follower "
+            "has confirmed. A late answer never lowers this number."
         ),
         "Quorum Commit",
         (
@@ -164,8 +172,8 @@ LOGS: tuple[Rule, ...] = (
         "commit_own_term",
         "5.4.2",
         tr(
-            "A leader counts the copies of an entry only if the entry is from its own term. When it "
-            "commits such an entry, it also commits all entries before it."
+            "A leader counts the copies of an entry only if the entry is from the leader's own term. When the "
+            "leader commits such an entry, it also commits all entries before it."
         ),
         "Own Term",
         (
@@ -199,8 +207,9 @@ LOGS: tuple[Rule, ...] = (
         "execute",
         "dissertation 6.3",
         tr(
-            "If a client repeats a request in its session, each node applies the request only once. In etcd, "
-            "there are no sessions, so a repeated request can take effect twice."
+            "A node keeps a session for each client, to remember which requests it has applied. So the node "
+            "applies a repeated request only once. In etcd, there are no sessions, so a repeated request can "
+            "take effect twice."
         ),
         "At Most Once",
         (
@@ -218,7 +227,7 @@ LOGS: tuple[Rule, ...] = (
         "dissertation 3.8",
         tr(
             "A node sends a vote only after the vote is on disk. It confirms entries only after they are on "
-            "disk. Several entries can share one fsync."
+            "disk. One fsync can save several entries."
         ),
         "Quorum Commit",
         (
@@ -235,8 +244,8 @@ LOGS: tuple[Rule, ...] = (
         "refuse_torn_disk",
         "dissertation 3.8",
         tr(
-            "A node does not start if its disk has lost saved data. The lost data can include entries that "
-            "the node has already confirmed."
+            "A node does not start if its disk has lost saved data, because the node might have confirmed the "
+            "lost entries."
         ),
         "Leader Completeness",
         (

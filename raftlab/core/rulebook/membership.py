@@ -18,8 +18,8 @@ MEMBERS: tuple[Rule, ...] = (
             Variant(
                 "config-from-commit",
                 tr(
-                    "A node uses a new configuration only when it knows that this configuration is committed. After "
-                    "a restart, the node can use an old configuration again."
+                    "A node uses a new configuration only when it knows that this configuration is committed. In a "
+                    "restart, the node forgets what is committed. So it might use an old configuration again."
                 ),
                 "config-before-commit",
                 ("Election Safety", "Log Matching", "State Machine Safety"),
@@ -40,8 +40,8 @@ MEMBERS: tuple[Rule, ...] = (
         "is_joint_quorum",
         "6",
         tr(
-            "A joint configuration needs a majority of the old voters for each election and each commit. It "
-            "also needs a majority of the new voters."
+            "A joint configuration has old voters and new voters. Each election and each commit needs a "
+            "majority of the old voters and a majority of the new voters."
         ),
         "Joint Quorum",
         (
@@ -96,8 +96,9 @@ MEMBERS: tuple[Rule, ...] = (
         "commit_before_change",
         "dissertation 4.1",
         tr(
-            "A leader adds or removes a single voter only after committing an entry of its own term. "
-            "Diego Ongaro added this rule after his dissertation. A joint change doesn't need this rule."
+            "A leader adds or removes a single voter only after committing an entry of its own term. Diego "
+            "Ongaro, one of Raft's authors, added this rule after he had finished his dissertation. A joint "
+            "change doesn't need this rule."
         ),
         "Leader Completeness",
         (

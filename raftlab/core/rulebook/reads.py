@@ -18,7 +18,7 @@ READING: tuple[Rule, ...] = (
         (
             Variant(
                 "read-at-once",
-                tr("A leader answers reads without checking that it is still the leader."),
+                tr("A leader answers a read without checking that it is still the leader."),
                 "stale-read",
                 ("Linearizable Read",),
                 tr("dissertation 6.4"),
@@ -29,16 +29,16 @@ READING: tuple[Rule, ...] = (
         "read_after_own_commit",
         "dissertation 6.4",
         tr(
-            "A new leader answers linearizable reads only after committing an entry of its own term. Before "
-            "that, its commit index can be too low."
+            "A new leader answers a linearizable read only after committing an entry of its own term. Before "
+            "this commit, its commit index might be too low."
         ),
         "Linearizable Read",
         (
             Variant(
                 "read-before-own-commit",
                 tr(
-                    "A new leader answers reads before committing an entry of its own term. Its commit index can be "
-                    "too low."
+                    "A new leader answers a read before committing an entry of its own term. At that time, its commit "
+                    "index might be too low."
                 ),
                 "read-before-own-commit",
                 ("Linearizable Read",),
@@ -50,8 +50,8 @@ READING: tuple[Rule, ...] = (
         "confirm_lead",
         "dissertation 6.4",
         tr(
-            "A leader sends a message to all other nodes. If a majority answers in the same term, this node "
-            "was still the leader when it sent the message."
+            "To check that it still leads, a leader sends a message to all other nodes. If a majority answers "
+            "in the same term, the sender was still the leader when it sent the message."
         ),
         "Linearizable Read",
     ),
@@ -59,8 +59,9 @@ READING: tuple[Rule, ...] = (
         "lease_us",
         "dissertation 6.4.1",
         tr(
-            "A read lease lasts for the shortest election timeout, minus a safety margin. The margin is "
-            "needed because clocks run at different speeds."
+            "During a read lease, a leader answers a read without asking other nodes. The lease lasts for the "
+            "shortest election timeout, minus a safety margin. The margin is needed because clocks run at "
+            "different speeds."
         ),
         "Linearizable Read",
         (
@@ -98,8 +99,9 @@ READING: tuple[Rule, ...] = (
         "notify_watches",
         "etcd",
         tr(
-            "When a node applies a change to a watched key, it tells the client. The changes come in the "
-            "order of the log. Unlike etcd, raftlab doesn't report changes that arrive in a snapshot."
+            "A client can watch a key at a node. When the node applies a change to this key, it tells the "
+            "client. The client gets the changes in the order of the log. Unlike etcd, raftlab doesn't report "
+            "changes that arrive in a snapshot."
         ),
         "Order",
     ),
@@ -107,8 +109,8 @@ READING: tuple[Rule, ...] = (
         "expire_leases",
         "etcd",
         tr(
-            "Only the leader runs the timer of a lease. When this timer runs out, the leader adds an entry to "
-            "delete the lease and its keys."
+            "Keys can belong to a lease, which has a timer. Only the leader runs this timer. When the timer "
+            "runs out, the leader adds an entry that deletes the lease and its keys."
         ),
         "Liveness",
     ),

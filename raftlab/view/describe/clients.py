@@ -55,7 +55,9 @@ def _answered(event: e.ClientAnswered) -> str:
             answer = tr("{key} does not exist", key=code(event.missing))
         return tr("{node} answers {request}: {answer}", node=event.node, request=request, answer=answer)
     if event.outcome == "refused" and event.rule not in (None, "accept_proposal", "read_index"):
-        return tr("{node} refuses {request}, because {node} has given up the read", node=event.node, request=request)
+        return tr(
+            "{node} refuses {request}, because the answer to this read could be old", node=event.node, request=request
+        )
     if event.outcome == "refused":
         if event.leader:
             return tr(
@@ -183,7 +185,7 @@ def _read_forwarded(event: e.ReadForwarded) -> str:
     follower = event.context.partition("@")[2] or tr("the follower")
     read = read_name(event.context, follower)
     return tr(
-        "{node} tells {follower} which entry must be applied before {read}",
+        "{node} tells {follower} which entry {follower} must apply before it answers {read}",
         node=event.node,
         follower=follower,
         read=read,

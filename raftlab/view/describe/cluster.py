@@ -53,7 +53,7 @@ def _crashed(event: e.NodeCrashed) -> str:
     if event.earlier:
         return tr("{node} has crashed. The recording doesn't show when", node=event.node)
     if event.stopped:
-        return tr("{node} has stopped after a signal", node=event.node)
+        return tr("{node} has received a stop signal and has stopped", node=event.node)
     if event.torn and event.last_index == 0:
         return tr("{node} crashes. Its disk loses all entries, even saved ones", node=event.node)
     if event.torn:
@@ -136,7 +136,7 @@ def _catch_up(event: e.CatchUpStarted) -> str:
 def _catch_up_round(event: e.CatchUpRound) -> str:
     if event.round == 0:
         return tr(
-            "{new_node} has caught up with {node}: the last round took less than an election timeout",
+            "{new_node} has caught up with {node}: the last catch-up round took less than an election timeout",
             new_node=event.new_node,
             node=event.node,
         )

@@ -103,8 +103,8 @@ def _granted(event: e.VoteGranted) -> str:
 
 
 _REFUSALS: Final = {
-    "voted": tr("it has already voted for itself or for another candidate"),
-    "log": tr("according to the request, the log of {candidate} is behind"),
+    "voted": tr("it has already voted in this term"),
+    "log": tr("according to the request, the log of {candidate} is behind the log of {node}"),
     "term": tr("the request has an old term"),
     "lease": tr("it sees no need for a new leader yet"),
     "learner": tr("it believes that it is a learner"),
@@ -127,7 +127,7 @@ def _refused(event: e.VoteRefused) -> str:
         )
     if event.restarted:
         return with_detail(fact, tr("it has just restarted, and it can't know if a leader still has a read lease"))
-    return with_detail(fact, _REFUSALS.get(event.reason, "").format(candidate=event.candidate))
+    return with_detail(fact, _REFUSALS.get(event.reason, "").format(node=event.node, candidate=event.candidate))
 
 
 def _counted(event: e.VoteCounted) -> str:
@@ -168,7 +168,7 @@ WORDS: Words = {
 WORDS |= (
     short(
         e.BecamePreCandidate,
-        lambda event: tr("{node} first checks if it could win an election (PreVote)", node=event.node),
+        lambda event: tr("{node} checks if it could win an election (PreVote)", node=event.node),
     ),
     short(
         e.BecameLeader,

@@ -154,7 +154,7 @@ def _forgotten(event: e.PeerForgotten) -> str:
 
 def _confirmed(event: e.LeadConfirmed) -> str:
     return tr(
-        "{node} learns that {peer} was not in a higher term at {sent} (on {node}'s clock)",
+        "{node} learns that {peer} accepted {node} as the leader at {sent} or later (on {node}'s clock)",
         peer=event.peer,
         node=event.node,
         sent=format_us(event.sent_us),

@@ -10,7 +10,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.times import format_span
 from raftlab.language import listed, tr
 from raftlab.view.clauses import (
-    with_commas,
+    with_and,
     with_detail,
 )
 from raftlab.view.command_words import disk_text, timer_name
@@ -89,7 +89,7 @@ def _link(event: e.LinkChanged) -> str:
 
 
 def link_text(model: LinkModel) -> str:
-    """Return how one direction of a link behaves: "a message takes 10 ms, 5% of the messages get lost"."""
+    """Return how one direction of a link behaves: "a message takes 10 ms and 5% of the messages get lost"."""
     least, spread = format_span(model.latency_us), format_span(model.jitter_us)
     most = format_span(model.latency_us + model.jitter_us)
     takes = {
@@ -109,7 +109,7 @@ def link_text(model: LinkModel) -> str:
         parts.append(tr("messages can change their order"))
     if model.bandwidth:
         parts.append(tr("the speed limit is {bandwidth:,} bytes per second", bandwidth=model.bandwidth))
-    return with_commas(*parts)
+    return with_and(*parts)
 
 
 def _timer_set(event: e.TimerSet) -> str:
@@ -139,7 +139,8 @@ def _held(event: e.MessageHeld) -> str:
         fact = tr("{node} can't answer {to} yet", node=event.node, to=event.to)
     else:
         fact = tr("{node} can't send {message} to {to} yet", node=event.node, message=message, to=event.to)
-    return with_detail(fact, tr("it waits for the next fsync") if event.next else tr("it waits for its disk"))
+    why = tr("{node} waits for the next fsync") if event.next else tr("{node} waits for its disk")
+    return with_detail(fact, why.format(node=event.node))
 
 
 def _disk_changed(event: e.DiskChanged) -> str:

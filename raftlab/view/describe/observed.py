@@ -49,7 +49,9 @@ def _observed(event: e.NodeObserved) -> str:
 
 def _noted(event: e.SourceNoted) -> str:
     return (
-        with_detail(event.node, shown(event.text)) if event.node else shown(event.text) or tr("The source says nothing")
+        with_detail(event.node, shown(event.text))
+        if event.node
+        else shown(event.text) or tr("The recording has an empty note")
     )
 
 
