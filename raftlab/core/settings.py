@@ -24,7 +24,7 @@ class Parameters(Struct, frozen=True):
     point: `vote_heeds_leader` is off, so that a script can start an election at any time. `ETCD` has etcd's defaults.
 
     Elections:
-    - With `pre_vote`, a node asks if it could win before it starts an election (dissertation 9.6).
+    - With `pre_vote`, a node starts an election only if a majority would vote for it (dissertation 9.6).
     - With `pre_vote_heeds_leader`, a node that hears from a leader refuses a PreVote. etcd does so only with
       CheckQuorum.
     - With `vote_heeds_leader`, a node that hears from a leader ignores vote requests (dissertation 4.2.3).

@@ -125,7 +125,8 @@ def test_a_snapshot_says_what_stays_in_the_log() -> None:
     )  # fmt: skip
     assert [message_label(message) for message in (whole, piece, last)] == ["snap 12", "snap 12+400", "snap 12+800"]
     assert at(e.MessageSent, "n2", piece) == (
-        "n1 sends a piece of a snapshot to n2: up to entry 12 of term 2, characters 401 to 404."
+        "n1 sends a piece of a snapshot to n2: the snapshot ends at entry 12 of term 2, "
+        "and this piece has characters 401 to 404."
     )
 
 
@@ -156,7 +157,7 @@ def test_what_a_crash_takes_along() -> None:
 
 def test_disks_and_clocks() -> None:
     held = e.MessageHeld(40, "n1", None, None, "n2", m.AppendEntriesReply(3, True, 5))
-    assert describe(held) == "n1 can't answer n2 yet: it waits for its disk."
+    assert describe(held) == "n1 can't answer n2 yet: n1 waits for its disk."
     assert at(e.FsyncDone, 4, 3, "n1") == "n1 has saved to disk: term 3, its vote for itself and its log up to entry 4."
     assert at(e.DiskChanged, None, 3_000_040) == "The disk of n1 hangs for 3.0 s."
     assert at(e.DiskChanged, DiskModel(10, 1_000)).endswith("needs 10 us to write an entry and 1 ms for an fsync.")
@@ -176,14 +177,14 @@ def test_a_lease_counts_on_its_leaders_clock() -> None:
         (c.Propose("x=1"), "send `x=1` to the leader"),
         (
             c.Propose("x=1", "n2", "alice", 500_000),
-            "client alice sends `x=1` to n2, with a retry if no answer comes in 500 ms",
+            "let client alice send `x=1` to n2, with a retry if no answer comes in 500 ms",
         ),
-        (c.Watch("job/*", "n2", "bob"), "client bob watches all keys that start with `job/` at n2"),
+        (c.Watch("job/*", "n2", "bob"), "let client bob watch all keys that start with `job/` at n2"),
         (c.SetParameters({"pre_vote": True}), "turn on PreVote"),
         (c.SetParameters({"election_timeout_min_us": 150_000}), "set the shortest election timeout to 150 ms"),
         (c.KeepAlive("L1"), "keep lease L1 alive"),
-        (c.SetClock("n1", 5_000_000), "the clock of n1 runs 5 times too fast"),
-        (c.SetClock("n1", 250_000), "the clock of n1 runs 4 times too slow"),
+        (c.SetClock("n1", 5_000_000), "make the clock of n1 run 5 times too fast"),
+        (c.SetClock("n1", 250_000), "make the clock of n1 run 4 times too slow"),
     ],
     ids=lambda it: it if isinstance(it, str) else "",
 )
@@ -246,7 +247,7 @@ def test_a_sentence_is_true_when_a_rule_is_broken() -> None:
     ("rule", "why"),
     [
         ("accept_proposal", ": n1 is not the leader and knows no leader."),
-        ("adopt_term", ", because n1 has given up the read."),
+        ("adopt_term", ", because the answer to this read could be old."),
     ],
 )
 def test_a_leader_that_steps_down_is_not_yet_a_follower(rule: str, why: str) -> None:

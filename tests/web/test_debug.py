@@ -253,7 +253,7 @@ def test_the_search_goes_on_at_the_start_and_a_stopped_node_has_not_crashed():
     reader.use("Nodes")
     assert "crashed" not in reader.view.text
     reader.use("All events")
-    assert "n2 has stopped after a signal." in reader.view.text
+    assert "n2 has received a stop signal and has stopped." in reader.view.text
 
     for text, answer in (
         ("received signal", "The search started again at the first event."),

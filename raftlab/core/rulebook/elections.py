@@ -252,11 +252,12 @@ ELECTIONS: tuple[Rule, ...] = (
         "keep_to_leader",
         "dissertation 4.2.3",
         tr(
-            "A node does not vote for a candidate while the node still hears a leader. A leadership transfer is an "
-            "exception. Turn this rule on with `vote-heeds-leader`, CheckQuorum or lease reads. With "
-            "`pre-vote-heeds-leader` alone, the rule applies only to PreVote requests. With lease reads, a node also "
-            "waits for the shortest election timeout after a restart. It has forgotten when it last answered a "
-            "leader, and that leader's lease can still hold."
+            "A node does not vote for a candidate while the node still hears a leader. A leadership transfer "
+            "is an exception. This rule is on if you use `vote-heeds-leader`, CheckQuorum or `read-mode: "
+            "lease`. With `pre-vote-heeds-leader` alone, the rule applies only to PreVote requests. With "
+            "`read-mode: lease`, a restarted node gives no vote until the shortest election timeout has "
+            "passed. The node has forgotten its last answer to a leader, so this leader might still have a "
+            "valid lease."
         ),
         "Liveness",
         (
@@ -298,9 +299,9 @@ ELECTIONS: tuple[Rule, ...] = (
         "transfer_leadership",
         "dissertation 3.10",
         tr(
-            "A leader accepts no new commands during a leadership transfer. It sends all missing entries to the next "
-            "leader. If a follower forwards a command during the transfer, the leader ignores it. The client gets no "
-            "answer."
+            "A leader accepts no new commands during a leadership transfer. It sends all missing entries to "
+            "the next leader. If a follower forwards a command during the transfer, the leader ignores this "
+            "command, and the client gets no answer."
         ),
         "Liveness",
     ),

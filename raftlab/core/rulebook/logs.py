@@ -190,9 +190,10 @@ LOGS: tuple[Rule, ...] = (
         "append_noop",
         "8",
         tr(
-            "A new leader starts its term with an empty entry if `noop-on-election` is on, as in etcd. Section 8 of "
-            "the paper asks for this entry because of reads. Without the setting, a leader adds the entry only when a "
-            "read or an unfinished membership change needs it. When this entry is committed, all entries before it "
+            "A new leader starts its term with an empty entry if `noop-on-election` is on, as in etcd. "
+            "Section 8 of the paper asks for this entry, because a leader can't answer a read until it knows "
+            "which entries are committed. If the setting is off, a leader adds the entry only when a read or "
+            "an unfinished membership change needs it. When this entry is committed, all entries before it "
             "are committed, too."
         ),
         "Liveness",

@@ -115,11 +115,13 @@ MEMBERS: tuple[Rule, ...] = (
         "catch_up",
         "dissertation 4.2.1",
         tr(
-            "A new node copies the log in rounds, as a learner. When a round takes less than an election timeout, the "
-            "leader makes the node a voter. If the node is too slow or doesn't answer, the leader gives up, and the "
-            "node stays a learner. A change of the leader also ends the attempt. Then you must ask again. In etcd, a "
-            "plain `member add` adds a voter without these rounds. But etcd refuses to promote a learner that is "
-            "behind. The preset `etcd` doesn't check this."
+            "A new node starts as a learner and copies the log in rounds. Each round brings the entries that "
+            "the leader had at the start of this round. When a round takes less than an election timeout, the "
+            "leader makes the node a voter. If the node is too slow or doesn't answer, the leader gives up, "
+            "and the node stays a learner. If another node becomes the leader during the rounds, you must ask "
+            "for the membership change again. In etcd, a plain `member add` adds a voter without these "
+            "rounds. A real etcd refuses to promote a learner that is far behind the leader. raftlab's preset "
+            "`etcd` promotes such a learner anyway."
         ),
         "Liveness",
     ),
@@ -136,11 +138,12 @@ MEMBERS: tuple[Rule, ...] = (
         "leave_cluster",
         "6",
         tr(
-            "A leader steps down after committing a configuration in which it is not a voter. This node then starts "
-            "no elections. With `config-on: apply`, raftlab makes one exception, which etcd doesn't make. The "
-            "exception is for a node that has entries after its commit index. If this node refuses a candidate whose "
-            "log is behind, it can start an election. In etcd's Raft library, a removed leader steps down only with "
-            "`StepDownOnRemoval`. The etcd program stops a removed node instead."
+            "A leader steps down after committing a configuration in which it is not a voter. This node then "
+            "starts no elections. With `config-on: apply`, raftlab makes one exception, which etcd doesn't "
+            "make. A removed node that has entries after its commit index might have to refuse a candidate "
+            "whose log is older. Then the removed node can start an election, because otherwise perhaps "
+            "nobody could win. In etcd's Raft library, a removed leader steps down only if the option "
+            "`StepDownOnRemoval` is on. The etcd program stops a removed node instead."
         ),
         "Liveness",
     ),

@@ -142,7 +142,7 @@ def _lease_expired(event: e.LeaseExpired) -> str:
 
 
 _LEASES = {
-    True: tr("{node}'s read lease holds, so {node} doesn't have to ask the other nodes"),
+    True: tr("{node}'s read lease is still valid, so {node} doesn't have to ask the other nodes"),
     False: tr("{node} has no valid read lease, so it must first hear from a majority"),
 }
 
