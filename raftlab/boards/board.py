@@ -1,6 +1,6 @@
 """The base class of all boards.
 
-A board never changes. A move, such as "prepare n1", returns new boards. The learner makes moves with keys, and a
+A board never changes. A move, such as "prepare n1", returns new boards. The learner presses keys to make moves. A
 lesson's solution lists the same moves as text. A board has no clock.
 """
 

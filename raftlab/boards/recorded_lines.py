@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 _ENVELOPE: Final = ("level", "ts", "caller", "logger", "msg")
 _NOISE: Final = ("prober detected", "failed to reach the peer URL")  # not for people
-"""etcd repeats these warnings for seconds. They are left out, because they would hide the lines about Raft."""
+"""etcd repeats these warnings many times. They are left out, because they would hide the lines about Raft."""
 
 
 class Line(Struct, frozen=True):
@@ -46,7 +46,7 @@ class Line(Struct, frozen=True):
 
 @lru_cache(maxsize=8)
 def read_lines(files: tuple[Path, ...], end: str) -> tuple[Line, ...]:
-    """Return the lines about Raft up to the time of day `end`. In the lines, names replace the ids of the nodes.
+    """Return the lines about Raft up to `end`, which is a time of day. Node ids are replaced by node names.
 
     Raises:
         TraceError: the files aren't the logs of one cluster.

@@ -111,13 +111,13 @@ class Recording(Board, frozen=True):
         fields = reader.fields(("files",), ("from", "to", "beats", "cuts"))
         files = fields["files"].items() if "files" in fields else []
         for file in files:
-            if not os.path.isfile(folder / file.text()):  # Path.is_file fails for a very long name
+            if not os.path.isfile(folder / file.text()):  # Path.is_file would raise an error for a very long name.
                 file.wrong(tr("there is no file {text!r} in the lesson's folder", text=file.text()))
             elif (
                 folder.resolve() not in (folder / file.text()).resolve().parents
                 and data_path("lessons") != folder.parent
             ):
-                # Installers can replace the files of raftlab's own lessons with links.
+                # raftlab's own lessons skip this check, because some installers replace their files with links.
                 file.wrong(
                     tr("{text!r} is outside the lesson's folder. Copy the file into this folder", text=file.text())
                 )

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 class Result(Board, frozen=True):
-    """Shows the sheet that `source` returns. `LessonPlay` sets `source`, because each learner has another result."""
+    """Shows the sheet that `source` returns. `LessonPlay` sets `source`, because results differ between learners."""
 
     source: Callable[[], Sheet] = Sheet
 

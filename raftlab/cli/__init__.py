@@ -58,7 +58,8 @@ class LazyGroup(click.Group):
             if close:
                 ctx.fail(tr("there is no command {name!r}. Did you mean {close!r}?", name=cmd_name, close=close[0]))
             ctx.fail(tr("there is no command {name!r}. `raftlab --help` lists all commands", name=cmd_name))
-        module = f"{cmd_name}_" if cmd_name in ("import", "break") else cmd_name  # Python reserves both words.
+        # Python's keywords can't be module names.
+        module = f"{cmd_name}_" if cmd_name in ("import", "break") else cmd_name
         command = import_module(f"raftlab.cli.{module}").command
         assert isinstance(command, click.Command), f"raftlab.cli.{module}.command is no click command"
         translate_docstrings(command)

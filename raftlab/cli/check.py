@@ -175,7 +175,8 @@ def _check_report_names(gradescope: Path | None, html: Path | None, files: tuple
             and report.is_file()
             and (report.suffix == RECORDING or porcupine.recognises(Source(str(report)).head))
         ):
-            refuse_input(report, [report])  # With `--gradescope *.jsonl`, we would overwrite the first recording.
+            # Without this check, `--gradescope *.jsonl` would overwrite the first recording.
+            refuse_input(report, [report])
     if gradescope:
         refuse_other_than_results(gradescope)
         if html and os.path.realpath(html) == os.path.realpath(gradescope):

@@ -18,7 +18,10 @@ from raftlab.own_raft.folders import on_all_cores
 from raftlab.own_raft.runs import Run, by_test
 
 _RESULTS_START: Final = r'\s*(\Z|\{\s*(\}|"(score|tests|\w*output\w*|\w*visibility|execution_time|leaderboard)"))'
-"""A results file begins like this. A teacher's script can write such a file first, in case the tests never end."""
+"""This pattern matches the start of a results file, which raftlab is allowed to overwrite.
+
+A teacher's script might write such a file in advance, in case the tests never end.
+"""
 _EVENTS_BEFORE: Final = 60
 """A page shows this many events before the broken rule."""
 

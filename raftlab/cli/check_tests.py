@@ -43,7 +43,7 @@ def run_command(
 ) -> tuple[list[Run], bool]:
     """Run the tests. Return the finished runs, and whether the user has pressed Ctrl+C.
 
-    If every test has run and nothing was recorded, stop early. With `grades`, finish all runs even then.
+    If each test has run once and nothing was recorded, skip the repetitions, unless `grades` is true.
     """
     runs: list[Run] = []
     interrupted = False
@@ -70,7 +70,7 @@ def run_command(
         finally:
             if sys.stderr.isatty():
                 say_progress()
-            with locked(Path()):  # Another check must not choose the same number.
+            with locked(Path()):  # Another `raftlab check` must not choose the same numbered folder.
                 target = folder or _next_folder()
                 try:
                     keep(runs, target)

@@ -52,7 +52,7 @@ def in_one_message() -> Iterator[None]:
     except RaftlabError as error:
         _say(str(error))
         raise SystemExit(MISTAKE) from None
-    except UnicodeEncodeError as error:  # Only a file name or an argument can contain bytes that are not UTF-8.
+    except UnicodeEncodeError as error:  # Bytes that are not UTF-8 can only come from a file name or an argument.
         before, after = error.object[: error.start][-40:], error.object[error.start :][:40]
         near = re.split(r'[\s<>":]', before)[-1] + re.split(r'[\s<>":]', after)[0]
         _say(

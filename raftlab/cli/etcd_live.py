@@ -194,19 +194,19 @@ def _print_events(news: Callable[[], list[Event]], seconds: int | None, form: st
 
 
 def _writable(trace: str | None, prefix: str) -> str:
-    """Return the path for the trace. Check now that it is writable, so the user doesn't lose a long recording."""
+    """Return the path for the trace. Check in advance that it is writable, or a long recording could be lost."""
     from raftlab.trace import Timeline
     from raftlab.trace.writer import TraceWriter
     from raftlab.tutor.progress import state_directory
 
     if trace is None:
         state_directory().mkdir(parents=True, exist_ok=True)
-        # Two runs can start in the same minute, and each one keeps its trace.
+        # A second run in the same minute must not overwrite the first run's trace.
         trace = str(state_directory() / f"{prefix}-{time.strftime('%Y%m%d-%H%M')}-{os.urandom(3).hex()}.trace.gz")
     elif trace in STANDARD_OUTPUT:
         raise click.UsageError(tr("This command can't write its trace to standard output. Give -o the name of a file"))
     with suppress(click.Abort), TraceWriter(trace, Timeline().header):
-        raise click.Abort  # The exception makes the writer discard its output, so an existing file stays.
+        raise click.Abort  # The exception makes the writer discard its output, so an existing file is unchanged.
     return trace
 
 

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from raftlab.jobs.shared import SharedSearch
 
 _BYTES_FOR_A_STATE: Final = 2000
-"""One state's successors can need this much memory. Near the memory limit, fewer states are searched at once."""
+"""The successors of one state need up to this many bytes. Near the memory limit, fewer states are searched at once."""
 
 
 class Means(NamedTuple):
@@ -48,7 +48,7 @@ def memory_limit(context: click.Context, option: click.Parameter, text: str | No
 def work(exploration: Exploration, question: Question, means: Means) -> None:
     """Run the search until it is complete, time or memory runs out, or the user presses Ctrl+C.
 
-    If the checkpoint file exists, continue from it. If the search stops early, save it in that file.
+    If the checkpoint file exists, continue from it. If the search stops early, save its state in that file.
     """
     from raftlab.explore import AllRuns
     from raftlab.explore.reference import ReferenceRuns

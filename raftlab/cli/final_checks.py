@@ -18,7 +18,7 @@ from raftlab.view.history_words import histories_line
 
 
 class LeaseClocks:
-    """Watch a run for a clock that is too fast or too slow for lease reads. Then even correct Raft breaks a read."""
+    """Find clocks that are too fast or slow for lease reads. With them, even correct Raft can return an old value."""
 
     def __init__(self, scenario: Scenario) -> None:
         self._parameters, self._rates_ppm = scenario.parameters, dict(scenario.clocks)
@@ -26,7 +26,7 @@ class LeaseClocks:
         self._check()
 
     def observe(self, event: Event) -> None:
-        """Record the next event. `warnings` gets a line for each node whose clock is outside `clock-drift`."""
+        """Record the next event. `warnings` gets a line for each clock that drifts more than `clock-drift` allows."""
         if type(event) is ClockChanged:
             self._rates_ppm[str(event.node)] = event.rate_ppm
             self._check()
@@ -53,7 +53,7 @@ class FinalChecks:
     def __init__(self, scenario: Scenario) -> None:
         self._history = History()
         self._note = self._history.handlers.get
-        # Check liveness only if a rule that protects it is off. Other scenarios can end during a fault.
+        # Check liveness only if a rule that protects it is off. Other scenarios often end during a fault.
         self._writes = LateWrites(scenario.end_us or 0) if costs_life(scenario.off) else None
         self._position = -1
 
@@ -78,7 +78,7 @@ class FinalChecks:
         return found
 
     def lines(self) -> list[str]:
-        """Return lines of text about the client histories, and about liveness if it holds."""
+        """Return lines of text about the client histories. If the liveness check has passed, add a line about it."""
         said = [histories_line(self._verdicts, self._history.left_out(), len(self._history.serializable))]
         if self._writes is not None and self._writes.lives:
             said.append(f"{shown(LIVENESS)}: {self._writes.words()}")

@@ -68,7 +68,8 @@ def _wrap_text(text: str, width: int, initial_indent: str = "", subsequent_inden
     def fill(paragraph: str) -> str:
         if paragraph.startswith("\b"):
             return indent(paragraph[2:], initial_indent)
-        if "\n" not in paragraph and cells(initial_indent + paragraph) <= width:  # Wrapping Chinese is slow.
+        # Skip `wrap` for a text that fits, because `wrap` is slow for Chinese.
+        if "\n" not in paragraph and cells(initial_indent + paragraph) <= width:
             return initial_indent + paragraph
         lines = wrap(paragraph, max(10, width - cells(initial_indent)), break_on_hyphens=False)
         return initial_indent + f"\n{subsequent_indent}".join(lines)

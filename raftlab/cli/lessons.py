@@ -1,4 +1,4 @@
-"""`raftlab lessons`: list the lessons, create a new one, or test their solutions and wrong answers."""
+"""`raftlab lessons`: list the lessons, create a new one, or test the solutions and wrong answers in lessons."""
 
 from __future__ import annotations
 

@@ -74,7 +74,7 @@ def language_first(arguments: list[str]) -> list[str]:
 
 
 def _use_language(context: click.Context, option: click.Parameter, name: str | None) -> None:
-    """Check the value of `--lang`. The module `raftlab.language` has already chosen the language at its import."""
+    """Check the value of `--lang`. `raftlab.language` has already chosen the language, when it was imported."""
     if name is not None and name.lower().replace("_", "-").partition("-")[0] not in LANGUAGES:
         context.fail(tr("--lang must be one of {names}, not {name!r}", names=", ".join(LANGUAGES), name=name))
     if name and LANGUAGE != WANTED:

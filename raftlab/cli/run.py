@@ -119,7 +119,7 @@ def command(
         if form == "json":
             print_json(document)
             for doubt in checks.doubts():
-                say(doubt, err=True)  # The JSON has no field for checks without a result.
+                say(doubt, err=True)  # Use standard error, because the JSON has no field for an undecided check.
         else:
             print_summary(document, [*checks.lines(), *(clocks.warnings.values() if summary.broken else ())])
     if summary.broken:

@@ -47,7 +47,10 @@ class Small(Struct, frozen=True):
 
 
 class SeedResult(Struct, frozen=True):
-    """The result of one run. If the run failed, `scenario` is its YAML, and `shrunk` can be a smaller version."""
+    """The result of one run.
+
+    After a failure, `scenario` is the run's YAML, and `shrunk` is a smaller version or None.
+    """
 
     seed: int
     events: int
@@ -214,7 +217,7 @@ def _play(seed: int, task: Task) -> SeedResult:
         return run
     small = None
     shrunk = shrink_campaign(what, budget=_BUDGET) if task.shrink else None
-    if shrunk is not None:  # The shrinker is stricter about liveness, so it can find no failure.
+    if shrunk is not None:  # The shrinker has its own liveness check, so it sometimes finds no failure.
         it = shrunk.scenario
         text = write_scenario(it)
         small = Small(len(it.nodes), len(it.script), it.end_us or 0, shrunk.tried, shrunk.text, text)

@@ -19,7 +19,7 @@ from raftlab.session import Opened
 from raftlab.session.time_of_day import parse_time
 
 _MOST_OF_A_LINE = 200
-"""Read at most this many characters of a line in `--times`. A file such as /dev/zero has no line ends."""
+"""Read at most this many characters of a line in `--times`. Otherwise /dev/zero would be one endless line."""
 _STATUS = {"up": tr_as("status", "up"), "crashed": tr("crashed"), "paused": tr("paused"), "removed": tr("removed")}
 _HEADINGS = (
     tr("node"),
@@ -50,7 +50,8 @@ _HEADINGS = (
 @click.option(
     "--times",
     "times_file",
-    type=click.File("r", errors="replace"),  # A line with invalid bytes then gets the normal error for a wrong time.
+    # Replace invalid bytes, so that their line gets the usual error for an invalid time.
+    type=click.File("r", errors="replace"),
     metavar="FILE",
     help=tr("Print the state at each time in FILE. Each line has one time."),
 )

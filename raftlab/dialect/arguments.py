@@ -122,4 +122,4 @@ def number_at(block: Block, place: int, advice: str) -> int:
 
 
 def _is_number(word: str) -> bool:
-    return word.isdecimal() and len(word) <= 18  # A longer number may need more than 64 bits.
+    return word.isdecimal() and len(word) <= 18  # A number with more digits might not fit into 64 bits.

@@ -1,8 +1,8 @@
 """Read membership changes in etcd's notation, such as `v2 l3 r1`, and compute the new configuration.
 
 In etcd, an entry lists the changes. In raftlab, an entry contains the whole new configuration. Several changes at once
-need a joint configuration (§6). A voter becomes a learner only when the joint configuration ends, because until then it
-votes as an old voter.
+need a joint configuration (§6). If a voter is changed into a learner, it still votes until the joint
+configuration ends.
 """
 
 from __future__ import annotations

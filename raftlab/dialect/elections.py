@@ -1,9 +1,9 @@
 """The elections of etcd, where they differ from ours.
 
 A candidate counts its own vote when that vote is on disk. If a majority refuses, the candidate becomes a follower
-again. A node that knows the leader of its term gives no new vote. A PreVote changes no term, and asks about the
-candidate's next term. An old leader gets an answer only if PreVote or CheckQuorum is on. Otherwise it learns the higher
-term from a vote request.
+again. A node that knows the leader of its term doesn't vote for a new candidate in that term. A PreVote changes no
+term, and asks about the candidate's next term. Nodes answer an old leader only if PreVote or CheckQuorum is on.
+Otherwise the old leader learns the higher term from a vote request.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ def is_promotable(step: Step) -> bool:
 
 
 def begin_election(step: Step, *, transfer: bool = False) -> None:
-    """Start an election or a PreVote (etcd's MsgHup). Do nothing while a committed configuration isn't applied."""
+    """Start an election or a PreVote (etcd's MsgHup). Do nothing if a committed configuration is not yet applied."""
     node, member = step.node, member_of(step)
     if node.role is LEADER or not is_promotable(step):
         return
@@ -60,7 +60,10 @@ def ask_first(step: Step) -> None:
 
 
 def vote_once(step: Step, candidate: str) -> bool:
-    """Return whether the node can vote for this candidate (§5.2). In etcd, a known leader prevents a new vote."""
+    """Return whether the node can vote for this candidate (§5.2).
+
+    In etcd, it gives no new vote if it knows a leader.
+    """
     node = step.node
     return node.voted_for == candidate or (node.voted_for is None and node.leader is None)
 
@@ -82,7 +85,7 @@ def keep_to_leader(step: Step, candidate: str, request: m.RequestVote | m.PreVot
 
 
 def grant_pre_vote(step: Step, candidate: str, request: m.PreVote) -> None:
-    """Answer a PreVote (dissertation 9.6). A no carries this node's term, and a yes carries the sender's."""
+    """Answer a PreVote (dissertation 9.6). A refusal has this node's term. A "yes" has the candidate's term."""
     node = step.node
     term, asked = node.current_term, request.term + 1
     if asked > term and step.rules.keep_to_leader(step, candidate, request):

@@ -26,7 +26,10 @@ def become_leader(step: Step) -> None:
 
 
 def after_commit(step: Step) -> None:
-    """Send the new commit index to all followers at once. Membership changes continue only when they are applied."""
+    """Send the new commit index to all followers at once.
+
+    Don't continue a membership change here. In etcd, its next step waits until the entry is applied.
+    """
     if step.node.role is LEADER:
         for peer in list(step.node.progress):
             step.rules.replicate(step, peer, "advance_commit")
@@ -37,7 +40,7 @@ def apply_committed(step: Step) -> None:
 
 
 def wants_proof(step: Step) -> bool:
-    """Return False: etcd counts ticks and has no clock in its messages."""
+    """Return False, because etcd only counts ticks. Its leader doesn't put a time into messages."""
     return False
 
 
@@ -105,7 +108,11 @@ def record_progress(step: Step, peer: str, match: int) -> None:
 
 
 def back_off_window(step: Step, peer: str, reply: AppendEntriesReply) -> None:
-    """Lower nextIndex after a refusal (§5.3). Continue after the last entry that is confirmed, or that can match."""
+    """Lower nextIndex after a refusal (§5.3).
+
+    In the state "replicate", continue after the last confirmed entry. In the state "probe", continue after the last
+    entry that might match the follower's log.
+    """
     node, old = step.node, step.node.progress[peer]
     if old.state == "replicate":
         if reply.rejected_index > old.match_index:

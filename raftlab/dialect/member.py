@@ -1,8 +1,8 @@
-"""What etcd's raft library remembers of a node, besides the state of the algorithm.
+"""The data that etcd's raft library keeps for a node, in addition to the state of the algorithm.
 
 etcd's library doesn't store, send or apply anything itself. It collects this work in a list, called a Ready, and the
-application does the work later. Our engine does all this at once. So this module records which work each node has
-finished.
+application does the work later. Our engine does such work immediately and keeps no list. So this module records which
+work each node has finished.
 """
 
 from __future__ import annotations
@@ -154,8 +154,8 @@ class ApplyWork(Struct, frozen=True):
 class Storage:
     """The disk of a node: the entries from first_index to last_index, and the last written term and vote.
 
-    The command `raft-log` prints these entries. The log in the node's memory can differ. It can have entries that are
-    not written yet, or lack entries that the disk still has.
+    The command `raft-log` prints these entries. The log in the node's memory isn't always the same as the log on disk.
+    It might have entries that are not written yet, or lack entries that the disk still has.
     """
 
     def __init__(self, index: int = 0) -> None:
@@ -226,8 +226,8 @@ class Member(Struct):
     def reset(self) -> None:
         """Start all counters again, because the term or the role is new.
 
-        etcd chooses a random election timeout here. raftlab takes the longest one. That is enough, because a script
-        either sets the timeout, or ticks long enough for any timeout.
+        etcd chooses a random election timeout here. raftlab takes the longest one. The choice doesn't matter, because a
+        script either sets the timeout, or ticks long enough for any timeout.
         """
         self.election_elapsed = self.heartbeat_elapsed = 0
         self.timeout_ticks = 2 * self.options.election_ticks - 1

@@ -1,7 +1,7 @@
 """The membership changes of etcd, where they differ from ours.
 
-A change takes effect when it is applied. A removed leader stays the leader unless an option says otherwise. A forbidden
-change is not refused: the leader adds an empty entry instead.
+A change takes effect when it is applied. By default, a leader that is removed from the cluster doesn't step down. A
+forbidden change is not refused: the leader adds an empty entry instead.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ def use_config(step: Step, entry: Entry) -> None:
 
 
 def _follow_config(step: Step, config: Config) -> None:
-    """Start sending to new nodes, beginning with the leader's last entry. Stop sending to removed nodes."""
+    """Start sending entries to new nodes, beginning with the leader's last entry. Send no more to removed nodes."""
     node = step.node
     members, following = config.members(), max(node.log.last_index, 1)
     for peer in [peer for peer in node.progress if peer not in members]:
@@ -51,7 +51,7 @@ def _follow_config(step: Step, config: Config) -> None:
 
 
 def propose(step: Step, text: str, client: str, sequence: int) -> None:
-    """Handle a client's command (§5.3). A leader ignores it during a transfer, or after its own removal."""
+    """Handle a client's command (§5.3). A leader ignores it during a leadership transfer or after being removed."""
     if step.node.role is not LEADER or _takes_proposals(step):
         step.rules.accept_proposal(step, text, client, sequence)
 

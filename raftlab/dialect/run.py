@@ -92,7 +92,7 @@ def _carry_out(world: World, block: Block) -> list[str]:
             try:
                 action(world, command)
             except (AssertionError, ValueError) as error:
-                # The nodes' first logs can contradict each other, or a follower can forward an impossible change.
+                # This happens if the nodes start with contradicting logs, or a follower forwards an impossible change.
                 raise Unsupported(
                     tr("unsupported: raftlab can't continue from this state: {error}", error=error)
                 ) from None

@@ -1,8 +1,8 @@
 """The world around the nodes of a script: the network, the disks and the recorded events.
 
 A message that the engine sends waits here for the node's next Ready. A vote or a confirmation also waits for the disk.
-The network is one list of messages, in the order in which they were sent. etcd has no common clock, so each event gets
-its position in the trace as its time.
+The network is one list of messages, in the order in which they were sent. etcd has no common clock, so the time of each
+event is its position in the trace.
 """
 
 from __future__ import annotations
@@ -55,7 +55,7 @@ class World:
         return position
 
     def send(self, step: Step, to: str, message: m.Message, rule: str) -> None:
-        """Keep a message for the next Ready. A vote or a confirmation also waits for the disk."""
+        """Keep a message until the next Ready sends it. A vote or a confirmation also waits for the disk."""
         member = self.members[step.node.name]
         envelope = Envelope(member.name, to, message, rule, step.cause)  # type: ignore[arg-type]
         (member.promises if envelope.kind in PROMISES else member.sends).append(envelope)
@@ -130,7 +130,7 @@ class World:
         if isinstance(message, answers) and sender in node.progress and message.term == node.current_term:
             self.members[node.name].peer(sender).recently_active = True
         if isinstance(message, m.PreVote | m.Proposal):
-            # Neither changes a term: a PreVote only asks about the next term, and a Proposal comes from a client.
+            # Skip the term check: a PreVote only asks about the next term, and a Proposal comes from a client.
             self.rules.handlers[type(message)](step, sender, message)
         elif isinstance(message, m.OtherMessage):
             assert message.name == TRANSFER

@@ -101,7 +101,7 @@ class Acting(Screen[None]):
             self.menus().ask_for(name)
 
     def action_histories(self) -> None:
-        """Check the answers that clients got. If an answer is wrong, the user can open the debugger there."""
+        """Check the answers that clients got. If an answer is wrong, the user can open it in the debugger."""
         from raftlab.tui.histories import HistoriesScreen
 
         self.hold()

@@ -47,10 +47,10 @@ _CHINESE_KEYS: Final = {
 
 
 class _Harmless(LineFilter):
-    """Removes control characters from the output. They can come from a file that a label or a message quotes."""
+    """Removes control characters from the output. A label or a message might quote a file that has them."""
 
     def apply(self, segments: list[Segment], background: Color) -> list[Segment]:
-        """Return the segments without control characters. These characters have no width, so the layout stays."""
+        """Return the segments without control characters. These characters have no width, so nothing moves."""
         return [it if it.text.isprintable() else it._replace(text=_harmless(it.text)) for it in segments]
 
 
@@ -83,7 +83,7 @@ class RaftlabApp(App[None]):
     ]
 
     def __init__(self, first: Callable[[], Screen[None]], save: Callable[[], None] = lambda: None) -> None:
-        # Without this, NO_COLOR would only turn colours into greys.
+        # Without `ansi_color`, Textual would only turn the colours into greys when NO_COLOR is set.
         super().__init__(ansi_color="NO_COLOR" in os.environ)
         self._first, self._save = first, save
         self.failure: RaftlabError | None = None
@@ -97,8 +97,9 @@ class RaftlabApp(App[None]):
     def on_mount(self) -> None:
         if not self.is_headless:  # In a test, a signal must stop pytest, and not only this application.
             self._leave_on_signals()
-            gc.set_threshold(50_000)  # Each frame makes thousands of short-lived objects.
-            self.set_interval(_LOOK_S, self._leave_if_closed)  # Not every process gets SIGHUP.
+            # Collect garbage rarely, because each frame makes thousands of short-lived objects.
+            gc.set_threshold(50_000)
+            self.set_interval(_LOOK_S, self._leave_if_closed)  # A terminal can close without sending SIGHUP.
         self.app_resume_signal.subscribe(self, lambda _: self.screen.refresh(layout=True))
         self.push_screen(self._first())
 
@@ -136,7 +137,10 @@ class RaftlabApp(App[None]):
             os.kill(0, signal.SIGTSTP)  # Suspend the whole process group, such as `make` and raftlab.
 
     def _handle_exception(self, error: Exception) -> None:
-        """Exit after an exception. A TraceError or a ScenarioError goes into `failure`, and prints no traceback."""
+        """Exit after an exception.
+
+        Store a TraceError or a ScenarioError in `failure`, and print no traceback for it.
+        """
         if isinstance(error, TraceError | ScenarioError):
             self.failure = self.failure or error
             self.exit()
@@ -167,7 +171,7 @@ class RaftlabApp(App[None]):
             self.focused.replace(event.character, *self.focused.selection)
 
     def notify(self, message: str, **options: Any) -> None:
-        """Show a message as plain text. Textual would read brackets in a file's text as markup."""
+        """Show a message as plain text. By default, Textual would treat brackets in the message as markup."""
         super().notify(screen_text(message), **{**options, "markup": False})
 
     def get_line_filters(self) -> Sequence[LineFilter]:
@@ -206,7 +210,7 @@ class RaftlabApp(App[None]):
             self.pop_screen()
 
     def action_commands(self) -> None:
-        """Open a list in which the user can search for the action of any key."""
+        """Open a searchable list of the actions that have a key."""
         owners = (self.screen, self)
         found = [(owner, it) for owner in owners for it in bindings_of(owner) if it.tooltip or it.description]
 

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 class TitleLine(Cells):
     """Shows "raftlab", the title, the notes, and `alarm` in red. The text `right` is at the right edge.
 
-    `label` warns that a rule of Raft is changed. It comes before the title, so a long title can't hide it.
+    `label` warns that a rule of Raft is changed. The label comes first, so a long title can't hide it.
     """
 
     def __init__(self, *, id: str | None = None) -> None:

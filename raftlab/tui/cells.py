@@ -48,7 +48,7 @@ class Cells(Widget):
 
     @property
     def word_colours(self) -> words.Theme:
-        """The colours for text. Unlike `theme_colours`, they follow the high-contrast theme, too."""
+        """The colours for text. Unlike `theme_colours`, they also have a high-contrast version."""
         return words.THEMES.get(self.app.theme.removeprefix("raftlab-"), words.DARK)
 
     @property
@@ -64,7 +64,7 @@ class Cells(Widget):
 
     @property
     def ascii(self) -> bool:
-        """Whether the terminal can't show box lines and blocks."""
+        """Whether to draw with ASCII only, because the terminal can't show box lines and blocks."""
         return not self.app.console.encoding.startswith("utf")
 
     def on_mount(self) -> None:
@@ -152,7 +152,7 @@ def strip(row: Sequence[Cell]) -> Strip:
 def style(ink: str, ground: str, attributes: int) -> Style:
     """Return the Rich style for a cell with the text colour `ink` and the background `ground`.
 
-    Only reverse video can swap the terminal's default colours for text and background.
+    If the terminal's default text colour is the background, or the other way round, the style uses reverse video.
     """
     swapped = (ink == "ground" and ground != "ground") or ground in ("ink", "dim")
     if swapped:
@@ -166,7 +166,7 @@ def style(ink: str, ground: str, attributes: int) -> Style:
 
 @lru_cache(maxsize=4096)
 def _colour(name: str) -> Color:
-    """Return a Rich colour. Palette colours get a dummy RGB value, because Textual would otherwise replace them."""
+    """Return a Rich colour. A palette colour gets a dummy RGB value, or Textual would replace the colour."""
     if name.startswith("#"):
         return Color.parse(name)
     value = ColorTriplet(128, 128, 128)

@@ -1,6 +1,6 @@
 """The dialog for all lists. The user chooses with a digit, a click, or the arrows and enter. Letters filter the list.
 
-Some lists, such as the breakpoints, have `actions`. These are keys that edit or delete a row, for example.
+Some lists, such as the breakpoints, have `actions`. An action is a key that, for example, deletes a row.
 """
 
 from __future__ import annotations
@@ -125,7 +125,7 @@ class Chooser(Modal[str]):
         return found or [(Said(self._empty, "muted"),)]
 
     def _fits(self, least: int = 0) -> bool:
-        """Return whether all notes fit beside their options. With `least`, also accept that many free columns."""
+        """Return whether all notes fit beside their options. With `least`, that many free columns are enough."""
         beside = self._room() - 7 - max((cell_len(option.label) for option in self._all), default=0)
         return max((cell_len(option.note) for option in self._all), default=0) <= beside or 0 < least <= beside
 
@@ -136,7 +136,7 @@ class Chooser(Modal[str]):
         return max((len(wrap(option.note, self._width() - 2)) for option in self._all), default=0)
 
     def _foot(self) -> list[Line]:
-        """Return the note and the keys under the list. Short notes get empty lines, so the box keeps its height."""
+        """Return the note and the keys under the list. Pad a short note, so that the box keeps its height."""
         rows = self._note_rows()
         note = wrap(self._options[self._current].note, self._width() - 2) if self._options and rows else []
         if self._actions:
@@ -177,7 +177,7 @@ class Chooser(Modal[str]):
         height = max(1, min(max(1, len(self._all) + headings), self.app.size.height - 4 - foot_rows))
         pane.styles.width = foot_pane.styles.width = self._width()
         pane.styles.height, foot_pane.styles.height = height, foot_rows
-        # The label "3 more" can cover the first and last row. Keep the cursor and its heading away from them.
+        # The label "3 more" can cover the first and last row. Keep the cursor and its heading off these rows.
         row = self._places.index(self._current) if self._options else 0
         pane.top = max(0, min(max(pane.top, row - height + 2), row - min(2, height // 3)))
         pane.show_lines(lines)

@@ -77,7 +77,7 @@ class Columns(Modal[Result]):
 
 
 class CutScreen(Columns[tuple[AnyCommand, ...]]):
-    """Asks for the two sides of a partition. The key `o` limits the cut to messages from the left side to the right."""
+    """Asks for the two sides of a partition. With the key `o`, only messages from left to right are blocked."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         shown("o", "one_way", tr("one direction")),

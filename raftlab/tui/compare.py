@@ -149,7 +149,7 @@ class CompareScreen(Screen[None]):
 
 
 def _table(was: Course, would: Course) -> list[Line]:
-    """Return a table that compares the two runs. A value of the second run is bold if it differs."""
+    """Return a table that compares the two runs. Where they differ, the second run's value is bold."""
     rows = compared(was, would)
     width = max(cell_len(one) for _, one, _ in rows) + 4
     return [

@@ -1,4 +1,4 @@
-"""Reads growing files once a second. If the debugger is at the last event, it moves on to the newest event."""
+"""Checks once a second whether the files have grown. A debugger that was at the last event moves to the new end."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ LOOK_EVERY_S: Final = 1.0
 
 
 class Follow:
-    """Gives a debugger the new events of growing files. Log files are read in a thread, so the screen doesn't block."""
+    """Gives a debugger the new events of growing files. A thread reads the log files, so the screen doesn't freeze."""
 
     def __init__(self, screen: DebugScreen, following: Following) -> None:
         self._screen, self._following = screen, following

@@ -1,4 +1,4 @@
-"""A dialog that checks whether the answers to clients are linearizable. It reacts to keys during the check."""
+"""A dialog that checks whether the answers to clients are linearizable. The keyboard works during the check."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 STEPS: Final = 40_000
-"""The limit of search steps for each key of the store. It keeps the screen responsive. `raftlab run` allows more."""
+"""The search takes at most this many steps per key of the store, to stay fast. `raftlab run` allows more steps."""
 
 _EACH: Final = 512
 _SLICE_S: Final = 0.02
@@ -55,7 +55,7 @@ def inspect(timeline: Timeline, verdicts: list[Verdict]) -> Iterator[str]:
 
 
 class HistoriesScreen(Modal[int]):
-    """Shows the progress and the result. The enter key closes it with the position of the first wrong answer."""
+    """Shows the progress and the result. Enter closes the dialog and returns the first wrong answer's position."""
 
     BINDINGS: ClassVar[list[BindingType]] = [shown("enter", "take", tr("go to the event"))]
 

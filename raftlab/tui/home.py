@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from raftlab.tutor.course import Entry
 
 _WIDE: Final = 106
-"""The smallest width that shows a lesson's description beside the list. In a narrower window, it is below."""
+"""The smallest width that shows a lesson's description beside the list. Otherwise it is under the list."""
 _RAFT: Final = tr(
     "**Raft** lets several computers agree on the same data, even if some of them crash. You learn it "
     "here on a small cluster that you can break."
@@ -115,7 +115,8 @@ class HomeScreen(Screen[None]):
         if self._soon is not None:
             self._soon.stop()
         if wide and self._lessons:
-            self._soon = self.set_timer(0.12, self.show_cluster)  # The delay keeps scrolling fast.
+            # Draw the preview after a delay, so that it doesn't slow down scrolling.
+            self._soon = self.set_timer(0.12, self.show_cluster)
         self.call_after_refresh(self._show_lines)
         done = sum(self._progress.lesson(lesson.name).done for lesson in self._lessons)
         words = tr("{done} of {count} lessons done", done=done, count=len(self._lessons))
@@ -172,7 +173,7 @@ class HomeScreen(Screen[None]):
         from raftlab.session.lesson_controls import preview
 
         name = self._lessons[self._current].name
-        with suppress(RaftlabError):  # The user sees the error when they open the lesson.
+        with suppress(RaftlabError):  # Show no preview. The user sees the error when they open the lesson.
             show = preview(name, self._progress.lesson(name).at)
             if show.board is None:
                 self._cluster.show(Sheet(), show.players[0].scene())
@@ -188,7 +189,7 @@ class HomeScreen(Screen[None]):
         self.show_all()
 
     def action_digit(self, digit: int) -> None:
-        """Move the cursor to the lesson with the typed number. For example, the keys 1 and 2 choose lesson 12."""
+        """Move the cursor to the lesson with the typed number. For example, typing 1 and then 2 gives lesson 12."""
         both = 10 * self._typed + digit
         self._typed = both if both <= len(self._lessons) else digit
         if self._typed:

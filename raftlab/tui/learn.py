@@ -148,7 +148,7 @@ class LearnScreen(Acting):
         self.query_one("#lesson").set_class(self.beside, "beside")
         height, width = self.size.height - 2, TEXT_WIDTH if self.beside else self.size.width
         height -= 0 if self.beside else len(self._tables().rows)
-        most = height - LEAST_PICTURE - (len(self._pictures()) > 1)  # With two pictures, a title needs a row.
+        most = height - LEAST_PICTURE - (len(self._pictures()) > 1)  # Two pictures need a row for a title.
         if not self.beside and pane.height_of(step + reply, width) > most:
             step, reply = [line for line in step if line], [line for line in reply if line]
         before, needed = pane.height_of(step, width), pane.height_of(step + reply, width)
@@ -168,7 +168,7 @@ class LearnScreen(Acting):
         pane.show_lines(step + reply + way)
 
     def _tables(self) -> Sheet:
-        """Return the tables below the cluster. They stay when a long text takes the place of the picture."""
+        """Return the tables below the cluster. They stay visible even if a long text hides the picture."""
         return Sheet(rows=self.show.tables(headings=self.size.height >= 32))
 
     def _pictures(self) -> dict[str, str]:

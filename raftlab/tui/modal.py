@@ -25,7 +25,7 @@ Result = TypeVar("Result")
 class Window(ModalScreen[Result | None], Generic[Result]):
     """A dialog that can close only once. The escape key closes it with the result None.
 
-    A user can press a key twice before the dialog is gone. The second press must not close the screen below.
+    A fast user might press a key twice before the dialog is gone. The second press must not close the screen below.
     """
 
     BINDINGS: ClassVar[list[BindingType]] = [shown("escape", "close", tr_as("key", "close"), display="esc")]

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 FRAMES: Final = 15
 """Frames per second."""
 LONGEST_MS: Final = 200
-"""One tick advances an animation by at most this time. So nothing is skipped if the computer is briefly busy."""
+"""One tick advances an animation by at most this time. So the animation doesn't jump if the computer is busy."""
 STEPS_PER_S: Final = 6
 """How many events play in a second, if the trace has no times."""
 
@@ -79,7 +79,7 @@ class Playing(Clock):
         return tr("plays at 1/{factor} of the speed", factor=round(1 / speed))
 
     def advance(self, elapsed_us: int) -> None:
-        """Advance the session by `elapsed_us` of real time, multiplied by the session's speed."""
+        """Advance the session by `elapsed_us` times its speed. `elapsed_us` is the real time that has passed."""
         session = self._session
         if session.timeline.header.unit != "step":
             session.advance(elapsed_us)

@@ -30,7 +30,7 @@ class Prompt(Window[str]):
         value: The field starts with this text.
         hint: This text above the field explains what to type.
         check: This function can refuse a text with a RaftlabError. The dialog then shows the error and stays open.
-        following: This maps a word to the suggestions for the next word. The key "" has those for the first word.
+        following: This maps a word to the suggestions for the next word. The key "" is for the first word.
         empty: If true, an empty field gives the result "" instead of None.
         select: If true, `value` is selected, so typing replaces it.
     """
@@ -49,7 +49,7 @@ class Prompt(Window[str]):
 
     def compose(self) -> ComposeResult:
         suggester = Following(self._following) if self._following else None
-        # Make the field here, not in `__init__`. Textual can't make a filled field while the application closes.
+        # Make the field here. `__init__` can run while the app closes, and Textual can't make a filled field then.
         self._field = Input(self._value, id="prompt-input", compact=True, suggester=suggester)
         self._field.select_on_focus = self._select
         with Vertical(classes="foot"):
@@ -97,7 +97,7 @@ class Following(Suggester):
     async def get_suggestion(self, value: str) -> str | None:
         word = last_word(value)
         found = offers(value, self._following) if word else []
-        # The word must start with the typed text, because the field only adds the rest.
+        # A suggestion must start with the typed letters, because the field can only append to them.
         first = next((offered for offered in found if offered.startswith(word)), None)
         return None if first is None else value[: len(value) - len(word)] + first
 

@@ -69,7 +69,8 @@ class Guide(ProsePane):
         picture, meanings = self._player.scene().after, dict(_OWN_ENTRIES)
         cells = [cell for row in picture.rows for cell in row.log if cell.index in picture.columns]
         line = ""
-        for cell in sorted(cells, key=lambda it: -it.index):  # A narrow picture leaves out old entries.
+        # Explain the newest entries first, because a narrow picture leaves out old entries.
+        for cell in sorted(cells, key=lambda it: -it.index):
             if pattern := next((it for it in meanings if re.fullmatch(it, cell.text)), None):
                 meaning = meanings.pop(pattern).format(entry=cell.text)
                 longer = sentences(line or tr("etcd adds some entries by itself."), meaning)
@@ -117,7 +118,7 @@ class RealEtcdScreen(WatchScreen):
         self._was_playing = self.player.playing
 
     def on_screen_resume(self) -> None:
-        """Play again if the animation was playing before, because the real cluster kept running."""
+        """Continue playing if another screen interrupted the animation. The real cluster has kept running."""
         self.player.playing |= self._was_playing
 
     def on_mount(self) -> None:
@@ -143,7 +144,8 @@ class RealEtcdScreen(WatchScreen):
 
     def ask(self, question: Question) -> None:
         if isinstance(question, Writing):
-            question = Writing(question.value, self.give)  # etcd accepts requests during elections, too.
+            # Send the request even without a leader, because etcd accepts requests during an election.
+            question = Writing(question.value, self.give)
         else:
             self.action_end(-1)  # The dialog is about the cluster's current state, so show that state.
         if isinstance(question, Membership):

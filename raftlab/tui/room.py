@@ -109,7 +109,7 @@ class RoomScreen(Acting):
     def _options(self, panel: Panel, width: int, height: int) -> list[Line]:
         """Return the lines of the list, and scroll to the cursor.
 
-        In a low window, only the current option has a note.
+        With few rows, show only the current option's note.
         """
         lines: list[Line] = []
         cursor, heading, self._rows = self._cursors.get(panel.id, 0), "", {}
@@ -186,7 +186,7 @@ class RoomScreen(Acting):
         self.room.take(button)
         self._words.top = 0
         self.update_views()
-        self.call_after_refresh(self.update_views)  # the list can scroll only when it has its new height
+        self.call_after_refresh(self.update_views)  # Draw again, because scrolling needs the list's new height.
 
     # -- acting -------------------------------------------------------------------------------------------------------
 

@@ -19,7 +19,7 @@ LEAST_TABLE: Final = 7
 
 
 class SheetView(Cells):
-    """Shows a picture and a table. If only one fits, a table with a cursor wins. Otherwise the picture wins."""
+    """Shows a picture and a table. If only one fits, shows the picture, unless the table has a cursor."""
 
     _sheet = Sheet()
     _scene: Scene | None = None

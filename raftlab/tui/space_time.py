@@ -37,7 +37,7 @@ _SENTENCE: Final = 34
 """A lane is _NARROWEST to _WIDEST columns wide. The sentences beside the lanes need _SENTENCE columns."""
 
 _SPARE_ROWS: Final = 6
-"""The layout has this many extra rows above and below, so most steps can reuse it."""
+"""The layout has this many extra rows above and below, so it can usually be reused for the next event."""
 
 
 class SpaceTime(Cells):
@@ -110,7 +110,7 @@ class SpaceTime(Cells):
             self._words = {}
         self._rows = self._window.rows(position)
         self._arrows = self._window.arrows(position)
-        # A hidden row appears while it has the current event. This must not change which row is at the top.
+        # A hidden row is shown while it contains the current event. The same row must still stay at the top.
         self.top = next((place for place, row in enumerate(self._rows) if row.moment.first >= first), 0)
         here = _row_at(self._rows, position)
         stays = self._rows[self.top].moment.first == first and self.top <= here < self.top + self._height
@@ -137,7 +137,7 @@ class SpaceTime(Cells):
         self._window = None
         try:
             self._look()
-        except TraceError:  # The file has changed on disk. The screen reports this at the next event.
+        except TraceError:  # The file has changed on disk. The screen says so when the user next moves.
             self._rows, self._arrows = [], []
         super().begin_anew()
 

@@ -58,7 +58,7 @@ _LINES: Final = {
 }  # fmt: skip
 
 _WHOLE: Final = 14
-"""A label up to this width can cover the line of the next node, so that it doesn't have to be cut."""
+"""A label up to this width is allowed to cover the next node's line, so that the label isn't cut."""
 
 _STRONG: Final = (Relation.HERE, Relation.CAUSE, Relation.CONSEQUENCE)
 
@@ -209,7 +209,7 @@ class Diagram:
     def paint_arrows(self) -> None:
         """Draw the arrows with braille dots.
 
-        If two arrows cross a cell, it gets all dots and the later arrow's colour.
+        A cell with two arrows gets all dots, in the later arrow's colour.
         """
         cells: dict[tuple[int, int], tuple[int, str]] = {}
         signs: list[tuple[int, int, str, str]] = []
@@ -238,7 +238,7 @@ class Diagram:
                 )
 
     def can_be_seen(self, arrow: Arrow) -> bool:
-        """Return whether an arrow can cross the visible rows."""
+        """Return whether an arrow might cross the visible rows."""
         rows, seen = self.rows, self.visible
         if not seen:
             return False
@@ -345,7 +345,7 @@ class Diagram:
         return at, room
 
     def new_term(self, place: int) -> int | None:
-        """Return the term of the row's node, if the term has just changed and fits. Otherwise return None."""
+        """Return the term of the row's node if it has just changed and there is room to draw it, or else None."""
         row = self.rows[place]
         name = str(row.moment.lane)
         term = row.states.get(name, ABSENT).term
@@ -382,7 +382,7 @@ class Diagram:
         for x, row, label in self.losses:
             if row not in self.visible:
                 continue
-            # Draw the ✕ again, because a label can have covered it.
+            # Draw the ✕ again, because a label might have covered it.
             self.canvas.text(x, self.y(row), "✕", self.theme.bad_text, "", BOLD | self.faint(row > self.now_row))
             letters = [cell[0] for cell in self.canvas.rows[self.y(row)]]
             free = next((at for at in range(x + 1, len(letters)) if not is_line(letters[at])), len(letters))

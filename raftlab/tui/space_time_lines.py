@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 _BRAILLE: Final = (0x01, 0x02, 0x04, 0x40), (0x08, 0x10, 0x20, 0x80)
 """The bit for each dot of a braille character, as `_BRAILLE[column][row]`."""
 _LOST_AT: Final = (0.62, 0.5, 0.75, 0.38, 0.87, 0.25)
-"""Where the arrow of a lost message can end, as fractions of its length. The first place without text is used."""
+"""Where the arrow of a lost message can end, as fractions of its length. The first free place is chosen."""
 
 
 class Way(Struct, frozen=True):

@@ -35,7 +35,7 @@ def debug_traces(opened: Opened, paths: Sequence[str], following: Following | No
 
 
 def debug_screen(opened: Opened, paths: Sequence[str], following: Following | None = None) -> DebugScreen:
-    """Return the debugger's screen for a trace. Pass `following` if the trace still grows."""
+    """Return the debugger's screen for a trace. Pass `following` if the trace is still growing."""
     from raftlab.session.notes import Notes
     from raftlab.tui.debug import DebugScreen
 
@@ -84,7 +84,8 @@ def home_screen() -> None:
     from raftlab.tui.home import HomeScreen
 
     require_size("raftlab")
-    screen = HomeScreen()  # This reports a mistake in a teacher's course before the app starts.
+    # Make the screen now, so that a mistake in a teacher's course is reported before the app starts.
+    screen = HomeScreen()
     _run(lambda: screen)
 
 

@@ -131,7 +131,7 @@ def _field_line(head: str, old: str, new: str) -> Line:
 
 
 def cluster_lines(old: Cluster, new: Cluster) -> list[Line]:
-    """Return the differences in nodes, links and messages in flight."""
+    """Return lines with the differences in the nodes, the links and the messages that are on their way."""
     found: list[Line] = []
     for name, node in new.nodes.items():
         found += node_lines(old.nodes.get(name), node)

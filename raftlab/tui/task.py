@@ -49,7 +49,7 @@ def _last_words(play: LessonPlay) -> str:
     """Return the text at the end of a lesson. It names the next lesson, if there is one."""
     if play.lesson.exam:
         return tr("**The exam is done.** `e` writes a report for your teacher, and `enter` closes the exam.")
-    with suppress(LessonError):  # The learner sees this error after pressing enter.
+    with suppress(LessonError):  # If the next lesson is broken, the learner sees the error on opening it.
         if following := lesson_after(play.lesson.name):
             return tr(
                 "**This lesson is done.** `enter` opens lesson {number}: {title}",
@@ -60,7 +60,7 @@ def _last_words(play: LessonPlay) -> str:
 
 
 def _answers(controls: LessonControls) -> list[Line]:
-    """Return the options, or the field for a number. When the right option is known, mark it."""
+    """Return the options, or the field for a number. Mark the right option if the lesson has revealed it."""
     play = controls.play
     if play.asks_number:
         return [(), *(row for line in play.form(controls.typed) for row in prose(line) or [()])]

@@ -1,4 +1,4 @@
-"""Checks that there is a terminal and that it is large enough, before the app starts."""
+"""Before the app starts, this module checks that there is a terminal and that it is large enough."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ def require_size(command: str) -> None:
 def accept_every_byte() -> None:
     """Let Textual read bytes that aren't UTF-8 as "�". Old terminals send such bytes for a click beyond column 95.
 
-    Textual has no setting for this, so its keyboard thread gets another decoder.
+    Textual has no setting for invalid bytes, so this function replaces the decoder of its keyboard thread.
     """
     with suppress(ImportError):  # Windows has no such thread
         from textual.drivers import linux_driver

@@ -1,4 +1,4 @@
-"""Describe corrected clocks. Readers must know that raftlab shows other times than the log files."""
+"""Describe corrected clocks. Readers must know that the times in raftlab differ from those in the log files."""
 
 from __future__ import annotations
 

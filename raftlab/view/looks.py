@@ -16,9 +16,9 @@ if TYPE_CHECKING:
 
 
 class Look(Enum):
-    """A look is the role or status that a screen shows for a node. `Role` and `Status` use the same names.
+    """A look is the role or status that a screen shows for a node.
 
-    Members share their names with `Role` and `Status`.
+    Each `Role` or `Status` that has a look shares its name with that look.
     """
 
     LEADER = "leader"
@@ -92,12 +92,12 @@ def _has_vote(cluster: Cluster, node: Node) -> bool:
     config = node.config
     if config is UNKNOWN or node.name in (*config.voters, *config.outgoing):
         return True
-    # An imported configuration can use other names than the nodes do. Then assume that the node is a voter.
+    # In an imported trace, the names in a configuration might not match the nodes. If so, assume that the node votes.
     return bool(config.voters) and not any(name in cluster.nodes for name in config.voters)
 
 
 def _learners(cluster: Cluster) -> tuple[str, ...]:
-    """Return the leader's learners. A new node can be a learner before its own log has this configuration."""
+    """Return the learners in the leader's configuration. A new learner might not have this configuration yet."""
     leader = cluster.leader()
     return () if leader is None or leader.config is UNKNOWN else leader.config.learners
 

@@ -42,7 +42,7 @@ def blocks(text: str) -> list[Block]:
 def spans(line: str) -> Iterator[tuple[Literal["", "strong", "code", "em"], str]]:
     """Yield the style and the text of each part of a line, without the Markdown marks."""
     for place, part in enumerate(_MARKS.split(line)):
-        if place % 2 == 0:  # This part lies between two marked parts. A mark that isn't closed stays in it.
+        if place % 2 == 0:  # This part is plain text. It includes any mark that isn't closed.
             if part:
                 yield "", part
         elif len(part) > 4 and part[:2] == part[-2:] == "**":

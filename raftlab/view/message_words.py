@@ -53,7 +53,7 @@ def message_label(message: m.Message | None) -> str:
     return "?" if message is None else _LABELS[type(message)](message)
 
 
-@lru_cache  # The same message is described when it is sent and when it is received.
+@lru_cache  # The cache helps, because each message is described when it is sent and again when it is received.
 def message_parts(message: m.Message | None) -> tuple[str, str]:
     """Return what a message is and what it says: ("AppendEntries", "store entry 7 after entry 6 of term 2").
 
@@ -81,7 +81,8 @@ def entry_words(entry: Entry) -> str:
         return code(entry.text) if entry.text and not entry.text.endswith(" bytes") else entry_text(entry)
     config = Config.parse(entry.text)
     if not config.voters:
-        return tr("configuration {text}", text=entry.text).rstrip()  # An imported trace has its own format.
+        # An imported entry describes its configuration only as text.
+        return tr("configuration {text}", text=entry.text).rstrip()
     if config.outgoing:
         return tr("joint configuration ({config})", config=config_text(config))
     return tr("configuration ({config})", config=config_text(config))
@@ -157,7 +158,7 @@ def _append_answer(message: m.AppendEntriesReply) -> str:
             if matched and matched is not UNKNOWN
             else tr_as("message", "ok")
         )
-    # A follower also refuses a message with an old term. Only a conflict index proves that its log is the reason.
+    # A follower also refuses a message with an old term. So blame its log only if there is a conflict index.
     rejected, conflict = message.rejected_index, message.conflict_index
     if rejected and rejected is not UNKNOWN and conflict and conflict is not UNKNOWN:
         return tr("no, entry {index} is missing or different in my log", index=rejected)
@@ -219,7 +220,7 @@ def _vote_answer(message: m.RequestVoteReply) -> str:
 
 
 def _vote_parts(message: m.RequestVote | m.PreVote) -> tuple[str, str]:
-    # A PreVote is about the next term, but some systems log the current term. So the name shows no term.
+    # A PreVote is about the next term, but some systems log the current term. So show no term for a PreVote.
     name = (
         by_term(message.term, tr("RequestVote for term {term}"), "RequestVote")
         if isinstance(message, m.RequestVote)

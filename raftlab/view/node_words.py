@@ -35,7 +35,7 @@ def node_facts(node: Node, now_us: int | None = None) -> Facts:
     """Return a label and a text for each known field. If `now_us` is given, timers show the time that is left."""
     told = {
         "id": node.id if node.id is not None else UNKNOWN,
-        # A real node has the status CRASHED after a clean stop, too.
+        # Don't say "crashed", because a real node also has the status CRASHED after a clean stop.
         tr_as("field", "status"): node.status
         if node.status is UNKNOWN
         else tr_as("field", "down")

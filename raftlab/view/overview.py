@@ -1,7 +1,7 @@
 """The overview has the leaders, the faults and the key events of a whole run.
 
-`extend` adds some events at a time. It reads each event once and needs no `Cluster`. So a million events take only
-seconds, and the screen can react to keys in between.
+`extend` adds events in small batches. It reads each event once and needs no `Cluster`. So a million events take only
+seconds, and the screen can react to keys between the batches.
 
 If several nodes lead at the same time, the overview shows the leader of the highest term.
 """

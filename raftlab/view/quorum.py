@@ -25,8 +25,8 @@ def configuration(cluster: Cluster, side: Collection[str] = ()) -> Config:
     """Return the configuration to show for the cluster, or for the nodes on one side of a partition.
 
     During a membership change, nodes have different configurations. Use the leader's configuration. Without a leader,
-    use the running node with the most up-to-date log, because it can win the next election. If that node has missed a
-    committed change and no `side` is given, use the committed configuration.
+    use the configuration of the running node with the most up-to-date log. That node can win the next election.
+    If that node has missed a committed change and no `side` is given, use the committed configuration.
     """
     nodes = [node for name, node in cluster.nodes.items() if name in side or not side]
     for node in sorted(nodes, key=_authority, reverse=True):
@@ -36,7 +36,7 @@ def configuration(cluster: Cluster, side: Collection[str] = ()) -> Config:
 
 
 def missed_configuration(cluster: Cluster, node: Node) -> Config | None:
-    """Return the newest committed configuration that another node uses and this node's log lacks, or None."""
+    """Return the newest committed configuration that is missing in this node's log but in use elsewhere, or None."""
     newest, found = node.log.last_index, None
     if newest is UNKNOWN:
         return None

@@ -135,7 +135,7 @@ class Acting:
             is_paused = any(node.status is PAUSED for node in self.cluster().nodes.values())
             yield "z", tr("Let a node run again") if is_paused else tr("Pause a node"), Menus.pause
         actions = [name for name, action in ACTIONS.items() if self.offers(action.word)]
-        # Lesson texts name the keys of the terminal app. So, as in that app, `m` opens all actions without a key.
+        # Lesson texts name the keys of the terminal app. As in that app, `m` lists the actions that have no key.
         others = [it for it in actions if it not in _KEYS or not self.has_own_keys()]
         for name in actions:
             if name not in others or len(others) == 1:

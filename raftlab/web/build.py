@@ -118,7 +118,8 @@ def _write_python(parts: Path, library: Path) -> None:
     for package in (_HERE.parent, Path(yaml.__file__).parent):
         skipped = shutil.ignore_patterns("__pycache__", "*.so", "*.pyd", *_LEFT_OUT)
         shutil.copytree(package, library / package.name, ignore=skipped)
-    for path in list((library / "raftlab" / "lab").iterdir()):  # A browser can't start etcd.
+    # Leave out the code for a real etcd, because a browser can't start etcd.
+    for path in list((library / "raftlab" / "lab").iterdir()):
         if not path.name.startswith(("__init__", "config_", "etcd_settings")):
             shutil.rmtree(path) if path.is_dir() else path.unlink()
     shutil.copytree(parts / "lessons", library / "lessons")
@@ -126,7 +127,7 @@ def _write_python(parts: Path, library: Path) -> None:
     subprocess.run([_node(), _HERE / "packing.mjs", parts, library, _CACHE / PYODIDE[1][:12]], check=True)
     for name in ("pyodide.asm.wasm", "python_stdlib.zip", "pyodide-lock.json"):
         (parts / name).unlink()
-    # We compress these files, because many web hosts don't. We avoid ".gz", because some hosts unpack such files.
+    # We compress these files, because many web hosts don't. Their names avoid ".gz", or some hosts would unpack them.
     msgspec = next(library.glob("msgspec/*.so"))
     for name, code in (("python.bin", pyodide["pyodide.asm.wasm"]), ("msgspec.bin", msgspec.read_bytes())):
         (parts / name).write_bytes(gzip.compress(code, 6, mtime=0))
@@ -134,7 +135,8 @@ def _write_python(parts: Path, library: Path) -> None:
     files = {"lock": lock, "later": later, "msgspecPath": f"/library/msgspec/{msgspec.name}"}
     (parts / "files.json").write_text(json.dumps(files))
     (parts / "pyodide.asm.mjs").rename(parts / "runtime.js")
-    (parts / "pyodide.mjs").rename(parts / "pyodide.js")  # some web hosts don't know the type of .mjs
+    # Use ".js", because some web hosts send the wrong content type for ".mjs".
+    (parts / "pyodide.mjs").rename(parts / "pyodide.js")
 
 
 def _node() -> str:

@@ -64,7 +64,8 @@ class Host:
                 self._go("#/debug", paths)
             case {"key": key}:
                 self.page.press(key)
-            case {"action": name, "with": values} if name in self._actions:  # The button can be gone by now.
+            # The button might have disappeared since the click.
+            case {"action": name, "with": values} if name in self._actions:
                 self._actions[name](*values)
 
     def _open(self, address: Address) -> Page:
@@ -107,7 +108,8 @@ class Host:
     def _plain(self, element: Element | str) -> Any:
         """Convert an element into lists for JSON. Replace each function with a name, and store it in `_actions`.
 
-        The name comes from the element's id or label. So a late click can't call the function of a different button.
+        The name comes from the element's id or label. So a click on an outdated page can't call another button's
+        function.
         """
         if isinstance(element, str):
             return element

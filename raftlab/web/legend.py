@@ -8,7 +8,7 @@ from raftlab.web.prose import inline
 
 
 def legend() -> Element:
-    """Return a button and the legend that it opens. The browser opens and closes the legend without our help."""
+    """Return a button and the legend that it opens. The browser opens and closes the legend without calling Python."""
     signs = (
         tr("A **circle** is a node. A leader has a crown. A dashed circle without a crown isn't a voter."),
         tr("An **empty crown** marks an old leader. It doesn't know about the higher term yet."),

@@ -88,12 +88,12 @@ def write_packs(booted: Iterable[str]) -> None:
 def _needed(sources: dict[str, bytes]) -> dict[str, str]:
     """Map each module that raftlab uses to the name of its pack."""
     sys.path.insert(0, str(_LIBRARY))
-    tried: list[str] = []  # A module needs its pack even if its import fails.
+    tried: list[str] = []  # Record each attempt to import, because a module needs a pack even if its import fails here.
     sys.addaudithook(lambda event, values: tried.append(values[0]) if event == "import" else None)
     host = import_module("raftlab.web.host").Host()
     for message in ('{"open": ""}', '{"tick": 10000}'):
         host.hear(message)
-    import_module("struct")  # gettext needs it to read a catalog
+    import_module("struct")  # gettext needs this module to read translations.
     start = dict.fromkeys([*sys.modules, *tried], "start")
     ours = [name for name in sources if name.startswith("raftlab/")]
     imported = re.findall(r"(?m)^ *(?:from|import) (\w[\w.]*)", b"".join(sources[name] for name in ours).decode())

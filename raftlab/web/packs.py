@@ -1,4 +1,4 @@
-"""Imports modules in the browser. A pack is a file with many modules, and it loads when one of them is needed.
+"""Imports modules in the browser. A pack is a file with many modules, and it is loaded when one of them is needed.
 
 `packing.py` writes the packs. This module runs before raftlab is loaded, so it can't import from raftlab.
 """

@@ -14,7 +14,7 @@ _PREFIX: Final = "progress "
 
 
 class BrowserProgress(Progress):
-    """Stores each lesson's progress under its own key. Saving merges with the stored data, so two tabs lose nothing."""
+    """Stores each lesson's progress under its own key. A save keeps what another browser tab has stored."""
 
     def __init__(self, browser: Browser) -> None:
         super().__init__()
@@ -27,7 +27,7 @@ class BrowserProgress(Progress):
             name, change = self._unsaved.pop(0)
             record = self.lesson(name)
             record.add(self._stored(name))
-            change(record)  # Apply the change again, because another tab can have stored another step.
+            change(record)  # Apply the change again, because another tab might have stored a different step.
             self._browser.storage[_PREFIX + name] = write_records({name: record}).decode()
 
     def _stored(self, name: str) -> LessonRecord:

@@ -1,4 +1,4 @@
-"""Records how the main pages start. `static/recording.js` plays these recordings while Python loads."""
+"""Records the first moments of each main page. `static/recording.js` plays these recordings while Python loads."""
 
 from __future__ import annotations
 

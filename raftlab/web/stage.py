@@ -32,7 +32,7 @@ _STATES: Final = {
     "last-leader": tr("{name} is the last known leader."),
     "old": tr("{name} is an old leader."),
     "learner": tr("{name} has no vote."),
-    "crashed": tr("{name} is down."),  # A real node has this status after a clean stop, too.
+    "crashed": tr("{name} is down."),  # Say "down", because a real node also has this status after a clean stop.
     "paused": tr("{name} is paused."),
     "new": tr("{name} has not started."),
 }
@@ -71,7 +71,7 @@ class Stage:
         self._browser, self._fits = browser, fits
         self.is_still = False  # If true, `fits` reserves no room for things that appear later.
         self.is_wide = False  # If true, even a phone gets the wide picture.
-        self.zooms = False  # If true, a wide picture is zoomed in while all logs are empty.
+        self.zooms = False  # If true, a wide picture is enlarged while all logs are empty.
         self.was_crowded = False  # This stays true once it is set, so the rows don't jump up and down.
         self._drawings: dict[tuple[bool, bool | Places], Drawing] = {}
 
@@ -128,7 +128,7 @@ def is_crowded(shown: Picture) -> bool:
 
 
 def calm(scene: Scene) -> Scene:
-    """Return the scene for a reader who prefers reduced motion. A message stays halfway until it arrives."""
+    """Return the scene for a reader who prefers reduced motion. A message doesn't move: it is drawn halfway."""
     shown = scene.after if scene.change >= 0.5 else scene.before
     flying = tuple(replace(it, progress=0.5) for it in scene.flying)
     return replace(scene, before=shown, after=shown, change=1.0, flying=flying)

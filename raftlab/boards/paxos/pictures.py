@@ -41,7 +41,7 @@ def picture(paxos: Paxos) -> Picture:
 def _row(paxos: Paxos, node: Node) -> Row:
     log = tuple(Cell(1, *it, "committed" if it.value in paxos.chosen else "waiting") for it in node.history[-1:])
     proposers = [it for it in paxos.nodes if it.wants]
-    # A single proposer is always drawn like a candidate, so the learner sees its cut links at once.
+    # If there is only one proposer, it looks like a candidate from the start. That makes its cut links visible.
     forward = [it.name for it in proposers if it.round or (it.is_up and len(proposers) == 1)]
     is_cut = any(paxos.is_cut(it, node.name) for it in forward)
     role, status = "candidate" if node.name in forward else "follower", "up" if node.is_up else "crashed"
@@ -58,7 +58,7 @@ def _in_words(node: Node) -> str:
 
 
 def notes(paxos: Paxos) -> Rows:
-    """Return a table row with the values that the proposers want, and with the cut links."""
+    """Return a table row that lists the cut links and the value that each proposer wants."""
     wishes = [Box(tr("{name} wants {wants}.", name=it.name, wants=it.wants), "muted") for it in paxos.nodes if it.wants]
     return ((*wishes, Box(_cut_links(paxos), "bad")),)
 

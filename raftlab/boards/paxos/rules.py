@@ -32,7 +32,7 @@ class Round(Struct, frozen=True):
 class Node(Struct, frozen=True):
     """One node. A node that `wants` a value can be a proposer. In a crash, the node forgets only its `round`.
 
-    A real node stores only the last value in `history`. raftlab keeps all values, to find out which were ever chosen.
+    A real node stores only its last accepted value. `history` keeps all of them, to find out which were ever chosen.
     """
 
     name: str
@@ -89,7 +89,7 @@ class Paxos(Struct, frozen=True):
         return [self.node(name), *others]
 
     def highest(self, name: str) -> Accepted | None:
-        """Return the accepted value with the highest ballot among the nodes that the proposer reaches, or None."""
+        """Look at the nodes that the proposer reaches. Return their accepted value with the highest ballot, or None."""
         return max((it.accepted for it in self.reached(name) if it.accepted), default=None)
 
     def prepare(self, name: str) -> Paxos:

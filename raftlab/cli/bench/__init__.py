@@ -1,4 +1,4 @@
-"""`raftlab bench`: measure speed on this machine, and print the parameters to repeat each result."""
+"""`raftlab bench`: measure speed on this machine, and print the parameters of each measurement."""
 
 from __future__ import annotations
 

@@ -39,7 +39,7 @@ def measure() -> Iterator[Figure]:
 def _run(question: Question, jobs: int) -> dict[str, float]:
     gc.collect()
     thresholds = gc.get_threshold()
-    gc.set_threshold(1_000_000)  # `raftlab explore` uses the same setting.
+    gc.set_threshold(1_000_000)  # Collect garbage as rarely as `raftlab explore` does.
     with workers(jobs - 1) as others:
         search = SharedSearch(question.search(), question, others)
         begin_s, begin_cpu_s = time.perf_counter(), time.process_time()

@@ -27,7 +27,7 @@ _NEVER = "a text that no sentence has"
 _SCREEN = (140, 45)
 _PRESSES = 60
 _SEARCHED = 1_000_000
-"""A measured search reads at most this many events. More events would give the same rate."""
+"""A measured search reads at most this many events. A longer search would give the same rate."""
 
 
 def measure(path: str, size: str) -> dict[str, float]:
@@ -89,7 +89,7 @@ def _step_ms(timeline: Timeline) -> float:
 
 
 def _text_searches(timeline: Timeline) -> dict[str, float]:
-    """Measure events per second in two searches for texts that the trace doesn't have."""
+    """Search for two texts that aren't in the trace. Return how many events per second each search reads."""
     from raftlab.view.describe import describe
 
     sentences = timeline.sentences(describe)
@@ -100,7 +100,7 @@ def _text_searches(timeline: Timeline) -> dict[str, float]:
 
 
 def _predicate_searches(timeline: Timeline) -> dict[str, float]:
-    """Measure events per second in three searches for conditions that are never true."""
+    """Search for three conditions that are never true. Return how many events per second each search reads."""
     about_state = QueryMatcher(Query("n2.term > 99"), rising=True)
     return {
         "predicate_search_events_per_s": _rate(timeline, about_state),

@@ -78,7 +78,7 @@ def wait_until_kept(page: Page) -> None:
 def _visit(page: Page, address: str) -> float:
     """Open a page, and return the milliseconds until Python first answers there."""
     page.goto("about:blank")
-    page.wait_for_timeout(2000)  # Let the browser finish its own start, or the last visit.
+    page.wait_for_timeout(2000)  # The browser might still be busy with its start or with the previous visit.
     page.goto(address)
     return float(page.evaluate(_MARK, "live"))
 

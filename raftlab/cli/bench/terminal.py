@@ -1,4 +1,4 @@
-"""Measure the terminal app's CPU use when nothing moves, and when a cluster plays."""
+"""Measure the terminal app's CPU use, both while it is idle and while it animates a cluster."""
 
 from __future__ import annotations
 

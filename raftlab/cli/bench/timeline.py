@@ -50,7 +50,7 @@ def _measured(path: Path, size: str, name: str, events: int) -> list[Figure]:
 
 
 def _first_screen(path: Path) -> list[Figure]:
-    """Measure how soon the debugger shows its first screen. The best try counts, because other programs add delay."""
+    """Measure how soon the debugger shows its first screen. Use the fastest try, as other programs add delay."""
     if sys.platform == "win32":
         return []
     from raftlab.cli.bench.terminal import first_screen_s

@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 LONGEST: Final = 300_000
-"""A trace with more events than this gets no diagnosis, which would block the screen for over half a second."""
+"""A trace with more events than this isn't diagnosed, because that would block the screen for over half a second."""
 PARTS: Final = {
     "roles": tr("roles"), "terms": tr("terms"), "votes": tr("votes"), "leaders": tr("leaders"),
     "entries": tr("entries"), "commits": tr("commits"), "messages": tr("messages"), "timers": tr("timers"),
@@ -123,7 +123,7 @@ def node(view: View) -> list[Line]:
 
 
 def diff(view: View) -> list[Line]:
-    """Return lines with the changes of the current event. If another event is marked, compare with that event."""
+    """Return lines that say what the current event changed. If another event is marked, compare the two states."""
     timeline, position, mark = view.timeline, view.position, view.workbench.mark
     if mark is not None and mark != position:
         first, last = sorted((mark, position))

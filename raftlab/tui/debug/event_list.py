@@ -1,6 +1,6 @@
 """The debugger's list of events. A vertical bar marks each cause of the current event.
 
-The list reads only the visible events, so even a million events open at once.
+The list reads only the visible events, so even a trace with a million events opens immediately.
 """
 
 from __future__ import annotations
@@ -98,7 +98,7 @@ class EventList(Cells):
         return canvas
 
     def _row(self, canvas: Canvas, y: int, view: View, position: int, before: str) -> str:
-        """Draw an event, and return its time label. Skip the label if it equals `before`, except in the current row."""
+        """Draw an event, and return its time label. Don't repeat the label `before`, except in the current row."""
         palette, is_chosen = self.palette, position == view.position
         try:
             event = view.timeline.event(position)

@@ -65,7 +65,7 @@ SHOW_AFTER: Final = 20
 DIAGNOSE_AT_ONCE: Final = 20_000
 """If a trace has more events than this, the screen is drawn first, and the diagnosis comes later."""
 LOAD_AFTER_S: Final = 0.25
-"""The delay before the rest of a large trace loads. It lets the screen show the first events."""
+"""The rest of a large trace starts loading after this delay, so that the screen can first show some events."""
 
 
 class DebugScreen(Screen[None]):
@@ -194,7 +194,7 @@ class DebugScreen(Screen[None]):
             self.call_after_refresh(self.set_timer, LOAD_AFTER_S, later)
 
     def take(self, opened: Opened) -> None:
-        """Switch to `opened`, which has the new content of files that have grown."""
+        """Switch to `opened` after the files have grown. It includes their new lines."""
         self._opened = opened
         self.seen = len(opened.timeline)
         self._is_settled = False
@@ -216,7 +216,7 @@ class DebugScreen(Screen[None]):
 
     @property
     def tabs(self) -> tuple[str, ...]:
-        """The names of the visible tabs. An empty tab is hidden until the user asks for it."""
+        """The names of the visible tabs. An empty tab is hidden until the user opens it."""
         workbench = self.workbench
         full = {
             "diagnosis": self._diagnosis is not None, "breaks": bool(workbench.breakpoints.all),
@@ -246,12 +246,12 @@ class DebugScreen(Screen[None]):
 
     @contextmanager
     def staying(self) -> Iterator[None]:
-        """If the trace file has changed on disk, catch the TraceError. Show its message, and stay at the event."""
+        """If the trace file has changed on disk, catch the TraceError. Show its message, and keep the position."""
         try:
             yield
         except TraceError as error:
             self.session.playing = False
-            self.session.lane.position = self._shown  # `seek` would read the file again.
+            self.session.lane.position = self._shown  # Don't call `seek`: it would read the changed file.
             self.say(error.message)
 
     def _show_views(self) -> None:
@@ -289,7 +289,7 @@ class DebugScreen(Screen[None]):
             if self._opened is not None and 0 < len(timeline) <= LONGEST:
                 self._diagnose_soon(self._opened)
                 if timeline.header.source == LIVE_ETCD and self._follow is None and self.session.position <= 0:
-                    # Skip the start of the nodes, and go to the user's first command.
+                    # Skip the events in which the nodes start, and go to the user's first command.
                     self.session.seek(min(timeline.postings("CommandGiven"), default=self.session.position))
             elif self._opened is not None and len(timeline) > LONGEST and not self._said:
                 self._said = tr("Too many events for a diagnosis here. Use `raftlab diagnose`.")
@@ -493,7 +493,7 @@ class DebugScreen(Screen[None]):
         position = self.session.position
         found = self.scan.jump(kind, position, way)
         if kind == "broken" and self._opened is not None:
-            # In imported files, a broken rule has no event of its own. So the scan doesn't find it.
+            # In imported files, a broken rule has no event of its own. So the scan of events misses the rule.
             beside = [it.position for it in self._opened.broken if (it.position - position) * way > 0]
             near = [*beside, *([found] if found is not None else [])]
             found = min(near, key=lambda place: abs(place - position), default=None)
@@ -581,7 +581,7 @@ class DebugScreen(Screen[None]):
             self.bring("node")
 
     def action_follow(self) -> None:
-        """Let the tab "node" show the node of the current event again, instead of a fixed node."""
+        """Stop showing a fixed node in the tab "node". Show the node of the current event instead."""
         self._node = None
         self.update_views()
 

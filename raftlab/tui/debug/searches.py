@@ -1,4 +1,4 @@
-"""Finds an event by a text, a condition, a number, a time, a breakpoint or a watched value.
+"""Searches for events. The user can give a text, a condition, a number, a time, a breakpoint or a watched value.
 
 A search runs in short pieces, so the screen still reacts to keys.
 """
@@ -29,7 +29,7 @@ NOT_FOUND: Final = {
     "conflict": (tr("There is no earlier conflict."), tr("There is no later conflict.")),
     "broken": (tr("There is no earlier broken rule."), tr("There is no later broken rule.")),
 }
-"""The two messages for a jump that finds no event of its kind: first for backward, then for forward."""
+"""Each kind of event has two "not found" messages. The first is for a backward jump, the second for a forward jump."""
 
 
 class Searches:

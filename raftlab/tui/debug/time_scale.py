@@ -72,7 +72,7 @@ class TimeScale(Cells):
         self._signs(canvas, view, view.workbench.break_times(), "●", palette.gold)
         self._signs(canvas, view, (note.at_us for note in view.workbench.notes), "✎", palette.gold)
         last = (it for it, where in view.down if isinstance(it, NodeCrashed) and where.stop == len(view.timeline))
-        # `_faults` has all other crashes.
+        # Add the crashes of nodes that stay down until the end. `_faults` has all other crashes.
         crashes = {self._x(view, it.at_us): SIGNS["crash"] for it in last}
         for x, sign in (crashes | self._faults(view)).items():
             canvas.text(x, 0, sign, palette.bad, style=BOLD)

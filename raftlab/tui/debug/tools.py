@@ -242,7 +242,7 @@ class Watches:
 
 
 def watch_options(view: View) -> list[Option]:
-    """Return a row for each watched value, with the event that changed the value last."""
+    """Return a row for each watched value. The row names the most recent event that changed the value."""
     timeline, position, found = view.timeline, view.position, []
     before = timeline.state(position - 1) if position >= 0 else view.cluster
     previous = timeline.event(position - 1) if position > 0 else None

@@ -3,7 +3,8 @@
 A sentence leaves out what the trace doesn't show. It must be true in every run, even in a run with a broken rule. Each
 module here has the sentences for one subject, such as elections or logs.
 
-raftlab's engine names the rule of every event. An imported event gets a rule only if just one rule can explain it.
+raftlab's engine names the rule of every event. An imported event gets a rule only if no other rule can explain the
+event.
 """
 
 from __future__ import annotations

@@ -27,7 +27,7 @@ _ASKS = {
     (False, True): tr("Client {client} asks {node} for {text} ({request})"),
     (False, False): tr("Client {client} sends {text} to {node} ({request})"),
 }
-"""The key says whether the client is "you", and whether the request is a read."""
+"""Each key has two flags: whether the client is "you", and whether the request is a read."""
 _ASKS_NOBODY = {
     (True, True): tr("You want to read {text} ({request}), but you know no node to ask"),
     (True, False): tr("You want to send {text} ({request}), but you know no node to ask"),
@@ -151,7 +151,7 @@ def _read_started(event: e.ReadStarted) -> str:
     read = read_name(event.context, event.origin or event.node)
     if event.key:
         read = tr("{read} (key {key})", read=read, key=code(event.key))
-    # The follower can also ask again, so the sentence doesn't say that a request has arrived.
+    # This event also occurs when a follower asks the leader again. So don't say that a request has just arrived.
     if event.rule == "follower_read":
         fact = tr("{node} wants to answer {read}", node=event.node, read=read)
         return followed_by(fact, tr("It first asks for the leader's commit index"))

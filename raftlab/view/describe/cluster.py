@@ -170,7 +170,7 @@ def _catch_up_ended(event: e.CatchUpEnded) -> str:
 
 
 def _removed(event: e.NodeRemoved) -> str:
-    # An event with a cause comes from a command, which only stops the node. The node can still be a voter.
+    # If the event has a cause, a command has stopped the node. The configuration might still list it as a voter.
     if event.cause is None:
         return tr("{node} is removed from the cluster", node=event.node)
     return tr("{node} stops for ever", node=event.node)

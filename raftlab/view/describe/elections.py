@@ -109,7 +109,7 @@ _REFUSALS: Final = {
     "lease": tr("it sees no need for a new leader yet"),
     "learner": tr("it believes that it is a learner"),
 }
-"""Each text must be true in every run. For example, a node can refuse with "lease" although it knows no leader."""
+"""Each text must be true in every run. For example, the reason "lease" also occurs when a node knows no leader."""
 
 
 def _refused(event: e.VoteRefused) -> str:

@@ -67,7 +67,7 @@ def _truncated(event: e.LogTruncated) -> str:
             from_index=event.from_index,
         )
     entries = indices(event.from_index, event.last_index)
-    # A broken rule can delete entries without a conflict, so the sentence gives no reason.
+    # With a broken rule, a node might delete entries that have no conflict. So the sentence gives no reason.
     return tr("{node} deletes {entries}", node=event.node, entries=entries)
 
 

@@ -98,7 +98,7 @@ def link_text(model: LinkModel) -> str:
         "normal": tr("a message takes about {least} (usually ± {spread})"),
         "pareto": tr("a message takes {least} plus a random delay (sometimes much more than {spread})"),
     }
-    # The simulator also treats an unknown name as "pareto".
+    # Treat an unknown distribution as "pareto", as the simulator does.
     words = takes.get(model.distribution, takes["pareto"]) if model.jitter_us else tr("a message takes {least}")
     parts = [words.format(least=least, most=most, spread=spread)]
     if model.loss_ppm:

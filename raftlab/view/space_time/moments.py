@@ -85,5 +85,5 @@ def begins(event: e.Event, before: e.Event, since: int, events: Sequence[e.Event
     if event.at_us != before.at_us or lane != lane_of(before) or event.starts_step or type(event) in NETWORKS_OWN:
         return True
     cause = event.cause
-    # If another node caused the event, a new moment begins, even if no log line shows the message.
+    # If another node caused the event, a new moment begins, even if the trace shows no message from that node.
     return cause is not None and first <= cause < since and lane_of(events[cause - first]) != lane

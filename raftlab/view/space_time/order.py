@@ -4,7 +4,7 @@ Event A happened before event B if both are on the same node and A is earlier. T
 or if A sends the message that B receives. A chain of such steps also counts. Two events are concurrent if neither
 happened before the other. Their times don't matter.
 
-The graph has only the visible events. So "concurrent" means that none of these events puts the two in an order.
+The graph has only the visible events. So two events count as concurrent if no chain of visible events connects them.
 """
 
 from __future__ import annotations

@@ -167,7 +167,7 @@ def _show_causes(events: Sequence[e.Event], first: int, cause: int | None, shown
 
 
 def _is_lost_and_matters(arrow: Arrow, first: int) -> bool:
-    """Return whether a lost message must be shown although its send event is outside the window.
+    """Return whether to show a lost message that was sent before the window begins.
 
     Routine messages, such as heartbeats, stay hidden.
     """

@@ -37,14 +37,14 @@ def moment_sign(moment: Moment) -> str:
 
 
 def moment_words(moment: Moment, *, received: bool = True) -> list[str]:
-    """Return the words beside a row's symbol, the most important first. With `received`, also name the message."""
+    """Return the words beside a row's symbol, the most important first. With `received`, name a received message."""
     found: list[tuple[int, str]] = []
     commands = [event for event in moment.events if isinstance(event, e.CommandGiven) and event.node is None]
     for event in commands or moment.events:
         tell = _WORDS.get(type(event))
         words = tell(event) if tell is not None else ""
         if words:
-            # A note from a log file only repeats the other events in more words, so it comes last.
+            # A note from a log file comes last, because the row's other events say the same in fewer words.
             found.append((NOISE if isinstance(event, e.SourceNoted) else event.importance(), words))
     found.sort(key=lambda pair: -pair[0])
     said = [words for _, words in found[:2]]

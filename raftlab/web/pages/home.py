@@ -69,7 +69,8 @@ class Home(Page):
     def tick(self, elapsed_ms: float) -> None:
         """Advance the animation.
 
-        One long tick must equal many short ticks, so Python can continue the recorded start.
+        One long tick must have the same result as many short ticks. The browser plays a recording while Python loads,
+        and Python then catches up in one tick.
         """
         player = self._player
         while self.is_moving():

@@ -1,6 +1,6 @@
 """The page of one lesson, with its text and questions beside its pictures.
 
-Lesson texts name the keys of the terminal app. So each button shows that key, and reacts to it.
+Lesson texts name the keys of the terminal app. So each button shows its key from that app, and reacts to this key.
 """
 
 from __future__ import annotations
@@ -98,7 +98,7 @@ class LessonPage(Page):
             data_focus=self._jumps or None,
         )
         self._has_moved |= self._show.telling
-        tables = groupby(self._show.tables(headings=True), bool)  # an empty row is between two tables
+        tables = groupby(self._show.tables(headings=True), bool)  # An empty row separates two tables.
         card = tag(
             "section.card" if self._has_moved or self._show.board else "section.card.still",
             tag("p.label", play.label),
@@ -240,7 +240,7 @@ class LessonPage(Page):
             self._stages[name].was_crowded or is_crowded(calm(self._scene(number)).after)
             for number, name in enumerate(step.show)
         )
-        # On a phone, two wide pictures fit on one screen. With longer logs, their letters would be too small.
+        # Two wide pictures fit on a phone's screen. Use them only for short logs, or the letters would be too small.
         are_flat = (
             self._browser.is_phone
             and len(step.show) > 1

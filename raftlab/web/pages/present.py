@@ -92,7 +92,8 @@ class Lecture(Page):
             return
         presenter, self._note = self._presenter, ""
         presenter.press(key.lower())
-        if presenter.view().typed and not presenter.others:  # Read the scenarios only now, because that is slow.
+        # Reading the scenarios is slow, so wait until the teacher types a name.
+        if presenter.view().typed and not presenter.others:
             presenter.others = other_parts()
         self.title = presenter.part.title
 

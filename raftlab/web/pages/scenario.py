@@ -147,7 +147,7 @@ class ScenarioPage(Page):
         scene = self._player.scene()
         picture = tag("div.room", self._acting.picture(self._stage, lambda: self._player.scene()))
         label = tag("p.modified", self._run.off and modified_label((self._run.off,)))
-        # On a phone, the buttons are below the card. After each action, the reader must see the picture again.
+        # On a phone, the buttons are below the card. So scroll back to the picture after each action.
         run = not self._is_embedded and f"{self._run.setup()} {len(self._player.actions)}"
         return tag(
             "div.card",

@@ -15,13 +15,13 @@ let recording, held; // `held` collects Python's answers until Python reaches th
 // -- Python ---------------------------------------------------------------------------------------------------------
 
 function start() {
-  if (worker) worker.onerror = (event) => event.preventDefault(); // Python fails when it is stopped in the middle of its work
+  if (worker) worker.onerror = (event) => event.preventDefault(); // Ignore the error that comes from stopping a busy Python.
   worker?.terminate();
   worker = new Worker(new URL("worker.js", import.meta.url), { type: "module", name: language });
   worker.onerror = (event) => fail(event.message ?? "", event.message ? "browser" : "network");
   worker.onmessage = ({ data }) => {
     const isTick = !data.isExtra && "tick" in waiting.shift();
-    isQuick = isTick && data.tookMs < 25; // a click must not wait behind many long ticks
+    isQuick = isTick && data.tookMs < 25; // Work ahead only while ticks are quick, or a click would wait behind them.
     if (isTick && now.moving && !held && !data.failure && !data.reason) return ready.push(data.answer);
     showReady();
     if (data.failure) fail(data.failure, data.reason);
@@ -94,7 +94,7 @@ function addressIn(wanted) {
 
 // Python can't change its language while it runs, so the page loads again.
 function changeLanguage(wanted) {
-  try { localStorage.setItem("raftlab-language", wanted); } catch { /* The address stores the language, too. */ }
+  try { localStorage.setItem("raftlab-language", wanted); } catch { /* Without storage, the address still has the language. */ }
   location.replace(addressIn(wanted));
 }
 
@@ -225,7 +225,7 @@ addEventListener("drop", async (event) => {
 async function filesOf(item) {
   const [file, entry] = [item.getAsFile(), item.webkitGetAsEntry()];
   const files = entry?.isDirectory ? await filesIn(entry).catch(() => [file]) : [file];
-  return files.length ? files : [{ name: entry.name, isEmptyFolder: true }]; // Python says what is wrong
+  return files.length ? files : [{ name: entry.name, isEmptyFolder: true }]; // Python reports the empty folder to the reader.
 }
 
 // Hidden and empty files in a folder are skipped, as in the terminal.

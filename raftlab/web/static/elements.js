@@ -38,7 +38,7 @@ function setAttributes(node, attributes) {
   if (node.localName === "input") node.checked = "checked" in attributes;
   for (const [name, value] of Object.entries(attributes)) {
     if (old[name] === value) continue;
-    if (name === "style") node.style.cssText = value; // the Content-Security-Policy forbids the attribute
+    if (name === "style") node.style.cssText = value; // The Content-Security-Policy forbids setting `style` as an attribute.
     else node.setAttribute(name, value);
     // Don't overwrite a field while the reader types, because Python's answer can lack the newest letters.
     if (name === "value" && !(node === document.activeElement && attributes["on-input"])) node.value = value;

@@ -52,7 +52,7 @@ function loadNow(name) {
   const request = new XMLHttpRequest();
   request.open("GET", base + name, false);
   request.responseType = "arraybuffer";
-  try { request.send(); } catch { /* the status is 0 then */ }
+  try { request.send(); } catch { /* After a network error, the status is 0. */ }
   return request.status === 200 ? request.response : null;
 }
 
@@ -122,7 +122,7 @@ async function start(address) {
     python.pyimport("raftlab.web.host").prepare();
     // Python knows nothing about the reader yet, so the saved memory has no files and no progress.
     if (memory) performance.mark("restored");
-    else try { toKeep.set(memoryName, python.makeMemorySnapshot()); } catch { /* The next start is just slower. */ }
+    else try { toKeep.set(memoryName, python.makeMemorySnapshot()); } catch { /* Without the saved memory, the next start is only slower. */ }
     return python;
   }
 
@@ -131,7 +131,7 @@ async function start(address) {
   setTimeout(() => {
     python.runPython("import gc; gc.freeze(); gc.enable()");
     setTimeout(() => loadAhead("pages.bin").then(() => loadAhead("logs.bin")).catch(() => {}), 1000);
-    setTimeout(() => keepAll().catch(() => {}).then(() => performance.mark("kept")), 300); // the disk can be full
+    setTimeout(() => keepAll().catch(() => {}).then(() => performance.mark("kept")), 300); // Ignore errors, such as a full disk.
   });
   return host;
 }

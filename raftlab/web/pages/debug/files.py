@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 EXAMPLE: Final = "example"
 LARGE_BYTES: Final = 50_000_000
 QUIET_S: Final = 0.5
-"""The seconds before the progress first appears, and between its updates."""
+"""The progress display first appears after this many seconds. It is then updated at the same interval."""
 _BYTES_A_MINUTE: Final = 100_000_000
 _MOST_NAMES: Final = 5
 _SYSTEMS: Final = tr("raftlab reads the log files of etcd, Consul, Nomad, Vault, TiKV, RabbitMQ, Kafka and Dragonboat.")
@@ -122,7 +122,7 @@ class Debug(Page):
             self._browser.go("#/check", paths)
             return
         self._name, self._names, self._run, self._replay = "", _names(paths), None, None
-        # A compressed log file has about a tenth of its real size.
+        # Compression shrinks a log file to about a tenth of its size.
         size = sum(Path(it).stat().st_size * (10 if it.endswith((".gz", ".zst")) else 1) for it in paths)
         if size < LARGE_BYTES:
             self._read()
@@ -132,8 +132,8 @@ class Debug(Page):
     def _add(self, paths: Sequence[str]) -> None:
         """Add files to the open files.
 
-        If at least two new files have the names of open files, the new files replace all open files. They also do so if
-        only one file is open, and its name is among several new files.
+        If at least two new files have the names of open files, the new files replace all open files. The same happens
+        if only one file is open, and one of several new files has its name.
         """
         old, new = (
             {Path(it).name.removesuffix(".gz").removesuffix(".zst") for it in files} for files in (self._names, paths)
@@ -161,7 +161,7 @@ class Debug(Page):
             self._notice = self._refused(TraceError(tr("The browser has too little memory. Use `raftlab debug`")))
 
     def _show(self, opened: Opened, title: str = "") -> None:
-        from raftlab.web.pages.debug.run import RunView  # A late import opens the page faster.
+        from raftlab.web.pages.debug.run import RunView  # Importing here lets the page open faster.
 
         if not len(opened.timeline):
             raise TraceError(tr("This trace has no events"))
@@ -269,7 +269,7 @@ class Debug(Page):
 
 
 def _is_log(path: str) -> bool:
-    from raftlab.importers.registry import detect  # A late import opens the page faster.
+    from raftlab.importers.registry import detect  # Importing here lets the page open faster.
 
     try:
         return detect(path) is not None
@@ -278,7 +278,7 @@ def _is_log(path: str) -> bool:
 
 
 def _is_recording(path: str) -> bool:
-    from raftlab.importers.source import Source  # A late import opens the page faster.
+    from raftlab.importers.source import Source  # Importing here lets the page open faster.
     from raftlab.own_raft.reader import recognises
 
     try:

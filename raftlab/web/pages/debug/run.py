@@ -74,7 +74,7 @@ class RunView:
         self._scale = TimeScale(self._browser, timeline, lanes, periods(history, found.findings, timeline.end_us))
 
     def _as_shown(self, finding: Finding, history: History) -> Finding:
-        """Return the finding with each step moved to the event at which its effect is visible in the picture."""
+        """Return a copy of the finding. Each step points to the event at which the picture shows the step's effect."""
         moved = {it.event: shown_at(it, history, self.stepper.lane.timeline) for it in finding.steps}
         proofs = {replace(it, event=moved[it.event]): it.event for it in finding.steps}
         self.stepper.proofs |= proofs

@@ -32,7 +32,7 @@ from raftlab.web.page import Browser
 from raftlab.web.stage import Stage, caption
 
 _ROWS: Final = 40
-"""The list shows three blocks of this many rows, around the current event."""
+"""The event list is divided into blocks of this many rows. It shows three blocks around the current event."""
 _LONGEST_LINE: Final = 4000
 _NAMED_LINES: Final = 5
 _WENT_ON: Final = {
@@ -56,7 +56,8 @@ class Stepper:
         self._clicks = 0  # Each click on a step scrolls to the picture.
         self._workbench = Workbench(lane.timeline, broken={it.position for it in opened.broken})
         self._search: Hunt | Search | None = None
-        self._second_search: Hunt | None = None  # This search starts again at the other end of the trace.
+        # If the first search finds nothing, this search starts at the other end of the trace.
+        self._second_search: Hunt | None = None
         self._level = 0
         self._typed = {"find": "", "break": ""}
         self.down: list[tuple[Event, range]] = []
@@ -85,7 +86,7 @@ class Stepper:
         """Go to an event, and list its causes in the panel "Why?"."""
         self._visit(position)
         self._explained, self._asked = self._now, self.lane.position
-        # Log files seldom show why a message was sent. The chain of causes for a later effect can still show it.
+        # Log files seldom show why a message was sent. But the causes of a later effect sometimes show the reason.
         if len(self._now.causes) == 1 and (effects := self._now.effects):
             lane = Lane(self.lane.timeline)
             lane.position = effects[-1]
@@ -100,7 +101,7 @@ class Stepper:
         for step in (it for finding in self.findings()[:1] for it in finding.steps if it.event == position):
             event, proof = self.lane.timeline.event(position), self.lane.timeline.event(self.proofs[step])
             ended = {it.node for it, where in self.down if isinstance(it, NodeCrashed) and where.start == position}
-            # This line only reports that another node has stopped.
+            # This log line is only evidence that another node has stopped. So highlight the stopped node.
             if isinstance(event, SourceNoted) and ended - {event.node}:
                 picture = self._scene.after
                 picture = replace(picture, rows=tuple(replace(it, is_dim=it.name not in ended) for it in picture.rows))
@@ -250,7 +251,7 @@ class Stepper:
 
     def _line(self, position: int) -> Child:
         origin = self.lane.timeline.origin(position)
-        if origin is None or not self._has_lines:  # A trace can name any file, so don't open that file.
+        if origin is None or not self._has_lines:  # Don't open a file that a trace names: it could be any file.
             return None
         return self._raw(origin.file, origin.line)
 
@@ -285,7 +286,7 @@ class Stepper:
         causes, event = explained.causes, self.lane.timeline.event(here)
         asked = self.lane.timeline.event(self._asked)
         chains = ({it.event: it.text for it in finding.steps} for finding in self.findings())
-        # A node writes one warning per other node. So allow 10 ms before and after the period of a finding.
+        # A node logs one warning for each other node, at slightly different times. So add 10 ms around a finding.
         begun = [it for it in self.findings() if it.from_us - 10_000 <= asked.at_us]
         # If several findings are about the same nodes, only the newest one can explain a warning.
         newest = (it for it in begun if not any(new.nodes == it.nodes and new.from_us > it.from_us for new in begun))

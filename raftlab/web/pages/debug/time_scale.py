@@ -94,7 +94,7 @@ class TimeScale:
         drawing = tag(
             "svg", self._names(), self._times(), self._pins(steps, position, go),
             tag("path.now", d=f"M{self._x(now_us)} {_TOP - 4}V{self._bottom + 2}"),
-            map(self._period, shown, self._radii(shown)),  # The periods come last, so no line crosses their numbers.
+            map(self._period, shown, self._radii(shown)),  # Draw the periods last, so no line covers their numbers.
             viewBox=f"0 0 {self._width} {self._bottom + 22}", on_point=point, role="img", aria_label=tr('Time scale'),
         )  # fmt: skip
         kinds = dict.fromkeys(it.kind for it in shown)
@@ -143,7 +143,7 @@ class TimeScale:
     def _radii(self, periods: list[Period]) -> Iterator[int]:
         """Yield the radius of each period's circle, or 0 if the period gets no circle.
 
-        A circle shrinks if it is near another circle, or at the end of a leader's short bar. Crashes come before lost
+        A circle is smaller if it is near another circle, or if it ends a leader's short bar. Crashes come before lost
         elections in `periods`, so they get their room first.
         """
         lanes: dict[str, dict[int, int]] = {it.node: {} for it in periods}
@@ -181,7 +181,7 @@ class TimeScale:
                 )
                 words = next((it for it in texts if cells(it) * _LETTER + 12 < width), "")
                 shapes = bar, tag("text", words, x=x + 8, y=y)
-            case "cut":  # The line is lower, so it doesn't cross the text in a leader's bar.
+            case "cut":  # Draw the line below the middle of the row, so it doesn't cross the text in a leader's bar.
                 shapes = tag("path", d=f"M{x} {y + 11}h{width}")
             case "old":
                 shapes = bar
@@ -200,7 +200,7 @@ class TimeScale:
         return tag(f"g.is-{kind}", tag("title", self._words[kind]), shapes, style=style)
 
     def _pins(self, steps: Sequence[Step], position: int, go: Callable[[int], None]) -> Iterator[Child]:
-        """Yield a numbered pin for each visible step. Close numbers move apart, but still point to the right time."""
+        """Yield a numbered pin for each visible step. Crowded pins move apart, but still point to their times."""
         middle = self._width + _PIN
         for number, step in reversed(list(enumerate(steps, 1))):
             if self._has(step.at_us, step.at_us):
