@@ -58,7 +58,7 @@ def test_the_first_event_is_found_by_its_shown_time() -> None:
     assert moment_us("19:24:30.026", timeline(*moments)) == us("2026-11-24T19:24:30.026")
 
 
-@pytest.mark.parametrize("text", ["25:00", "12:61", "12:00:60", "soon"])
+@pytest.mark.parametrize("text", ["24:00", "25:00", "12:60", "12:61", "12:00:60", "soon"])
 def test_what_is_no_time_is_refused(text: str) -> None:
     with pytest.raises(ValueError, match=r"time|Invalid"):
         moment_us(text, timeline(*ONE_DAY))

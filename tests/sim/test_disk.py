@@ -101,3 +101,15 @@ def test_a_torn_disk_loses_entries_from_the_last_saved_one(saved: int, snapshot:
     crash(cluster, node, 2, 0, Chance(1), lose).evolve(cluster)
 
     assert node.log.last_index == left
+
+
+@pytest.mark.parametrize(("lose", "voters", "index"), [(1, ("n1", "n2"), 2), (2, ("n1",), 0), (3, ("n1",), 0)])
+def test_a_node_forgets_a_configuration_only_with_its_entry(lose: int, voters: tuple[str, ...], index: int) -> None:
+    cluster = Cluster()
+    node = cluster.nodes["n1"] = Node.blank("n1", Config(("n1",)))
+    node.log.extend((Entry(1, 1), Entry(2, 1, "config", "n1,n2"), Entry(3, 1)))
+    node.current_term, node.config, node.config_index = 1, Config(("n1", "n2")), 2
+
+    crash(cluster, node, 2, 0, Chance(1), lose).evolve(cluster)
+
+    assert (node.config.voters, node.config_index) == (voters, index)
