@@ -82,7 +82,9 @@ class History:
                 self._lists["line", sign.node].append(sign)
         self._add(signs)
         self._add(self._new_leaders(signs))
-        self._add([it for node in self.files for it in self._downs(node, own[node])])
+        # A simulated node can crash before it has done anything else.
+        early = sorted({it.node for it in self.all("ended")}.difference(self.files)) if simulated else []
+        self._add([it for node in (*self.files, *early) for it in self._downs(node, own[node])])
         self._add([it for node in self.files for it in self._searches(own[node])])
         for name in ("unreachable", "connection-broke"):
             self._lists[name, ""] = [it for it in self.all(name) if not self._peer_is_down(it)]
@@ -202,6 +204,8 @@ class History:
             if down and sign.name in _STARTS:
                 down.end_us, down.marks["back"] = sign.at_us, sign
                 down, started_us = None, sign.at_us
+        if node not in self.last_us:
+            return downs
         later = self.all("connected", start_us=self.last_us[node] + MOMENT)
         # A later connection shows that the node still runs after its log file ends.
         again = next((it for it in later if it.peer == node), None)

@@ -165,6 +165,7 @@ def test_a_simulated_run_gets_a_true_answer(scenario: str, headline: str) -> Non
         ("10ms", "0s, partition: [[n1], [n2], [n3]]", "cut many-elections"),
         ("10ms", "0s, partition: [[n1], [n2], [n3]]|4990ms, heal: ", "cut many-elections"),
         ("1s", "400ms, crash: n1|400ms, crash: n2", "majority-lost many-elections"),
+        ("10ms", "0s, crash: n1|0s, crash: n2", "majority-lost many-elections"),
     ],
 )
 def test_a_run_without_any_leader_says_so_before_faults_that_are_not_the_cause(
