@@ -109,8 +109,6 @@ class Condition:
             # The names were checked earlier. So an unknown name is no mistake: that node has had no event yet.
             if not (query.needs_state and query.unknown_names(cluster.nodes)):
                 self.problem = str(error)
-        except (ArithmeticError, ValueError) as error:
-            self.problem = f"{query.text!r}: {error}"
         return False
 
 

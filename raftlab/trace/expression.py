@@ -12,10 +12,10 @@ from collections.abc import Iterable
 from types import GeneratorType
 from typing import TYPE_CHECKING, Any
 
-from raftlab.core.errors import QueryError
 from raftlab.core.log import UNKNOWN
+from raftlab.core.screen_text import screen_text
 from raftlab.language import tr, tr_as
-from raftlab.trace.query import Query
+from raftlab.trace.query import FAILURES, Query
 from raftlab.trace.scope import NodeView, Scope
 
 if TYPE_CHECKING:
@@ -42,8 +42,8 @@ class Expression(Query):
             return _settled(eval(self._code, scope))
         except (TypeError, AttributeError, NameError):
             return UNKNOWN
-        except OverflowError as error:
-            raise QueryError(f"{self.text!r}: {error}") from None
+        except FAILURES as error:
+            raise self._failed(error) from None
 
 
 def _settled(value: Any) -> Any:
@@ -67,4 +67,4 @@ def value_text(value: Any) -> str:
         return f"{value:.6f}".rstrip("0").rstrip(".")
     if isinstance(value, Iterable) and not isinstance(value, str):
         return ", ".join(value_text(part) for part in value) or tr_as("value", "none")
-    return str(value)
+    return screen_text(str(value))

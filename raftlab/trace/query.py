@@ -70,6 +70,10 @@ _ALLOWED: tuple[type[ast.AST], ...] = (
 )  # fmt: skip
 _MOST_WORK = 300_000
 """raftlab refuses a query that needs more estimated steps than this. Three nested loops over the nodes are allowed."""
+_MOST_BITS = 10_000
+"""A number in a query can have this many bits. Python refuses to print a number with more than 4,300 digits."""
+FAILURES = (ArithmeticError, ValueError, LookupError, RecursionError, MemoryError)
+"""A query with valid syntax can still raise these errors, as `300 in b"a"` does."""
 
 
 class Query:
@@ -104,6 +108,8 @@ class Query:
                     column=column,
                 )
             ) from None
+        except ValueError as error:  # For example, the text isn't valid Unicode.
+            raise self._failed(error) from None
         self._names = {found.id for found in ast.walk(tree) if isinstance(found, ast.Name)}
         self.needs_state = bool(self._names - EVENT_NAMES - set(FUNCTIONS) - {"at"})
         bound = {
@@ -118,6 +124,9 @@ class Query:
         self.required = required_keys(tree.body)
         """An event can match only if it has a key from each of these groups (see `postings`). The list can be empty."""
         self._tree = tree
+
+    def _failed(self, error: Exception) -> QueryError:
+        return QueryError(tr("raftlab can't calculate {text!r}: {error}", text=self.text, error=error))
 
     def unknown_names(self, nodes: Collection[str]) -> list[str]:
         """Return the names in the query that are neither part of the language nor one of these nodes."""
@@ -141,7 +150,7 @@ class Query:
         """Return whether the query is true for a state and the event that led to that state.
 
         Raises:
-            QueryError: The query uses an unknown name or field, or a number is too large.
+            QueryError: The query uses an unknown name or field, or Python can't calculate it.
         """
         return self.asker()(event, cluster)
 
@@ -151,6 +160,8 @@ class Query:
             return bool(eval(self._code, {"__builtins__": {}, **FUNCTIONS, **facts}))
         except (TypeError, AttributeError):
             return False
+        except FAILURES as error:
+            raise self._failed(error) from None
 
     def asker(self) -> Callable[[Event | None, Cluster | None], bool]:
         """Return a function that tests an event and the state after it. For many events, it is faster than `holds`.
@@ -172,14 +183,17 @@ class Query:
                 if error.name in self._nodes:
                     return False
                 raise QueryError(f"{self.text!r}: {error}") from None
-            except OverflowError as error:
-                raise QueryError(tr("raftlab can't calculate {text!r}: {error}", text=self.text, error=error)) from None
+            except FAILURES as error:
+                raise self._failed(error) from None
 
         return ask
 
 
 def _check(tree: ast.AST, text: str) -> None:
     """Raise QueryError if the query uses forbidden syntax or can take too long."""
+    numbers = (it.value for it in ast.walk(tree) if isinstance(it, ast.Constant) and isinstance(it.value, int))
+    if any(it.bit_length() > _MOST_BITS for it in numbers):
+        raise QueryError(tr("this search has a number that is too large: use a smaller one"))
     for found in ast.walk(tree):
         if not isinstance(found, _ALLOWED):
             raise QueryError(

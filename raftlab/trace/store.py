@@ -29,6 +29,8 @@ _CHUNK = 1 << 18
 _MOST_AHEAD = 1 << 26
 _LONGEST_LINE = 1 << 26
 _FEW = 1 << 12
+_MOST_EMPTY = 10_000
+"""A block can have this many empty lines. A small gzip file can have a billion, and counting them takes minutes."""
 
 
 class Store(Protocol):
@@ -167,13 +169,17 @@ class FileStore:
 
         Empty lines don't count. They appear if somebody edited the file, or if a line break was written late.
         """
-        lines = 0
+        lines = empty = 0
         while lines < wanted:
             # This inner loop is the fast path: it counts the lines that are already in the buffer.
             find, start = self._ahead.find, self._start
             place = end - start
             while lines < wanted and (at := find(b"\n", place)) >= 0:
-                lines += at > place
+                if at > place:
+                    lines += 1
+                elif (empty := empty + 1) > _MOST_EMPTY:
+                    words = tr("this trace has too many empty lines. Record the trace again")
+                    raise TraceError(words, file=str(self.path))
                 place = at + 1
             end = start + place
             if lines == wanted or (at := self._line_end(end)) < 0:

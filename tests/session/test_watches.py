@@ -117,3 +117,7 @@ def test_the_nearest_change_is_known_from_everywhere_once_all_has_been_looked_at
     for position in range(-1, len(timeline) + 1, 97):
         assert tracks.surely(track, position, 1) == next((at for at in places if at > position), None)
         assert tracks.surely(track, position, -1) == next((at for at in places[::-1] if at < position), None)
+
+
+def test_a_value_has_no_characters_that_a_terminal_refuses() -> None:
+    assert value_text(Expression(r"'\ud800\x1b[2J'").value(recorded().state(0))).isprintable()

@@ -343,3 +343,10 @@ def test_a_trace_is_cut_short_only_with_fewer_events_than_its_header_says(
     path.write_bytes(encode_header(header_of(SCENARIO), promised) + encode_block(EVENTS[:3]))
 
     assert opened(path).cut_short == ("the trace was cut short: 3 of 4 events are there" if is_cut else "")
+
+
+def test_a_flood_of_empty_lines_is_refused(tmp_path: Path) -> None:
+    (tmp_path / "a.trace.gz").write_bytes(gzip.compress(HEADER + b"\n" * 1_000_000))
+
+    with pytest.raises(TraceError, match="empty lines"):
+        opened(tmp_path / "a.trace.gz")

@@ -9,7 +9,7 @@ from raftlab.core.commands import Crash, Propose, Restart
 from raftlab.core.errors import QueryError
 from raftlab.core.log import UNKNOWN, Entry
 from raftlab.core.machine import Change, Result
-from raftlab.core.model import CRASHED, Cluster, Config, DiskModel
+from raftlab.core.model import CRASHED, REMOVED, Cluster, Config, DiskModel, Status
 from raftlab.core.scenario import Scenario
 from raftlab.sim import Simulation
 from raftlab.trace.expression import Expression, value_text
@@ -342,3 +342,28 @@ def test_where_nothing_is_known_terms_are_0_and_roles_are_nobodys() -> None:
     cluster.fold([e.NodeObserved(0, "a", None, None, vote="b")])
 
     assert Expression("(term, commit, a.role, leader, leaders)").value(cluster) == (0, 0, None, None, ())
+
+
+@pytest.mark.parametrize("status", [CRASHED, REMOVED])
+def test_a_leader_that_no_longer_runs_is_not_among_the_leaders(status: Status) -> None:
+    cluster = led().cluster
+    (name,) = Expression("leaders").value(cluster)
+
+    cluster.nodes[name].status = status
+
+    assert Expression("leaders").value(cluster) == ()
+
+
+@pytest.mark.parametrize(
+    "text",
+    ["300 in b'a'", "0x{f}", "0x{f} in event_terms", "term is 0x{f}", "[0x{f} for n in nodes]", "'\ud800'", "1\0"],
+)
+def test_a_value_that_python_refuses_is_a_mistake_in_the_query(text: str) -> None:
+    text, cluster = text.format(f="f" * 4000), led().cluster
+
+    with pytest.raises(QueryError):
+        value_text(Expression(text).value(cluster))
+    with pytest.raises(QueryError):
+        Query(text).holds(cluster)
+    with pytest.raises(QueryError):
+        Query(text).holds_with({})
