@@ -16,13 +16,14 @@ import click
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, format_option, trace_option
 from raftlab.cli.output import json_time, print_json, say, shown_time
-from raftlab.core.errors import RaftlabError
+from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.files import STANDARD_OUTPUT, refuse_input
 from raftlab.language import tr
 
 if TYPE_CHECKING:
     from raftlab.core.events import Event
     from raftlab.lab.live import LiveEtcd
+    from raftlab.session import Opened
     from raftlab.trace import Timeline
 
 _FILE = click.Path(exists=True, dir_okay=False)
@@ -135,14 +136,25 @@ def attach(
         unseen = [*attached.unseen, *(text for kind, text in _WITHOUT.items() if kind not in kinds)]
         say(*unseen, err=True)
         printed_us = 0
+        warnings: set[str] = set()
+
+        def newest(read: Callable[[], Opened | None]) -> Timeline:
+            """Return the result of `read`. If a file can't be read, warn once and return the last result."""
+            try:
+                return (read() or following.opened).timeline
+            except TraceError as error:
+                if str(error) not in warnings:
+                    warnings.add(str(error))
+                    say(tr("{error}. raftlab keeps the events that it has read.", error=error), err=True)
+                return following.opened.timeline
 
         def news() -> list[Event]:
             nonlocal printed_us
-            timeline = (following.look() or following.opened).timeline
+            timeline = newest(following.look)
             events, printed_us = timeline.events(timeline.index_at(printed_us) + 1), timeline.end_us
             return events
 
-        with _recording(trace, lambda: open_traces(paths).timeline) as save:
+        with _recording(trace, lambda: newest(following.read)) as save:
             if has_screen:
                 from raftlab.tui.starting import follow_etcd
 

@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from raftlab.importers.fact import Stream
-    from raftlab.importers.source import Progress
+    from raftlab.importers.source import Copies, Progress
 
 
 class Kind(Protocol):
@@ -120,7 +120,11 @@ def _reader_for(head: bytes) -> Importer | Part | None:
 
 @without_collector()
 def read(
-    paths: Sequence[Path | str], kind: str | None = None, progress: Progress | None = None, skip: float = 0
+    paths: Sequence[Path | str],
+    kind: str | None = None,
+    progress: Progress | None = None,
+    skip: float = 0,
+    copies: Copies | None = None,
 ) -> Imported:
     """Read the files and folders of one cluster into one trace.
 
@@ -130,7 +134,7 @@ def read(
     """
     if not paths:
         raise TraceError(tr("name at least one log file"))
-    sources, unread = gather_sources(paths)
+    sources, unread = gather_sources(paths, copies)
     for source in sources:
         source.skip_bytes = int(source.size * skip)
     if kind is not None and kind.endswith((".yaml", ".yml")):

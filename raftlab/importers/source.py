@@ -22,11 +22,13 @@ from raftlab.importers.imported import A_COPY
 from raftlab.language import shown, stored, tr
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Callable, Iterator, Mapping, Sequence
     from typing import BinaryIO
 
     Progress = Callable[[int, int], None]
     """A function that gets (bytes read, total bytes) from time to time. Both numbers count bytes on the disk."""
+    Copies = Mapping[Path, Path | None]
+    """This maps a file to the copy that raftlab reads instead. None means that raftlab leaves the file out."""
 
 GZIP_MAGIC: Final = b"\x1f\x8b"
 ZSTD_MAGIC: Final = b"\x28\xb5\x2f\xfd"
@@ -48,12 +50,20 @@ class Source:
 
     `name` is the path as the user gave it. `segments` has all files of a WAL, or else only this file. `binary` is true
     if the file has a zero byte near its start. `found_in_directory` is true if the user named only a folder. After
-    reading, `cut_short` says why a compressed file ends too early, or is "".
+    reading, `cut_short` says why a compressed file ends too early, or is "". With `copy`, the bytes come from that
+    file instead.
     """
 
-    def __init__(self, path: Path | str, *, found_in_directory: bool = False, segments: Sequence[Path] = ()) -> None:
+    def __init__(
+        self,
+        path: Path | str,
+        *,
+        found_in_directory: bool = False,
+        segments: Sequence[Path] = (),
+        copy: Path | None = None,
+    ) -> None:
         self.name = str(path)
-        self.path = Path(path)
+        self.path = copy or Path(path)
         self.segments = tuple(segments) or (self.path,)
         self.found_in_directory = found_in_directory
         self.cut_short = ""
@@ -239,7 +249,7 @@ class Unread(NamedTuple):
     reason: str
 
 
-def gather_sources(paths: Sequence[Path | str]) -> tuple[list[Source], list[Unread]]:
+def gather_sources(paths: Sequence[Path | str], copies: Copies | None = None) -> tuple[list[Source], list[Unread]]:
     """Return the files to read and the skipped files. The files in a folder are sorted by name.
 
     Raise TraceError if a named file is missing, is empty, or can't be read.
@@ -248,8 +258,12 @@ def gather_sources(paths: Sequence[Path | str]) -> tuple[list[Source], list[Unre
     unread: list[Unread] = []
     segments: dict[Path, list[Path]] = {}
     places: dict[Path, tuple[int, bool]] = {}
-    for path, found in _files(paths):
-        if _SEGMENT.fullmatch(path.name):
+    copies = copies or {}
+    for path, found in _files(paths, copies):
+        if path in copies:
+            if copies[path] is not None:
+                sources.append(Source(path, found_in_directory=found, copy=copies[path]))
+        elif _SEGMENT.fullmatch(path.name):
             places.setdefault(path.parent, (len(sources), found))
             segments.setdefault(path.parent, []).append(path)
         elif found:
@@ -281,17 +295,18 @@ def _same_bytes(one: Source, other: Source) -> bool:
     )
 
 
-def _files(paths: Sequence[Path | str]) -> Iterator[tuple[Path, bool]]:
+def _files(paths: Sequence[Path | str], copies: Copies) -> Iterator[tuple[Path, bool]]:
     """Yield each file, and whether it was found in a folder (True) or named by the user (False)."""
     for name in paths:
         path = Path(name)
-        if not path.is_dir():
+        copied = {it for it in copies if path in it.parents}
+        if not path.is_dir() and not copied:
             yield path, False
             continue
-        for found in sorted(path.rglob("*")):
-            if found.is_file() and not _hidden(found.relative_to(path)):
+        for found in sorted({*path.rglob("*"), *copied}):
+            if (found in copied or found.is_file()) and not _hidden(found.relative_to(path)):
                 yield found, True
-        if not any(path.iterdir()):
+        if not copied and not any(path.iterdir()):
             raise TraceError(tr("this folder is empty. Name log files, or a folder with log files"), file=str(name))
 
 

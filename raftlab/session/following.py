@@ -2,6 +2,7 @@
 
 For a raftlab trace, only the new part is read. Log files are read again from the start, because a new line of one node
 can change the meaning of another node's lines. So raftlab reads large log files less often.
+The module `kept_logs` keeps the lines that log rotation takes away.
 """
 
 from __future__ import annotations
@@ -11,6 +12,7 @@ from time import monotonic
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import TraceError
+from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr
 from raftlab.session.opening import open_traces
 
@@ -35,14 +37,21 @@ class Following:
         opened: the current content of the files.
 
     Raises:
-        TraceError: a path is standard input, which can be read only once.
+        TraceError: a path is standard input, which can be read only once. Or there is no room for the copies.
     """
 
     def __init__(self, paths: Sequence[str], kind: str | None, opened: Opened) -> None:
+        from raftlab.session.kept_logs import KeptLogs  # Import late: the debugger starts faster without importers.
+
         if "-" in paths:
             raise TraceError(tr("--follow doesn't work with standard input. Name files instead"))
         self.paths, self.kind, self.opened = tuple(paths), kind, opened
         self.ours = not opened.files
+        header = opened.timeline.header
+        # Only the logs of real systems are rotated. If another file starts again, it has a new run.
+        rotates = header.unit == "clock" and header.source != OWN_RAFT
+        self._kept = KeptLogs(Path(it.file) for it in opened.files if rotates and it.kind != "unknown")
+        self._kept.catch_up()
         self._sizes = self._look_at_sizes()
         self._rest_until = 0.0
 
@@ -54,6 +63,7 @@ class Following:
         """
         if self.ours:
             return self.opened if self.opened.timeline.refresh() else None
+        self._kept.catch_up()
         if monotonic() < self._rest_until:
             return None
         sizes = self._look_at_sizes()
@@ -62,15 +72,26 @@ class Following:
         self._sizes = sizes
         begin = monotonic()
         try:
-            found = open_traces(self.paths, self.kind)
+            found = self.read()
         finally:
             self._rest_until = monotonic() + _REST * (monotonic() - begin)
         self.opened = found
         return found
 
+    def read(self) -> Opened:
+        """Read all events now, without a rest. This raises the same errors as `look`."""
+        self._kept.catch_up()
+        return open_traces(self.paths, self.kind, copies=self._kept.copies(self._files()))
+
+    def close(self) -> None:
+        """Delete the copies of the log files now. Otherwise they are deleted when Python ends normally."""
+        self._kept.close()
+
     def _look_at_sizes(self) -> Sizes:
         found: Sizes = {}
-        for path in self._files():
+        files = list(self._files())
+        copies = self._kept.copies(files)
+        for path in filter(None, {**{it: it for it in files}, **copies}.values()):
             try:
                 status = path.stat()
             except OSError:

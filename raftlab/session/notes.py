@@ -7,7 +7,8 @@ No note gets lost. raftlab writes a file completely or not at all, and keeps the
 renames a damaged file, and never overwrites it.
 
 Positions count from 0. They can change, for example when the user opens more log files. So a note also stores the time
-and the kind of its event, and raftlab uses them to find the event again.
+and the kind of its event, and raftlab uses them to find the event again. Two notes in a file can have the same
+position and different events. In memory, each position has at most one note.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ from raftlab.files import change_file, free_name, read_text_file, set_aside
 from raftlab.language import tr
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Container, Iterator
 
     from raftlab.core.events import Event
     from raftlab.documents.yaml_reader import Reader
@@ -44,12 +45,18 @@ class Note(Struct, frozen=True):
     """A note belongs to one event. A note without text is a bookmark.
 
     `at_us` is the event's time, in the trace's unit. `what` is the event's kind and node, such as "BecameLeader n3".
+    `stamp` is the time as the event's log line has it. A clock correction doesn't change this text.
     """
 
     position: int
     at_us: int
     text: str = ""
     what: str = ""
+    stamp: str = ""
+
+    def is_about_same_event(self, other: Note) -> bool:
+        """Return whether two notes describe their event in the same way. The positions can differ."""
+        return (self.at_us, self.what) == (other.at_us, other.what)
 
 
 class Notes:
@@ -68,7 +75,7 @@ class Notes:
         self._all: dict[int, Note] = {}
         self._new: dict[int, Note] = {}  # These notes are not in the file yet.
         self._gone: set[Note] = set()  # These notes are deleted, but still in the file.
-        self._seen: dict[int, Note] = {}
+        self._seen: dict[int, Note] = {}  # These are the notes of `_all`, as the file had them.
         self._files: tuple[Path, ...] = ()
         if trace is None:
             return
@@ -79,10 +86,9 @@ class Notes:
         for file in self._files:
             if os.path.exists(file):
                 try:
-                    self._all.update(_read(file))
+                    self._adopt(_read(file))
                 except TraceError as error:
                     self.problem = str(error)
-        self._seen = dict(self._all)
 
     # -- looking ---------------------------------------------------------------------------------------------
 
@@ -107,13 +113,20 @@ class Notes:
         for note in self._all.values():
             length = len(timeline)
             if note.position < length and timeline.time_of(note.position) == note.at_us:
-                if note.what in ("", what_of(timeline.event(note.position))):
+                if fits(note, timeline, note.position):
                     continue
             elif not timeline.complete and note.position >= length:
                 continue  # The note's event is not loaded yet.
             place = _place_of(note, timeline)
-            if place >= 0 and place != note.position:
-                moves.setdefault(place, note)
+            if place < 0 or place == note.position:
+                continue
+            if place not in moves or fits(note, timeline, place) > fits(moves[place], timeline, place):
+                moves[place] = note
+        # A note for another event makes room for the event's own note.
+        for place, note in list(moves.items()):
+            other = self._all.get(place)
+            if other and other not in moves.values() and fits(note, timeline, place) > fits(other, timeline, place):
+                moves[_free(place, (self._all.keys() - {note.position}) | moves.keys())] = other
         # If another note is at the new position, allow the move only if that other note moves away.
         while taken := (moves.keys() & self._all.keys()) - {note.position for note in moves.values()}:
             moves = {place: note for place, note in moves.items() if place not in taken}
@@ -125,13 +138,15 @@ class Notes:
 
     # -- writing ---------------------------------------------------------------------------------------------
 
-    def put(self, position: int, at_us: int, text: str = "", what: str = "") -> str:
-        """Add or replace a note. Return a message about the file for the user, or "".
+    def put(self, position: int, at_us: int, text: str = "", what: str = "", stamp: str = "") -> str:
+        """Add a note, or replace the note of the same event. Return a message about the file for the user, or "".
 
         Raises:
             TraceError: no file can be written. The note stays in memory.
         """
-        self._all[position] = self._new[position] = Note(position, at_us, _plain(text), what)
+        note = Note(position, at_us, _plain(text), what, _plain(stamp))
+        self._make_room(note)
+        self._all[position] = self._new[position] = note
         return self._save()
 
     def remove(self, position: int) -> str:
@@ -140,10 +155,11 @@ class Notes:
         Raises:
             TraceError: the file can't be written.
         """
-        if position in self._all:
-            self._take_away(self._all[position])
+        if old := self._all.get(position):
+            self._take_away(old)
         told = "" if self.where is None else self._save()
-        return tr("Somebody else has written a note here. It stays.") if position in self._all else told
+        is_back = old and position in self._all and self._all[position].is_about_same_event(old)
+        return tr("Somebody else has written a note here. It stays.") if is_back else told
 
     def save_again(self) -> list[str]:
         """Try once more to write unsaved changes. If that fails, return lines that show the notes to the user."""
@@ -159,7 +175,34 @@ class Notes:
         del self._all[note.position]
         self._new.pop(note.position, None)
         # Delete only the version that was last read. If somebody has saved a newer text, it stays in the file.
-        self._gone.add(self._seen.get(note.position, note))
+        self._gone.add(self._seen.pop(note.position, note))
+
+    def _make_room(self, note: Note) -> None:
+        """If the position of `note` has a note for another event, move that other note to a free position."""
+        at, other = note.position, self._all.get(note.position)
+        if other is not None and not other.is_about_same_event(note):
+            place = _free(at, self._all)
+            self._all[place] = replace(self._all.pop(at), position=place)
+            if at in self._seen:
+                self._seen[place] = self._seen.pop(at)
+            if self._new.pop(at, None):
+                self._new[place] = self._all[place]
+
+    def _adopt(self, found: list[Note]) -> None:
+        """Take the notes of a file into memory. A note that is already known keeps its position."""
+        places = {(it.position, it.at_us, it.what): at for at, it in (*self._seen.items(), *self._new.items())}
+        for note in found:
+            key = (note.position, note.at_us, note.what)
+            at = places[key] if key in places else _free(note.position, self._all)
+            self._all[at], self._seen[at] = replace(note, position=at), note
+
+    def _notice_moves(self, found: list[Note]) -> None:
+        """Find the known notes that another debugger has saved with a new position."""
+        known = {*self._seen.values(), *self._gone}
+        moved = {replace(it, position=0): it for it in found if it.what and it not in known}
+        now = {it: moved.pop(replace(it, position=0), it) for it in known.difference(found)}
+        self._seen = {at: now.get(it, it) for at, it in self._seen.items()}
+        self._gone |= {now.get(it, it) for it in self._gone}
 
     def _save(self) -> str:
         """Write the changes to the file. Keep the notes that another raftlab process has written there."""
@@ -198,10 +241,11 @@ class Notes:
             # A stranger's trace can come with a symbolic link here. Writing through it could create a file anywhere.
             raise OSError(errno.EINVAL, tr("this is not a normal file"))
         told = ""
+        merged: list[Note] = []
 
         def merge(old: bytes | None) -> bytes:
             nonlocal told
-            found = self._all
+            found = [note for at, note in self._all.items() if at not in self._new]
             if old is not None:
                 try:
                     found = _read(file)
@@ -209,32 +253,62 @@ class Notes:
                     told = tr("{name} is damaged. It is kept as {copy}", name=file.name, copy=set_aside(file).name)
                     self.problem = ""
                 else:
-                    if old != _written(list(found.values())):  # Keep a copy: the new file loses the user's comments.
+                    if old != _written(found):  # Keep a copy: the new file loses the user's comments.
                         copy = Path(shutil.copy(file, free_name(file, "edited"))).name
                         told = tr(
                             "Somebody has edited {name}. raftlab keeps the edited version in {copy}",
                             name=file.name,
                             copy=copy,
                         )
-            kept = {at: note for at, note in found.items() if note not in self._gone}
+                    self._notice_moves(found)
+            kept = [note for note in found if note not in self._gone]
             for at, note in self._new.items():
-                other = kept.get(at)
-                if other is not None and other.text and other not in (note, self._seen.get(at)):
-                    # Somebody else has written a note here since the last read. Both texts stay.
-                    replaced = self._seen[at].text.split(" / ") if at in self._seen else []
-                    theirs = [it for it in other.text.split(" / ") if it not in replaced]
-                    self._new[at] = replace(note, text=" / ".join(it for it in (*theirs, note.text) if it))
-            self._all = {**self._all, **kept, **self._new}
-            return _written([note for _, note in sorted({**kept, **self._new}.items())])
+                seen = self._seen.get(at)
+                places = (at, seen.position) if seen else (at,)
+                for other in [it for it in kept if it.position in places and it.is_about_same_event(note)]:
+                    kept.remove(other)
+                    if other.text and other not in (note, seen):
+                        # Somebody else has written a note here since the last read. Both texts stay.
+                        replaced = seen.text.split(" / ") if seen else []
+                        theirs = [it for it in other.text.split(" / ") if it not in replaced]
+                        text = " / ".join(it for it in (*theirs, self._new[at].text) if it)
+                        self._all[at] = self._new[at] = replace(note, text=text)
+            merged[:] = sorted([*kept, *self._new.values()], key=lambda it: it.position)
+            return _written(merged)
 
         change_file(file, merge)
-        self._seen = dict(self._all)
+        self._adopt(merged)
         return told
 
 
 def what_of(event: Event) -> str:
     """Return a text such as "BecameLeader n3". This text identifies the event if several have the same time."""
     return f"{type(event).__name__} {event.node or ''}".strip()
+
+
+def note_for(timeline: Timeline, position: int) -> Note:
+    """Return a note without text for the event at a position."""
+    origin, event = timeline.origin(position), timeline.event(position)
+    return Note(position, event.at_us, "", what_of(event), _plain(origin.stamp) if origin else "")
+
+
+def fits(note: Note, timeline: Timeline, position: int) -> bool:
+    """Return whether the event at a position can be the event that a note was written for."""
+    if not note.what:
+        return True
+    if note.what != what_of(timeline.event(position)):
+        return False
+    if note.stamp:
+        return note.stamp == note_for(timeline, position).stamp
+    # Only a simulation has fixed times. A clock correction can move the times of real logs.
+    return timeline.header.source != "raftlab" or note.at_us == timeline.time_of(position)
+
+
+def _free(position: int, taken: Container[int]) -> int:
+    """Return the first position from `position` on that isn't taken."""
+    while position in taken:
+        position += 1
+    return position
 
 
 def _place_of(note: Note, timeline: Timeline) -> int:
@@ -246,7 +320,7 @@ def _place_of(note: Note, timeline: Timeline) -> int:
     place = timeline.index_at(note.at_us)
     if note.what:
         near = range(max(0, place - _NEAR), min(len(timeline), place + _NEAR))
-        same = [at for at in near if what_of(timeline.event(at)) == note.what]
+        same = [at for at in near if fits(note, timeline, at)]
         place = min(
             same, key=lambda at: (abs(timeline.time_of(at) - note.at_us), abs(at - note.position)), default=place
         )
@@ -271,8 +345,8 @@ def apart_of(trace: Path) -> Path:
     return directory / "notes" / f"{name}-{digest}{ENDING}"
 
 
-def _read(file: Path) -> dict[int, Note]:
-    """Return the notes of a file, by position.
+def _read(file: Path) -> list[Note]:
+    """Return the notes of a file.
 
     Raises:
         TraceError: the file can't be read, or has a mistake. The message says where.
@@ -288,19 +362,20 @@ def _read(file: Path) -> dict[int, Note]:
     listed = fields.get("notes")
     found = [_note(reader) for reader in listed.items()] if listed is not None and not listed.is_null else []
     document.finish()
-    notes: dict[int, Note] = {}
+    notes: dict[tuple[int, int, str], Note] = {}
     for note in found:  # A file that was merged by hand can have two notes for one event.
-        texts = dict.fromkeys(it for it in (notes.get(note.position, note).text, note.text) if it)
-        notes[note.position] = replace(note, text=" / ".join(texts))
-    return notes
+        key = (note.position, note.at_us, note.what)
+        texts = dict.fromkeys(it for it in (notes.get(key, note).text, note.text) if it)
+        notes[key] = replace(note, text=" / ".join(texts))
+    return list(notes.values())
 
 
 def _note(reader: Reader) -> Note:
-    fields = reader.fields(("event", "at"), ("text", "what"))
+    fields = reader.fields(("event", "at"), ("text", "what", "stamp"))
     position = fields["event"].integer(0) if "event" in fields else 0
     at_us = fields["at"].integer() if "at" in fields else 0
-    text, what = (fields[key].text() if key in fields else "" for key in ("text", "what"))
-    return Note(position, at_us, _plain(text), what)
+    text, what, stamp = (fields[key].text() if key in fields else "" for key in ("text", "what", "stamp"))
+    return Note(position, at_us, _plain(text), what, _plain(stamp))
 
 
 def _written(notes: list[Note]) -> bytes:  # not for people
@@ -313,7 +388,8 @@ def _written(notes: list[Note]) -> bytes:  # not for people
         # Every JSON string is also a YAML string.
         text = f", text: {json.dumps(note.text, ensure_ascii=False)}" if note.text else ""
         what = f", what: {json.dumps(_plain(note.what), ensure_ascii=False)}" if note.what else ""
-        lines.append(f"  - {{event: {note.position}, at: {note.at_us}{text}{what}}}")
+        stamp = f", stamp: {json.dumps(note.stamp, ensure_ascii=False)}" if note.stamp else ""
+        lines.append(f"  - {{event: {note.position}, at: {note.at_us}{text}{what}{stamp}}}")
     return "\n".join([*lines, ""]).encode()
 
 

@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from raftlab.core.invariants import Broken
     from raftlab.core.scenario import Scenario
     from raftlab.importers import FileReport
+    from raftlab.importers.source import Copies
 
 _FIRST_STEPS: Final = ("healthy-cluster", "leader-crash", "split-vote", "symmetric-partition", "lagging-follower")
 """These scenarios come first, in this order. The others are sorted by title within their topic."""
@@ -60,12 +61,14 @@ def open_traces(
     *,
     whole: bool = True,
     skip: float = 0,
+    copies: Copies | None = None,
 ) -> Opened:
     """Open one raftlab trace, or log files as the nodes of one cluster. The path "-" is standard input.
 
     Args:
         whole: with False, return when the first events of a raftlab trace are loaded. The caller loads the rest.
         skip: the fraction (0 to 1) to leave out at the beginning of each log file.
+        copies: the files to read instead of some log files.
 
     Raises:
         TraceError: a file isn't there, or can't be understood.
@@ -80,7 +83,7 @@ def open_traces(
             opened = open_traces(files, kind, progress, whole=whole, skip=skip)
         opened.input_copy = file
         return opened
-    if kind is None and any(is_ours(path) for path in paths):
+    if kind is None and not copies and any(is_ours(path) for path in paths):
         if len(paths) > 1:
             raise TraceError(tr("a trace of raftlab contains a whole cluster. Open one trace at a time"))
         timeline = Timeline.open(paths[0])
@@ -91,7 +94,7 @@ def open_traces(
     from raftlab.core.invariants import Checker
     from raftlab.importers import read
 
-    imported = read(paths, kind, None if progress is None else _parts(progress), skip)
+    imported = read(paths, kind, None if progress is None else _parts(progress), skip, copies)
     skipped: dict[str, int] = {}
     for report in imported.files:
         for reason, count in report.skipped.items():

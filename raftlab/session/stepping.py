@@ -14,6 +14,8 @@ from typing import TYPE_CHECKING
 from raftlab.core.events import NodeObserved
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from raftlab.trace import Timeline
 
 _WITHIN = 4096
@@ -77,6 +79,10 @@ class Trail:
         if self._places and self._places[-1][1] != start:
             self._places.clear()
         self._places.append((start, end))
+
+    def move(self, place: Callable[[int], int]) -> None:
+        """Replace each remembered position with its new `place`."""
+        self._places = [(place(start), place(end)) for start, end in self._places]
 
     def back(self, position: int) -> int | None:
         """Undo the "step into" that led to `position`. Return its start, or None if there was no such step."""

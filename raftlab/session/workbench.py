@@ -48,11 +48,13 @@ class Workbench:
         self.breakpoints = Breakpoints(self.tracks, nodes, self._broken)
         self.watches = Watches(self.tracks, nodes)
 
-    def move_to(self, timeline: Timeline, nodes: Iterable[str]) -> None:
-        """Move the settings to another timeline, and clear the mark."""
+    def move_to(self, timeline: Timeline, nodes: Iterable[str], broken: Collection[int] | None = None) -> None:
+        """Move the settings to another timeline, and clear the mark. Pass `broken` if these positions have changed."""
+        if broken is not None:
+            self._broken = frozenset(broken)
         breakpoints, watches = self.breakpoints.all, self.watches.all
         self._lay_out(timeline, tuple(dict.fromkeys(nodes)))
-        self.mark = None
+        self.mark, self._marks = None, ((), [])
         # Drop a breakpoint or a watch that isn't valid in the new timeline, for example because a node is missing.
         for old in breakpoints:
             with suppress(QueryError):

@@ -87,6 +87,7 @@ class RaftlabApp(App[None]):
         super().__init__(ansi_color="NO_COLOR" in os.environ)
         self._first, self._save = first, save
         self.failure: RaftlabError | None = None
+        self.last_cleanups: list[Callable[[], None]] = []
         self.last_saves: set[Callable[[], object]] = set()
         self.unsaved: list[str] = []
         self._harmless = _Harmless()
@@ -126,6 +127,8 @@ class RaftlabApp(App[None]):
             try:
                 for save in (*self.last_saves, self._save):
                     save()
+                for clean in self.last_cleanups:
+                    clean()
             finally:
                 os._exit(_HUNG_UP)
 

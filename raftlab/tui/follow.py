@@ -6,7 +6,6 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import TraceError
 from raftlab.language import tr, tr_as
-from raftlab.session.following import same_place
 
 if TYPE_CHECKING:
     from raftlab.session import Opened
@@ -17,11 +16,17 @@ LOOK_EVERY_S: Final = 1.0
 
 
 class Follow:
-    """Gives a debugger the new events of growing files. A thread reads the log files, so the screen doesn't freeze."""
+    """Gives a debugger the new events of growing files. A thread reads the log files, so the screen doesn't freeze.
+
+    New lines can change the numbers of old events, and a dialog holds such numbers. So the new events wait while a
+    dialog or another screen is open.
+    """
 
     def __init__(self, screen: DebugScreen, following: Following) -> None:
         self._screen, self._following = screen, following
         self._looking = False
+        self._waiting: Opened | None = None
+        self._was_active = False
         self.words = tr_as("files", "following")
 
     def look(self) -> None:
@@ -29,7 +34,7 @@ class Follow:
         screen = self._screen
         if self._looking or not screen.session.timeline.complete or screen.session.lane.live is not None:
             return
-        self._looking = True
+        self._looking, self._was_active = True, screen.is_active
         if self._following.ours:
             self._take(self._read())
         else:
@@ -50,16 +55,8 @@ class Follow:
         self._screen.app.call_from_thread(self._take, self._read())
 
     def _take(self, found: Opened | None) -> None:
-        """Show the new events. If the current event was the last one, go to the new last event."""
-        self._looking = False
-        if found is None:
-            return
-        screen, session = self._screen, self._screen.session
-        old, position = session.timeline, session.position
-        at_end = position >= screen.seen - 1
-        new = found.timeline
-        place = position if new is old else same_place(position, old, new)
-        session.lane.timeline = new
-        screen.take(found)
-        session.seek(len(new) - 1 if at_end else place)
-        screen.update_views()
+        self._looking, self._waiting = False, found or self._waiting
+        # If a dialog has closed only during the reading, its answer can still be on its way to the screen.
+        if self._waiting is not None and self._was_active and self._screen.is_active:
+            found, self._waiting = self._waiting, None
+            self._screen.take(found)

@@ -366,3 +366,40 @@ def test_a_note_after_the_last_loaded_event_waits_for_the_rest(is_complete: bool
     notes.put(len(timeline) + after, timeline.time_of(3))
 
     assert notes.settle(timeline) == moved
+
+
+def test_notes_for_different_events_with_the_same_number_stay_apart(trace: Path) -> None:
+    ann, bob = Notes(trace), Notes(trace)
+    ann.put(30, 10, "Ann", "BecameLeader n2")
+    bob.put(30, 99, "Bob", "VoteGranted n1")
+    ann.put(30, 10, "Ann again", "BecameLeader n2")
+
+    assert sorted((it.at_us, it.text) for it in Notes(trace)) == [(10, "Ann again"), (99, "Bob")]
+    assert [it.text for it in ann] == ["Ann again", "Bob"]
+    bob.remove(30)
+    assert [it.text for it in Notes(trace)] == ["Ann again"]
+
+
+def test_a_note_that_another_debugger_has_moved_is_still_one_note(trace: Path) -> None:
+    timeline = stories.timeline()
+    at_us, what = timeline.time_of(20), what_of(timeline.event(20))
+    ann = Notes(trace)
+    ann.put(3, at_us, "old", what)
+    bob = Notes(trace)
+    bob.settle(timeline)
+    bob.save_again()
+
+    ann.put(3, at_us, "new", what)
+
+    assert [it.text for it in ann] == [it.text for it in Notes(trace)] == ["new"]
+
+
+def test_a_note_gets_its_event_back_from_a_note_of_another_run(trace: Path) -> None:
+    timeline, ann, bob = stories.timeline(), Notes(trace), Notes(trace)
+    ann.put(20, 10**12, "another run", "BecameLeader n9")
+    bob.put(20, timeline.time_of(20), "this run", what_of(timeline.event(20)))
+    notes = Notes(trace)
+
+    notes.settle(timeline)
+
+    assert [(it.position, it.text) for it in notes] == [(20, "this run"), (21, "another run")]

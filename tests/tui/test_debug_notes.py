@@ -279,3 +279,15 @@ async def test_a_note_that_did_not_fit_on_the_disk_is_saved_at_the_end(
         assert "the disk is full" in words_in(app, "#keys")
 
     assert len(notes_in(tmp_path)) == 1
+
+
+async def test_a_note_says_when_it_is_from_another_run(noted: Callable[[], DebugScreen], tmp_path: Path) -> None:
+    event = recorded().event(40)
+    Notes(tmp_path / "run.trace").put(40, event.at_us + 1, "why?", f"{type(event).__name__} {event.node}")
+
+    async with showing(noted) as (app, pilot):
+        await pilot.press("full_stop")
+        assert "(written for" in words_in(app, "#scene")
+        await pilot.press("a", "x", "enter")
+
+    assert sorted(it.text for it in Notes(tmp_path / "run.trace")) == ["why?", "x"]

@@ -2,10 +2,16 @@
 
 from __future__ import annotations
 
+import gzip
+import shutil
+from contextlib import nullcontext
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
+from click.testing import CliRunner
 
+from raftlab.cli import main
 from raftlab.core.errors import TraceError
 from raftlab.session import following as following_module
 from raftlab.session import open_traces
@@ -59,7 +65,7 @@ def test_after_reading_for_long_it_rests_four_times_as_long(tmp_path: Path, monk
     following = Following([str(tmp_path)], None, opened)
     clock_s = 100.0
 
-    def read(paths: object, kind: object) -> object:
+    def read(paths: object, kind: object, **_: object) -> object:
         nonlocal clock_s
         clock_s += 2.0
         return opened
@@ -150,3 +156,74 @@ async def test_the_screen_goes_along_only_at_the_end(at_end: bool, tmp_path: Pat
         length = len(screen.session.timeline)
         assert length > before
         assert screen.session.position == (length - 1 if at_end else position)
+
+
+@pytest.mark.parametrize("in_folder", [False, True])
+@pytest.mark.parametrize("how", ["moved", "renamed", "emptied", "zeros", "overlap", "replaced"])
+def test_log_rotation_loses_no_event_and_repeats_none(
+    how: str, in_folder: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(following_module, "_REST", 0)
+    (tmp_path / "logs").mkdir()
+    paths, rest = halves(tmp_path / "logs")
+    names = [str(tmp_path / "logs")] if in_folder else [str(path) for path in paths]
+    following = Following(names, None, open_traces(names))
+    log, old, before = paths[0], paths[0].read_bytes(), len(following.opened.timeline)
+    if how in ("moved", "renamed", "replaced"):
+        log.rename(log.with_name(f"{log.name}.1") if how == "renamed" else tmp_path / "away")
+    else:
+        log.write_bytes(b"")
+
+    assert len((following.look() or following.opened).timeline) == before
+    starts = {"zeros": bytes(len(old)), "overlap": b"".join(old.splitlines(keepends=True)[-5:]), "replaced": old}
+    log.write_bytes(starts.get(how, b""))
+    grow(paths, rest)
+    found = following.look()
+
+    assert found is not None
+    assert list(found.timeline) == list(open_traces([str(path) for path in logs(COPY)]).timeline)
+    assert [it.file for it in found.files] == [str(path) for path in paths]
+
+
+@pytest.mark.parametrize("is_packed", [False, True])
+def test_attach_saves_what_it_has_read_although_a_file_is_gone(
+    is_packed: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    first, log, trace = logs(COPY)[0], tmp_path / "n2.log", str(tmp_path / "a.trace")
+    data = logs(COPY)[1].read_bytes()
+    log.write_bytes(gzip.compress(data) if is_packed else data)
+    whole = list(open_traces([str(first), str(log)]).timeline)
+    monkeypatch.setattr("raftlab.lab.attach.Attached", lambda _: nullcontext(SimpleNamespace(file=first, unseen=[])))
+    monkeypatch.setattr("raftlab.cli.etcd_live._print_events", lambda news, *_: (log.unlink(), news()))
+
+    result = CliRunner().invoke(main, ["etcd", "attach", "--endpoints=a:1", "--seconds=0", "-o", trace, str(log)])
+
+    assert result.exit_code == 0
+    assert list(open_traces([trace]).timeline) == whole
+    assert result.output.count("keeps the events") == is_packed
+
+
+async def test_a_note_and_the_mark_stay_at_their_event_while_the_files_grow(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(following_module, "_REST", 0)
+    names = [str(shutil.copy(log, tmp_path)) for log in logs(COPY)]
+    lines = Path(names[1]).read_bytes().splitlines(keepends=True)
+    Path(names[1]).write_bytes(b"".join(lines[:LINES]))
+    opened = open_traces(names)
+    following, position = Following(names, None, opened), len(opened.timeline) - 20
+    screen = debug_screen(opened, names, following)
+    async with showing(lambda: screen, WIDE) as (_, pilot):
+        screen.seek(position)
+        await pilot.press("m", "a", "x")
+        grow([Path(names[1])], [b"".join(lines[LINES:])])
+        while following.opened is opened:
+            await pilot.pause(0.1)
+        await pilot.pause(0.1)
+        await pilot.press("enter")
+        while screen.session.timeline is opened.timeline:
+            await pilot.pause(0.1)
+
+        (note,) = screen.workbench.notes
+        assert note.position == screen.workbench.mark == screen.session.position != position
+        assert screen.session.timeline.origin(note.position) == opened.timeline.origin(position)

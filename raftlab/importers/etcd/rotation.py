@@ -6,7 +6,7 @@ Files that overlap in time stay apart. If n1.log.1 names no node, it belongs to 
 from __future__ import annotations
 
 import re
-from pathlib import PurePath
+from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from raftlab.importers.fact import Stream
@@ -69,8 +69,12 @@ def _owned(streams: Sequence[Stream], reports: Sequence[FileReport]) -> Iterable
 
 
 def _log_of(stream: Stream, reports: Sequence[FileReport]) -> str:
-    path = PurePath(reports[stream.facts[0].source].file)
-    return str(path.with_name(_CUT.sub("", path.name) or path.name))
+    return str(unrotated(Path(reports[stream.facts[0].source].file)))
+
+
+def unrotated(path: Path) -> Path:
+    """Return the path that a log file had before its rotation, such as n1.log for n1.log.2.gz."""
+    return path.with_name(_CUT.sub("", path.name) or path.name)
 
 
 def _join(parts: list[Stream]) -> list[Stream]:

@@ -23,7 +23,7 @@ from raftlab.session.clock import short_time
 from raftlab.session.criteria import parse_criteria
 from raftlab.session.debug_view import FILTERS, View, look
 from raftlab.session.event_list import Listing
-from raftlab.session.notes import what_of
+from raftlab.session.following import same_place
 from raftlab.session.scan import Scan
 from raftlab.session.stepping import back_over, into, out, over
 from raftlab.session.workbench import Workbench
@@ -34,7 +34,7 @@ from raftlab.tui.debug.event_list import EventList
 from raftlab.tui.debug.keys import DEBUG_KEYS
 from raftlab.tui.debug.searches import NOT_FOUND, Searches
 from raftlab.tui.debug.time_scale import TimeScale
-from raftlab.tui.debug.tools import Breaks, Notes, Watches, words_after
+from raftlab.tui.debug.tools import Breaks, Notes, Watches, words_after, written_for
 from raftlab.tui.fitting import join
 from raftlab.tui.follow import LOOK_EVERY_S, Follow
 from raftlab.tui.keys import KeyLine
@@ -100,6 +100,7 @@ class DebugScreen(Screen[None]):
         self.breaks, self.watches, self.notes = Breaks(self), Watches(self), Notes(self)
         self.front = "why"
         self._opened, self._title = opened, title or session.lane.title
+        self._following = following
         self._follow = None if following is None else Follow(self, following)
         self._diagnosis: Diagnosis | None = None
         self._down: list[tuple[Event, range]] = []
@@ -130,6 +131,8 @@ class DebugScreen(Screen[None]):
     def on_mount(self) -> None:
         if isinstance(self.app, RaftlabApp):
             self.app.last_saves.add(self.workbench.notes.save_again)
+            if self._following is not None:
+                self.app.last_cleanups.append(self._following.close)
         self.set_timer(LOAD_AFTER_S, self._load)
         if self._follow is not None:
             self.set_interval(LOOK_EVERY_S, self._follow.look)
@@ -184,6 +187,8 @@ class DebugScreen(Screen[None]):
         is_first, place = self._moments is None, (self.session.position, self.front)
 
         def later() -> None:
+            if opened is not self._opened:
+                return  # The files have grown, and a newer diagnosis will come.
             with self.staying():
                 self._diagnose(opened, show=is_first and place == (self.session.position, self.front))
             self.call_after_refresh(self.update_views)
@@ -194,10 +199,29 @@ class DebugScreen(Screen[None]):
             self.call_after_refresh(self.set_timer, LOAD_AFTER_S, later)
 
     def take(self, opened: Opened) -> None:
-        """Switch to `opened` after the files have grown. It includes their new lines."""
-        self._opened = opened
-        self.seen = len(opened.timeline)
-        self._is_settled = False
+        """Switch to `opened` after the files have grown. It includes their new lines.
+
+        Stay at the same event. If that was the last event, go to the new last event.
+        """
+        session, workbench, old, new = self.session, self.workbench, self.session.timeline, opened.timeline
+
+        def place(position: int) -> int:
+            return position if new is old else same_place(position, old, new)
+
+        position = len(new) - 1 if session.position >= self.seen - 1 else place(session.position)
+        if new is not old:
+            mark = workbench.mark
+            workbench.move_to(new, (*self.named, *new.header.nodes), [it.position for it in opened.broken])
+            workbench.mark = None if mark is None else place(mark)
+            workbench.trail.move(place)
+            self._jumped_from = None if self._jumped_from is None else place(self._jumped_from)
+            self._down = []
+            self.searches.stop()
+        self._opened, self.seen, self._is_settled = opened, len(new), False
+        session.lane.timeline = new
+        session.seek(position)
+        self._shown = session.position
+        self.update_views()
 
     # -- what is seen ---------------------------------------------------------------------------------------------
 
@@ -321,7 +345,7 @@ class DebugScreen(Screen[None]):
         said = (
             f"{place}   {short_time(view.event.at_us, unit)}",
             "" if note is None else f"✎ {note.text or tr('bookmark')}",
-            tr("(written for {what})", what=note.what) if note and note.what not in ("", what_of(view.event)) else "",
+            "" if note is None else written_for(note, timeline),
             tr("⚑ the mark") if self.workbench.mark == view.position else "",
             self.workbench.breakpoints.hit_words(view.position),
         )

@@ -12,7 +12,7 @@ from raftlab.language import sentences, tr, tr_as, tr_count
 from raftlab.scene.cells import BOLD
 from raftlab.session.clock import short_time
 from raftlab.session.criteria import message_of
-from raftlab.session.notes import what_of
+from raftlab.session.notes import Note, fits, note_for
 from raftlab.session.search import Search
 from raftlab.tui.chooser import Chooser, Option, RowAction
 from raftlab.tui.fitting import join
@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from raftlab.session.search import Track
     from raftlab.session.watches import Watch
     from raftlab.session.workbench import Workbench
+    from raftlab.trace import Timeline
     from raftlab.tui.debug.screen import DebugScreen
 
 NODE_WORDS: Final = (
@@ -272,37 +273,42 @@ class Notes:
         self.screen = screen
 
     def ask(self, position: int | None = None) -> None:
-        """Let the user write or edit the note at `position`. By default, use the current event."""
+        """Let the user edit the note at `position`. By default, write or edit the note of the current event."""
+        old = self._own() if position is None else self.screen.workbench.notes.at(position)
         position = self.screen.session.position if position is None else position
         if position < 0:
             self.screen.say(tr("A note belongs to an event. Go to an event first."))
             return
-        old, at = self.screen.workbench.notes.at(position), position
+        note = old or note_for(self.screen.session.timeline, position)
         hint = tr("A note at event {position:,}. A note without words is a bookmark.", position=position)
-        prompt = Prompt(
-            tr_as("key", "note"), value=old.text if old is not None else "", hint=hint, empty=True, select=False
-        )
-        prompt.ask(self.screen, lambda text: self._put(at, text))
+        prompt = Prompt(tr_as("key", "note"), value=note.text, hint=hint, empty=True, select=False)
+        prompt.ask(self.screen, lambda text: self._put(note, text))
+
+    def _own(self) -> Note | None:
+        """Return the note at the current event, unless that note was written for another event."""
+        session = self.screen.session
+        note = self.screen.workbench.notes.at(session.position)
+        return note if note is not None and fits(note, session.timeline, note.position) else None
 
     def mark(self) -> None:
         """Set or delete a bookmark at the current event. If the event has a note with text, change nothing."""
-        position = self.screen.session.position
-        old = self.screen.workbench.notes.at(position)
+        position, old = self.screen.session.position, self._own()
         if position < 0:
             self.screen.say(tr("There is nothing to mark yet: go to an event first."))
         elif old is None:
-            self._put(position, "")
+            self._put(note_for(self.screen.session.timeline, position), "")
         elif old.text:
             self.screen.say(tr("There is a note here. Press 'A' to edit or delete notes."))
         else:
             self._remove(position)
 
-    def _put(self, position: int, text: str) -> None:
-        notes, timeline = self.screen.workbench.notes, self.screen.session.timeline
+    def _put(self, note: Note, text: str) -> None:
+        notes = self.screen.workbench.notes
         try:
-            told = notes.put(position, timeline.time_of(position), text, what_of(timeline.event(position)))
+            told = notes.put(note.position, note.at_us, text, note.what, note.stamp)
         except RaftlabError as error:
             told = str(error)
+        notes.settle(self.screen.session.timeline)  # Saving can bring the notes of another debugger.
         self.screen.update_views()
         if notes.where is None:
             where = tr("The note is stored until you leave.") if text else tr("The bookmark is stored until you leave.")
@@ -317,6 +323,7 @@ class Notes:
             told = self.screen.workbench.notes.remove(position)
         except RaftlabError as error:
             told = str(error)
+        self.screen.workbench.notes.settle(self.screen.session.timeline)
         self.screen.update_views()
         self.screen.say(told or tr("You deleted the note or bookmark."))
 
@@ -350,12 +357,23 @@ class Notes:
         Chooser(tr_as("tab", "notes"), options, 0, actions, tr("There is no note.")).ask(self.screen, self._go_to)
 
 
+def written_for(note: Note, timeline: Timeline) -> str:
+    """Return a warning if a note is shown at another event than its own. Otherwise return ""."""
+    if fits(note, timeline, note.position):
+        return ""
+    if note.at_us == timeline.time_of(note.position):
+        return tr("(written for {what})", what=note.what)
+    return tr("(written for {what} at {when})", what=note.what, when=short_time(note.at_us, timeline.header.unit))
+
+
 def note_options(view: View) -> list[Option]:
     """Return a row for each note, with a sentence about its event."""
     found = []
     for note in view.workbench.notes:
         is_there = note.position < len(view.timeline)
-        sentence = describe(view.timeline.event(note.position)) if is_there else tr("after the end of this trace")
+        sentence = tr("after the end of this trace")
+        if is_there:
+            sentence = written_for(note, view.timeline) or describe(view.timeline.event(note.position))
         where = place_words(view.workbench, note.position) if is_there else f"{note.position:,}"
         found.append(Option(str(note.position), f"✎ {where}  {note.text or tr('bookmark')}", sentence))
     return found
