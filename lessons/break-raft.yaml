@@ -1,8 +1,20 @@
 # The Break Raft room (docs/break-raft.md). Each rule has the name of its broken variant.
+words:
+  - A **node** is one computer, such as n1. All nodes together are the **cluster**.
+  - A **client** sends **commands**, such as `x=1`. Each node keeps them in a list, its **log**. Each command there is an **entry**, and its number is its **index**.
+  - The **leader** is the node that takes commands. It copies them to the other nodes, the **followers**.
+  - A follower that hears no leader starts an **election**. It becomes a **candidate**, and asks each node for its **vote**. With votes from a majority, it becomes the leader.
+  - A **majority** is more than half of the nodes, such as 2 of 3 nodes.
+  - A **term** is a counter on each node. A candidate adds 1 to its term. A node that sees a higher term takes this term, and becomes a follower.
+  - When a majority has a new entry, the leader **commits** it. Now the entry must never be lost, and each node can **apply** it (run its command).
+  - A log is **behind** if another log has newer entries.
+  - A **run** is one possible order of events. A **guarantee**, such as Election Safety, is a promise of Raft for every run.
+  - A crown marks a leader. The number beside a node's name is its term. An entry has the colour of the term in which a leader added it.
+
 symptoms:
   Election Safety: One term gets two leaders.
   Leader Completeness: A committed entry is missing on a new leader.
-  Log Matching: Two logs have the same entry, but they differ before it.
+  Log Matching: Two logs share an entry, but their earlier entries differ.
   State Machine Safety: Two nodes apply different commands at the same index.
   Linearizable Read: A client reads an old value.
   Liveness: The data stays correct, but many commands fail.
@@ -117,7 +129,7 @@ famous:
 # The game. A move is a word of `MOVES` in session/room/game.py, and a node. `finds` is a rule that can be off.
 experiments:
   - title: A node that missed an entry
-    question: Can n3 become the leader without `x=1`?
+    question: n3 misses the command `x=1`. Can n3 still become the leader?
     moves: [elect n1, cut n3, write n1, cut n1, elect n3]
     answer: n2 refuses to vote for n3, because n3's log is behind.
     finds: vote-without-comparing
@@ -129,13 +141,13 @@ experiments:
     finds: vote-twice
     hint: No node restarts. Which candidates get a vote from n2?
   - title: A voter that restarts
-    question: Does a restart of n2 change the result of experiment 2?
+    question: n2 votes for n1, and restarts. Can n3 then win term 1, too?
     moves: [cut n3, elect n1, crash n2, restart n2, cut n1, elect n3]
     answer: n2 still knows its vote for n1, so n3 loses.
     finds: forget-vote-at-restart
     hint: n2 votes twice. Does n2 also do this in experiment 2, without a restart?
   - title: A leader that is cut off
-    question: What does the old leader n1 tell a client?
+    question: A client asks the old leader n1 for `x`. What does n1 answer?
     moves: [elect n1, write n1, cut n1, elect n2, write n2, read n1]
     answer: n1 reaches no majority, so it doesn't answer.
     finds: read-at-once

@@ -21,7 +21,7 @@ from raftlab.tui.cells import REVERSE
 from raftlab.tui.keys import KeyLine, bindings_of, hidden, shown
 from raftlab.tui.pane import Line, Pane, Said
 from raftlab.tui.playing import Clock
-from raftlab.tui.prose import ProsePane, prose
+from raftlab.tui.prose import ProsePane, flow, prose
 from raftlab.tui.scene_view import LEAST, SceneView
 
 if TYPE_CHECKING:
@@ -46,10 +46,10 @@ class RoomScreen(Acting):
         hidden("up", "move(-1)", tr("the line above")),
         hidden("down", "move(1)", tr("the line below")),
         hidden("enter", "press('enter')", tr("choose the marked line, or continue")),
-        hidden("right,space", "next", tr("play the next step")),
-        hidden("left", "press('left')", tr("go to the previous step")),
+        hidden("right,space", "next", tr("show the next picture")),
+        hidden("left", "press('left')", tr("show the previous picture")),
         hidden("escape", "press('escape')", tr("go back to the list")),
-        *(hidden(key, f"press('{key}')") for key in "1234567ghnuL"),
+        *(hidden(key, f"press('{key}')") for key in "1234567ghnuwL"),
         shown("e", "ask_for('timer')", tr_as("key", "election"), tr("start an election on a node")),
         *(it for it in Acting.BINDINGS if isinstance(it, Binding) and it.action in ("propose", "cut", "heal", "crash")),
         shown("m", "ask_for('read')", tr_as("key", "read"), tr("read a key")),
@@ -100,6 +100,9 @@ class RoomScreen(Acting):
         width, height = (min(width - 48, 92), height - 3) if is_wide else (width - 4, height - 2 - needed)
         if panel.player:
             self._picture.show(panel.player.scene())
+        elif panel.page:
+            gap: list[Line] = [()] if is_wide else []
+            self._list.show_lines([row for it in prose(panel.page) for row in (*flow(it, width), *gap)])
         else:
             self._list.show_lines(self._options(panel, width, height) if panel.options else _bars(panel, width, height))
         self.query_one(TitleLine).show(tr("Break Raft"), panel.title if self.room.name else "")
@@ -157,7 +160,7 @@ class RoomScreen(Acting):
             self._cursors[panel.id] = (self._cursors.get(panel.id, 0) + way) % len(panel.options)
             self.update_views()
         else:
-            self._words.scroll_lines(way)
+            (self._list if panel.page else self._words).scroll_lines(way)
 
     def action_next(self) -> None:
         if self.room.panel().goes_on:
@@ -184,7 +187,7 @@ class RoomScreen(Acting):
         elif panel.id == "won":
             self._cursors.update(experiments=0, guessing=0)
         self.room.take(button)
-        self._words.top = 0
+        self._words.top = self._list.top = 0
         self.update_views()
         self.call_after_refresh(self.update_views)  # Draw again, because scrolling needs the list's new height.
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from raftlab.core.commands import Propose
@@ -13,6 +15,7 @@ from raftlab.session.room.content import content
 from raftlab.session.room.game import Game, moves_of, suspects
 from raftlab.session.room.secret_run import SecretRun
 from raftlab.tui.home import HomeScreen
+from raftlab.tui.room import RoomScreen
 from tests.explore.companions import finished
 from tests.tui.screens import SMALL, showing, words_on
 from tests.web.reader import Reader
@@ -107,7 +110,7 @@ def test_an_own_action_leaves_the_experiment_and_undo_returns_to_it() -> None:
     assert "doesn't store" in room.game.run.player.scene().sentence
     assert room.panel().title == "Your own experiment"
     press(room, "u")
-    assert room.panel().title == "Two candidates"
+    assert room.panel().title == "Experiment 2: Two candidates"
 
 
 async def test_the_home_screen_leads_to_the_game() -> None:
@@ -151,17 +154,44 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
 
 
 @pytest.mark.parametrize(
-    ("secret", "guess", "answer"),
+    ("secret", "key", "guess", "answer"),
     [
-        ("lead-on-in-higher-term", "append-without-comparing", "experiment 6 would go wrong in another way"),
-        ("vote-twice", "forget-vote-at-restart", "could explain experiment 3"),
-        ("vote-twice", "read-at-once", "But it goes well"),
+        ("lead-on-in-higher-term", "6", "append-without-comparing", "experiment 6 would go wrong in another way"),
+        ("vote-twice", "2", "forget-vote-at-restart", "can't explain why experiment 2 went wrong"),
+        ("vote-twice", "4", "read-at-once", "experiment 4 would go wrong. But it went well"),
+        ("forget-vote-at-restart", "2", "vote-twice", "experiment 2 would go wrong. But it went well"),
+        ("forget-vote-at-restart", "3", "vote-twice", "Try more experiments"),
+        ("vote-twice", "1", "read-at-once", "Try more experiments"),
     ],
 )
-def test_a_wrong_guess_explains_only_an_experiment_with_its_own_problem(secret: str, guess: str, answer: str) -> None:
-    room = game_with(secret)
+def test_a_wrong_guess_cites_only_an_experiment_that_the_player_ran(
+    secret: str, key: str, guess: str, answer: str
+) -> None:
+    room = after_experiment(secret, key)
     press(room, "n", str(suspects().index(guess) + 1))
     assert answer in room.panel().news
+    assert set(re.findall(r"\d", room.panel().news)) <= {key}
+
+
+@pytest.mark.parametrize("address", ["#/break", "#/break/game", "#/break/figure-8"])
+def test_each_first_page_has_a_button_that_explains_the_words(address: str) -> None:
+    reader = Reader(address)
+    before = reader.view.text
+    reader.use("Raft words")
+    assert "more than half" in reader.view.text
+    reader.use("Back")
+    assert reader.view.text == before
+
+
+async def test_all_words_fit_in_a_small_terminal_and_the_experiment_waits() -> None:
+    async with showing(lambda: RoomScreen(Room("game")), SMALL) as (app, pilot):
+        await pilot.press("1", "enter", "w")
+        await pilot.pause()
+        assert "A node is one computer" in words_on(app)
+        assert "A crown marks" in words_on(app)
+        await pilot.press("escape")
+        await pilot.pause()
+        assert "n1 starts an election" in words_on(app)
 
 
 def test_an_unknown_name_gets_all_names_that_work() -> None:

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from random import sample
 
+from msgspec.structs import replace
+
 from raftlab.core.errors import RaftlabError
 from raftlab.language import shown, tr
 from raftlab.session.room.content import content
 from raftlab.session.room.game import Game, suspects
-from raftlab.session.room.panel import Button, Panel, paragraphs
+from raftlab.session.room.panel import ABOUT_RAFT, Button, Panel, paragraphs
 from raftlab.session.room.trial import Trial
 
 __all__ = ["Button", "Panel", "Room"]
@@ -38,11 +40,19 @@ class Room:
             text = tr("raftlab doesn't know this name. Try one of these names: {names}. Or name a rule: {rules}.")
             names, rules = ", ".join(["game", *content().famous]), ", ".join(content().rules)
             raise RaftlabError(text.format(names=names, rules=rules))
-        self.name = name
+        self.name, self._shows_words = name, False
 
     def panel(self) -> Panel:
         """Return what the screen shows now."""
-        return self.trial.panel() if self.trial else self.game.panel() if self.name else _entrance()
+        if self._shows_words:
+            back = Button(tr("Back"), self._toggle_words, "escape")
+            page = "\n".join(f"- {text}" for text in content().words)
+            return Panel("words", tr("Raft words"), buttons=[back], page=page)
+        panel = self.trial.panel() if self.trial else self.game.panel() if self.name else _entrance()
+        return replace(panel, buttons=[*panel.buttons, Button(tr("Raft words"), self._toggle_words, "w")])
+
+    def _toggle_words(self) -> None:
+        self._shows_words = not self._shows_words
 
     def take(self, button: Button) -> None:
         """Handle a press of a button."""
@@ -75,7 +85,7 @@ def _entrance() -> Panel:
             badge = tr("protects {guarantee}", guarantee=shown(rule.protects))
             options.append(Button(rule.title, name, "", rule.sentence, badge, "switch", group))
     text = paragraphs(
+        ABOUT_RAFT,
         tr("Why does Raft need each of its rules? Switch one off, and raftlab searches for a run that goes wrong."),
-        tr("The switches are rules from Figure 2 of the Raft paper."),
     )
     return Panel("entrance", tr("Break Raft"), text, options=options)

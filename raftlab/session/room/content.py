@@ -52,10 +52,11 @@ class Experiment(Struct, frozen=True):
 class Content(Struct, frozen=True):
     """Holds the content of break-raft.yaml.
 
-    `symptoms` says for each guarantee what the user sees when it breaks. `rules` has a switch for each variant's name.
-    `groups` lists these names under headings.
+    `words` explains the words of Raft. `symptoms` says for each guarantee what the user sees when it breaks.
+    `rules` has a switch for each variant's name. `groups` lists these names under headings.
     """
 
+    words: list[str]
     symptoms: dict[str, str]
     groups: dict[str, list[str]]
     rules: dict[str, Switch]
@@ -70,6 +71,7 @@ def content() -> Content:
     texts = ("title", "sentence", "why", "on_note", "about", "question", "hint", "answer")
     for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"]):
         item |= {key: tr(item[key]) for key in texts if key in item}
+    found["words"] = [tr(text) for text in found["words"]]
     found["symptoms"] = {name: tr(text) for name, text in found["symptoms"].items()}
     found["groups"] = {tr(it["title"]): it["rules"] for it in found["groups"]}
     return msgspec.convert(found, Content)

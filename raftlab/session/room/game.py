@@ -10,9 +10,9 @@ from raftlab.core.commands import AnyCommand, Crash, Heal, Partition, Propose, R
 from raftlab.core.errors import CommandError
 from raftlab.core.model import Cluster
 from raftlab.explore import GUARANTEES
-from raftlab.language import shown, tr
+from raftlab.language import sentences, shown, tr
 from raftlab.session.room.content import Experiment, content
-from raftlab.session.room.panel import Button, Panel, is_last, paragraphs, step_on
+from raftlab.session.room.panel import ABOUT_RAFT, Button, Panel, is_last, paragraphs, step_on
 from raftlab.session.room.secret_run import NODES, SecretRun
 
 ALLOWED: Final = ("timer", "propose", "read", "partition", "heal", "crash", "restart")
@@ -111,29 +111,26 @@ class Game:
         self._news, self._hints = hints[position], position + 1
 
     def _guess(self, variant: str) -> None:
-        number, experiment = _experiment_for(variant)
         if variant == self._secret:
-            self.run = SecretRun(variant, [command for _, command in moves_of(experiment)])
+            self.run = _whole_run(variant, _experiment_for(variant)[1])
             self.hold()
             self._show(self._won)
-            return
-        self._wrong.add(variant)
-        broken = SecretRun(self._secret, [command for _, command in moves_of(experiment)]).broken
-        if broken == content().rules[variant].protects:
-            self._news = tr(
-                "**Not yet.** This rule could explain experiment {number}. But it can't explain experiment {other}.",
-                other=_experiment_for(self._secret)[0],
-                number=number,
-            )
-        elif broken:
-            self._news = tr(
-                "**Not yet.** If this rule were off, experiment {number} would go wrong in another way.", number=number
-            )
         else:
-            self._news = tr(
-                "**Not yet.** If this rule were off, experiment {number} would go wrong. But it goes well.",
-                number=number,
-            )
+            self._wrong.add(variant)
+            self._news = sentences(tr("**Not yet.**"), self._evidence_against(variant))
+
+    def _evidence_against(self, variant: str) -> str:
+        """Name an experiment that the player has finished, and that would end differently with this variant."""
+        for number, experiment in enumerate(content().experiments, 1):
+            seen = self._results.get(experiment)
+            if seen is None or seen == (expected := _whole_run(variant, experiment).broken):
+                continue
+            if not expected:
+                return tr("This rule can't explain why experiment {number} went wrong.", number=number)
+            if seen:
+                return tr("If this rule were off, experiment {number} would go wrong in another way.", number=number)
+            return tr("If this rule were off, experiment {number} would go wrong. But it went well.", number=number)
+        return tr("Another rule is off. Try more experiments to find it.")
 
     # -- what the player sees -----------------------------------------------------------------------------------------
 
@@ -155,7 +152,8 @@ class Game:
             else:
                 options.append(button(tr("nothing went wrong"), "good") if experiment in self._results else button())
         text = paragraphs(
-            tr("All 3 nodes ignore the same rule of Raft. If they followed it, no experiment would go wrong."),
+            ABOUT_RAFT,
+            tr("In this game, all 3 nodes ignore the same rule of Raft. Which one?"),
             tr("1. Try experiments until one goes wrong.\n2. Look at what the nodes did.\n3. Name the rule."),
         )
         buttons, heading = [self._guess_button(), self._hint_button(), _LEAVE], tr("Choose an experiment")
@@ -185,7 +183,7 @@ class Game:
         buttons += [self._hint_button(), self._back_button()]
         return Panel(
             "running",
-            experiment.title,
+            _numbered(experiment),
             experiment.question,
             paragraphs(news, self._news),
             buttons,
@@ -200,7 +198,9 @@ class Game:
             button = partial(Button, rule.title, partial(self._guess, name), str(number), rule.sentence)
             options.append(button(tr("not this rule"), "good") if name in self._wrong else button())
         seen = [
-            f"- {content().symptoms.get(name, shown(name))} ({it.title})" for it, name in self._results.items() if name
+            f"- {content().symptoms.get(name, shown(name))} ({_numbered(it)})"
+            for it, name in self._results.items()
+            if name
         ]
         text = (
             paragraphs(tr("You have found this:"), "\n".join(seen)) if seen else tr("No experiment has gone wrong yet.")
@@ -230,6 +230,18 @@ def _explained(guarantee: str) -> str:
         symptom=content().symptoms[guarantee],
         name=shown(guarantee),
     )
+
+
+def _numbered(experiment: Experiment) -> str:
+    """Return the title with the experiment's number, because hints and answers use only the number."""
+    if experiment is _OWN:
+        return experiment.title
+    number = content().experiments.index(experiment) + 1
+    return tr("Experiment {number}: {title}", number=number, title=experiment.title)
+
+
+def _whole_run(variant: str, experiment: Experiment) -> SecretRun:
+    return SecretRun(variant, [command for _, command in moves_of(experiment)])
 
 
 def _experiment_for(variant: str) -> tuple[int, Experiment]:

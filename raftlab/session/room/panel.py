@@ -3,11 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Literal
+from typing import Final, Literal
 
 from msgspec import Struct
 
+from raftlab.language import tr
 from raftlab.session.player import Player
+
+ABOUT_RAFT: Final = tr(
+    'Raft keeps the same data on several computers, called nodes. Are you new to Raft? Then open "Raft words" first.'
+)
 
 
 class Button(Struct, frozen=True):
@@ -26,11 +31,11 @@ class Button(Struct, frozen=True):
 
 
 class Panel(Struct, frozen=True):
-    """A panel has texts and `buttons`. Beside them are `options`, the `bars` of a search, or a `player`'s picture.
+    """A panel has texts and `buttons`. Beside them are `options`, a search's `bars`, a `page` or a `player`.
 
-    When `id` changes, a display resets its cursor. `text` and `news` are Markdown. `news` has the latest result or
-    hint. `switch` has a rule's sentence, and says whether the rule is on. `heading` is above the options or the bars.
-    With `can_act`, the user can give commands to the cluster.
+    When `id` changes, a display resets its cursor. `text`, `news` and `page` are Markdown. `news` has the latest result
+    or hint. `switch` has a rule's sentence, and says whether the rule is on. `heading` is above the options or the
+    bars. With `can_act`, the user can give commands to the cluster.
     """
 
     id: str
@@ -42,6 +47,7 @@ class Panel(Struct, frozen=True):
     heading: str = ""
     options: Sequence[Button] = ()
     bars: Sequence[tuple[str, int]] = ()
+    page: str = ""
     player: Player | None = None
     can_act: bool = False
 

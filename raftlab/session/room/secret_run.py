@@ -50,7 +50,7 @@ class SecretRun:
         self.commands, self.broken = commands, ""
         lane = Lane.begin(replace(_CLUSTER, off=(variant,)))
         timeline, start = lane.timeline, 0
-        about = tr("Each node is in term 0. Elections raise the term. No timer runs out by itself.")
+        about = tr("No node is the leader yet, and each node is in term 0. You start all elections.")
         beats = [_beat(lane, tr("The 3 nodes wait for you."), about)]
         for number, command in enumerate(commands, 1):
             start = len(timeline)

@@ -7,7 +7,7 @@ from time import monotonic
 from typing import Final
 
 from raftlab.explore import AllRuns, Exploration, Result, default_limits, explore, needs_clocks
-from raftlab.language import sentences, tr
+from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.scene import Show
 from raftlab.session.experiment import VARIANTS
 from raftlab.session.lane import Lane
@@ -76,7 +76,8 @@ class Trial:
             for number, (name, symptom) in enumerate(content().symptoms.items(), 1)
         ]
         text = paragraphs(
-            self._about, tr("The nodes now ignore this rule. First you predict, and then raftlab searches.")
+            self._about,
+            tr("The nodes now ignore the rule above. Predict the problem. Then raftlab searches for a bad run."),
         )
         heading = tr("What will go wrong?")
         return Panel(
@@ -90,12 +91,12 @@ class Trial:
         result, progress = self.result, search.progress()
         if isinstance(search, AllRuns):
             text = tr(
-                "raftlab tries runs of 1 step, then of 2 steps, and so on. Each bar counts the newly found "
-                "cluster states. One step can have several events."
+                "raftlab tries runs of 1 step, then of 2 steps, and so on. In one step, a node does something, "
+                "such as start an election. Each bar counts the new states that the cluster can reach."
             )
             counts = search.search.levels[1:]
             counts.append(progress.distinct - 1 - sum(counts))
-            bars = [(tr("Step {number}", number=step), count) for step, count in enumerate(counts, 1) if count]
+            bars = [(tr_count("{count} step", "{count} steps", steps), it) for steps, it in enumerate(counts, 1) if it]
         else:
             text, bars = (
                 tr("This rule depends on time, so raftlab tries random faults."),
@@ -106,8 +107,8 @@ class Trial:
             buttons = [Button(tr("Pause") if self.is_searching else tr("Go on"), self._pause, "enter"), _LEAVE]
         elif result.found:
             news = tr("**raftlab has found a run that goes wrong.**")
-            if result.complete:
-                news = paragraphs(news, tr("Within the limits of this search, no shorter run has the same problem."))
+            if isinstance(search, AllRuns):
+                news = sentences(news, tr("When you watch it, one step can need several pictures."))
             buttons = [Button(tr("Watch the run"), self._watch, "enter"), _LEAVE]
         else:
             text = self._rule.on_note if self._is_on else ""

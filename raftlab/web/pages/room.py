@@ -54,15 +54,16 @@ class RoomPage(Page):
         panel = self.room.panel()
         has_main = any("enter" in it.key for it in panel.buttons)
         title = tag("h1", panel.title, tabindex=-1, data_focus=not has_main and panel.id)
-        words = tag("div.intro", title, panel.switch and _switch(*panel.switch), prose(panel.text))
-        if self.room.name:
+        intro = (title, panel.switch and _switch(*panel.switch), prose(panel.text))
+        buttons = tag("div.row", (self._button(it, panel) for it in panel.buttons))
+        if panel.id != "entrance":
             news = tag("div.news", prose(panel.news), role="status", data_reveal=panel.news or None)
-            buttons = tag("div.row", (self._button(it, panel) for it in panel.buttons))
             own = panel.can_act and (tag("h2", tr("Act on your own")), self._acting.view())
-            body = tag("main.trial", words, self._card(panel), tag("div.onward", buttons, news, own))
+            body = tag("main.trial", tag("div.intro", intro), self._card(panel), tag("div.onward", buttons, news, own))
         else:
             groups = groupby(panel.options, lambda it: it.group)
-            body = tag("main.entrance", words, (tag("section", tag("h2", it), self._options(*of)) for it, of in groups))
+            sections = (tag("section", tag("h2", it), self._options(*of)) for it, of in groups)
+            body = tag("main.entrance", tag("div.intro", intro, buttons), sections)
         return tag("div.break", header(menu("break")), body, id=f"break-{self.room.name}")
 
     def _element(self, look: str, button: Button, *children: Child, **more: Any) -> Element:
@@ -91,6 +92,8 @@ class RoomPage(Page):
     def _card(self, panel: Panel) -> Element:
         if panel.player:
             return self._story(panel.player, can_act=panel.can_act)
+        if panel.page:
+            return tag("div.card.words", prose(panel.page), id=f"card-{panel.id}")
         body = self._options(*panel.options) if panel.options else _bars(panel)
         return tag("div.card", tag("h2", panel.heading), body, id=f"card-{panel.id}")
 
@@ -100,7 +103,7 @@ class RoomPage(Page):
         marks = (
             tag(
                 "button", on_click=partial(player.go, place), style=f"--term:{term_colour(term)}", tabindex=-1,
-                aria_label=tr("Step {number} of {count}", number=place + 1, count=len(scene.terms)),
+                aria_label=tr("Picture {number} of {count}", number=place + 1, count=len(scene.terms)),
                 aria_current=place == scene.beat and "step",
             )
             for place, term in enumerate(scene.terms)
