@@ -172,6 +172,8 @@ def _beat(show: Show, number: int, colours: _Colours, clock: str) -> dict[str, A
         "reading": show.reading_ms(number), "result": show.result_ms(number), "duration": show.duration_ms(number),
         "steps": STEP_MS if show.shown_before(number) != show.act(number).start else 0,
     }  # fmt: skip
+    if lead_in := show.lead_in(number):
+        found["leadIn"] = _marked(lead_in)
     if beat.question is not None:
         options = [_marked(option) for option in beat.question.options]
         found |= {"options": options, "right": beat.question.right, "because": _marked(beat.question.because)}

@@ -195,8 +195,26 @@ class Show:
 
     def reading_ms(self, number: int, *, by_key: bool = False) -> int:
         """Return how long people can read the sentence before anything moves."""
-        words = words_to_read(self.beats[number].sentence)
+        if self._is_late(number):
+            return 0
+        words = words_to_read(self.lead_in(number) or self.beats[number].sentence)
         return AFTER_A_KEY_MS if by_key else max(LEAST_READING_MS, WORD_MS * words)
+
+    def _is_late(self, number: int) -> bool:
+        """Return whether a beat names the winner of an election, while the screen still shows too few votes."""
+        return self.beats[number].kind == "elect.win" and self.shown_before(number).bars != self.act(number).start.bars
+
+    def lead_in(self, number: int) -> str:
+        """Return the sentence for the time in which a commit's messages are still on their way, or "" for other beats.
+
+        Without this sentence, people would read "n1 commits" beside a bar that shows no majority yet.
+        """
+        beat = self.beats[number]
+        if not beat.is_about("entry.commit", "entry.more") or beat.question or not self.act(number).flights:
+            return ""
+        return tr(
+            "{node} sends entry {index} and waits for a majority.", node=beat.facts["node"], index=beat.facts["index"]
+        )
 
     def moving_ms(self, number: int) -> int:
         """Return how long the movement of a beat takes."""
@@ -213,9 +231,12 @@ class Show:
 
     def duration_ms(self, number: int, *, by_key: bool = False) -> int:
         """Return how long a beat takes, including the pause at its end."""
-        words = words_to_read(self.beats[number].sentence)
+        beat = self.beats[number]
+        words = words_to_read(beat.sentence)
+        if self.lead_in(number) or self._is_late(number):  # People had no time to read before the movement.
+            words += words_to_read(beat.reason if self.lead_in(number) else beat.sentence)
         rest = max(LEAST_REST_MS, WORD_MS * words)
-        question = self.beats[number].question
+        question = beat.question
         if question is not None:
             rest += ANSWER_MS + WORD_MS * words_to_read(" ".join((*question.options, question.because)))
         return self.result_ms(number, by_key=by_key) + rest
@@ -257,7 +278,9 @@ class Show:
                 if at - steps >= time:
                     pictures, change = (earlier, picture), ease((at - steps - time) / CHANGE_MS)
                 earlier = picture
-        question, reason = beat.question, beat.reason
+        sentence, question, reason = beat.sentence, beat.question, beat.reason
+        if self.lead_in(number) and at < self.moving_ms(number) - CHANGE_MS:
+            sentence, reason = self.lead_in(number), ""
         if question is not None:
             if is_revealed is None:
                 is_revealed = at_ms > self.result_ms(number) + ANSWER_MS
@@ -269,7 +292,7 @@ class Show:
                 else tr("Hands up for {letter}!", letter=LETTERS[lit])
             )
         return Scene(
-            beat.sentence, reason, *pictures, change, flying, self.terms, number,
+            sentence, reason, *pictures, change, flying, self.terms, number,
             beat.at_us - self._first_us, question, lit, bool(is_revealed),
         )  # fmt: skip
 

@@ -3,7 +3,7 @@ const story = JSON.parse(document.getElementById("story").textContent);
 const $ = (name) => document.getElementById(name);
 const canvas = $("picture"), context = canvas.getContext("2d");
 const calm = matchMedia("(prefers-reduced-motion: reduce)"), bright = matchMedia("(prefers-color-scheme: light)");
-let beat = 0, at = 0, playing = false, last = 0, frame = 0, layout, shapes;
+let beat = 0, at = 0, playing = false, last = 0, frame = 0, isEarly = false, layout, shapes;
 
 function chooseLayout() {
   layout = story.layouts[innerWidth < 760 ? "narrow" : "wide"];
@@ -32,10 +32,17 @@ function draw() {
   }
 }
 
+// While the messages of a commit are on their way, the caption doesn't name the commit yet.
+function caption() {
+  const words = story.beats[beat];
+  isEarly = Boolean(words.leadIn) && at < words.result - story.change;
+  $("sentence").innerHTML = isEarly ? words.leadIn : words.sentence;
+  $("reason").innerHTML = isEarly ? "" : words.reason;
+}
+
 function tell() {
   const words = story.beats[beat];
-  $("sentence").innerHTML = words.sentence;
-  $("reason").innerHTML = words.reason;
+  caption();
   $("clock").textContent = words.clock;
   $("options").replaceChildren(...(words.options || []).map((text, place) => {
     const button = document.createElement("button");
@@ -72,6 +79,7 @@ function tick(now) {
   last = now;
   draw();
   const time = story.beats[beat];
+  if (isEarly && at >= time.result - story.change) caption();
   if (at < time.result) frame = requestAnimationFrame(tick);
   else if (playing && at < time.duration) frame = requestAnimationFrame(tick);
   else if (playing && beat + 1 < story.beats.length) go(beat + 1, true);

@@ -1,0 +1,33 @@
+"""A caption doesn't name a result while the picture still shows too few answers."""
+
+from __future__ import annotations
+
+from raftlab.scene.scene import STEP_MS, Show
+from raftlab.session import Lane, open_scenario
+from raftlab.trace import Timeline
+
+
+def run(name: str) -> Timeline:
+    lane = Lane.begin(open_scenario(name))
+    lane.move_to(4_000_000)
+    return lane.timeline
+
+
+def test_the_votes_are_there_as_soon_as_the_caption_names_the_winner() -> None:
+    show = Show(run("healthy-cluster"))
+    win = [beat.kind for beat in show.beats].index("elect.win")
+
+    assert [len(bar.counted) for bar in show.shown_before(win).bars] == [1]
+    assert [len(bar.counted) for bar in show.scene(win, STEP_MS).before.bars] == [3]
+
+
+def test_the_caption_names_a_commit_only_after_its_confirmations_have_arrived() -> None:
+    timeline = run("healthy-cluster")
+    commit = next(beat for beat in Show(timeline).beats if beat.kind == "entry.commit")
+    commit.facts["is_told"] = False
+    show = Show(timeline, beats=[commit])
+
+    scenes = [show.scene(0, at_ms) for at_ms in range(0, show.duration_ms(0), 50)]
+
+    assert {it.sentence for it in scenes if it.flying} == {"n1 sends entry 1 and waits for a majority."}
+    assert scenes[-1].sentence == "n1 commits `x=1`."
