@@ -8,7 +8,7 @@ from raftlab.cli.help import examples
 from raftlab.cli.options import format_option
 from raftlab.cli.output import print_json, say
 from raftlab.core.rulebook import RULES
-from raftlab.core.widths import padded
+from raftlab.core.widths import cells, padded
 from raftlab.language import shown, tr
 
 
@@ -26,9 +26,11 @@ def command(form: str) -> None:
         print_json(RULES)
         return
     width = max(len(rule.id) for rule in RULES)
+    section_width = max(cells(mark_section(rule.section)) for rule in RULES)
     indent = " " * (width + 2)
     for rule in RULES:
-        say(f"{rule.id:<{width}}  {padded(mark_section(rule.section), 7)} {rule.sentence} [{shown(rule.property)}]")
+        section = padded(mark_section(rule.section), section_width)
+        say(f"{rule.id:<{width}}  {section}  {rule.sentence} [{shown(rule.property)}]")
         for it in rule.variants:
             known = f" ({it.known_from})" if it.known_from else ""
             say(indent + tr("broken by {id}: {sentence}", id=it.id, sentence=it.sentence) + known)

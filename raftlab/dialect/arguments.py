@@ -32,10 +32,20 @@ def options_of(block: Block) -> Options:
     """
     for argument in block.arguments:
         if argument.values is not None and argument.key not in _ADD_OPTIONS:
-            raise Unsupported(tr("unsupported: add-nodes with {key}", key=argument.key))
+            raise Unsupported(
+                tr(
+                    "raftlab doesn't know the option `{key}` of `add-nodes`. Check its spelling, or remove it",
+                    key=argument.key,
+                )
+            )
     reads = block.value("read-only", "safe")
     if reads not in ("safe", "lease-based", "lease"):
-        raise Unsupported(tr("unsupported: add-nodes with read-only={reads}", reads=reads))
+        raise Unsupported(
+            tr(
+                "raftlab doesn't know `read-only={reads}`. Write `read-only=safe` or `read-only=lease-based`",
+                reads=reads,
+            )
+        )
     return Options(
         pre_vote=block.flag("prevote"),
         check_quorum=block.flag("checkquorum"),

@@ -32,7 +32,9 @@ def _add_nodes(world: World, block: Block) -> None:
     if index <= 1 and (index or config.members() or block.value("content")):
         return  # etcd says: "index must be specified as > 1 due to bootstrap"
     if len(world.members) + count > _MOST_NODES:
-        raise Unsupported(tr("unsupported: more than {most_nodes} nodes", most_nodes=_MOST_NODES))
+        raise Unsupported(
+            tr("raftlab can't run a script with more than {most_nodes} nodes. Add fewer nodes", most_nodes=_MOST_NODES)
+        )
     options = options_of(block)
     for _ in range(count):
         world.join(options, config, index)
@@ -60,13 +62,20 @@ def _propose_conf_change(world: World, block: Block) -> None:
     (name,) = named_nodes(world, block, exactly=1)
     transition, text = block.value("transition", "auto"), " ".join(" ".join(block.body).split())
     if transition not in TRANSITIONS:
-        raise Unsupported(tr("unsupported: transition={transition}", transition=transition))
+        raise Unsupported(
+            tr(
+                "raftlab doesn't know `transition={transition}`. Write `auto`, `implicit` or `explicit` after the `=`",
+                transition=transition,
+            )
+        )
     note = stored("it is asked for a membership change: {change}", change=text or "leave")
     asked = world.emit(SourceNoted(0, name, None, None, note))
     try:
         membership.propose_change(world.enter(name, asked), text, transition)
     except ValueError as error:
-        raise Unsupported(tr("unsupported: propose-conf-change {text}: {error}", text=text, error=error)) from None
+        raise Unsupported(
+            tr("raftlab can't make this membership change: {error}. Correct this command, or remove it", error=error)
+        ) from None
 
 
 def _transfer_leadership(world: World, block: Block) -> None:
@@ -130,7 +139,12 @@ def _tick(world: World, block: Block) -> None:
         (name,) = named_nodes(world, block, most=1)
         count = number_at(block, 1, tr("write the number of ticks here, such as 3"))
     if count > _MOST_ROUNDS:
-        raise Unsupported(tr("unsupported: more than {most_rounds} ticks in one command", most_rounds=_MOST_ROUNDS))
+        raise Unsupported(
+            tr(
+                "raftlab can't run more than {most_rounds} ticks in one command. Use fewer ticks",
+                most_rounds=_MOST_ROUNDS,
+            )
+        )
     for _ in range(count):
         if world.cluster.nodes[name].role is LEADER:
             _leader_ticks(world, name)
@@ -204,7 +218,11 @@ def _stabilize(world: World, block: Block) -> None:
     world.facts.level = level if level in facts.LEVELS else before
     if all(_settle(world, names) for _ in range(_MOST_ROUNDS)):
         raise Unsupported(
-            tr("unsupported: the nodes still have work after {most_rounds} rounds", most_rounds=_MOST_ROUNDS)
+            tr(
+                "the nodes still have work after {most_rounds} rounds, so raftlab stops. "
+                "Use `process-ready` and `deliver-msgs` instead of `stabilize`",
+                most_rounds=_MOST_ROUNDS,
+            )
         )
     world.facts.level = before
 

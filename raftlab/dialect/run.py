@@ -87,14 +87,22 @@ def _carry_out(world: World, block: Block) -> list[str]:
         action = COMMANDS.get(command.command)
         if action is None:
             if "unknown command" not in block.expected:  # not for people
-                raise Unsupported(tr("unsupported command: {command}", command=command.command))
+                raise Unsupported(
+                    tr(
+                        "raftlab doesn't know the command `{command}`. Check its spelling, or remove it",
+                        command=command.command,
+                    )
+                )
         else:
             try:
                 action(world, command)
             except (AssertionError, ValueError) as error:
                 # This happens if the nodes start with contradicting logs, or a follower forwards an impossible change.
                 raise Unsupported(
-                    tr("unsupported: raftlab can't continue from this state: {error}", error=error)
+                    tr(
+                        "raftlab can't continue from this state: {error}. Check the commands up to this line",
+                        error=error,
+                    )
                 ) from None
     return handlers
 

@@ -55,14 +55,18 @@ def message_label(message: m.Message | None) -> str:
 
 @lru_cache  # The cache helps, because each message is described when it is sent and again when it is received.
 def message_parts(message: m.Message | None) -> tuple[str, str]:
-    """Return what a message is and what it says: ("AppendEntries", "store entry 7 after entry 6 of term 2").
+    """Return what a message is and what it says: ("AppendEntries", '"store entry 7 after entry 6 of term 2"').
 
-    The second part can be "". For a reply, the first part is "an answer".
+    The second part can be "". For a reply, the first part is "an answer". The sender's words are in quotation marks,
+    so that a reader knows who "I" and "my" mean.
     """
     if message is None:
         return tr("a message"), ""
     said = _PARTS[type(message)](message)
-    return said if isinstance(said, tuple) else (AN_ANSWER, said) if is_reply(message) else (said, "")
+    name, words = said if isinstance(said, tuple) else (AN_ANSWER, said) if is_reply(message) else (said, "")
+    if words and not isinstance(message, m.Proposal | m.OtherMessage):
+        words = tr_as("message", '"{words}"', words=words)
+    return name, words
 
 
 def entry_text(entry: Entry) -> str:

@@ -28,3 +28,10 @@ def test_json_has_the_same() -> None:
     assert [variant["id"] for variant in variants] == list(VARIANT_IDS)
     assert set(variants[0]) == {"id", "sentence", "scenario", "breaks", "known_from"}
     assert all(isinstance(variant["breaks"], list) and variant["breaks"] for variant in variants)
+
+
+def test_the_sentences_of_all_rules_start_in_the_same_column() -> None:
+    lines = CliRunner().invoke(main, ["rules"]).stdout.splitlines()
+    heads = [line for line in lines if not line.startswith(" ")]
+
+    assert len({line.index(rule.sentence[:20]) for line, rule in zip(heads, RULES, strict=True)}) == 1

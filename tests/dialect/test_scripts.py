@@ -93,7 +93,8 @@ def test_a_line_that_is_missing_and_one_too_many_are_differences() -> None:
 def test_an_unknown_command_stops_the_run_at_its_line() -> None:
     outcome = run_script(ELECTION + "\n# What is this?\nlog-level info\nconquer 1\n----\nok\n", "x")
 
-    assert (outcome.verdict, outcome.text) == (UNSUPPORTED, "unsupported command: conquer")
+    assert outcome.verdict == UNSUPPORTED
+    assert outcome.text == "raftlab doesn't know the command `conquer`. Check its spelling, or remove it"
     assert outcome.line == ELECTION.count("\n") + 4
 
 

@@ -58,7 +58,7 @@ def test_commands_that_print_nothing_have_their_messages(tmp_path: Path) -> None
 def test_the_trace_ends_at_a_command_that_raftlab_cannot_run(command: str, tmp_path: Path) -> None:
     imported = read([write(tmp_path / "script.txt", START, f"{command}\n----\nok\n")])
 
-    assert "at line 9 (unsupported" in str(imported.events[-1])
+    assert "at line 9 (raftlab " in str(imported.events[-1])
 
 
 @pytest.mark.parametrize(

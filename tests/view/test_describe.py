@@ -73,7 +73,7 @@ def test_sentences() -> None:
     entries = (Entry(4, 3), Entry(5, 3))
     sent = e.MessageSent(0, "n1", None, None, "n2", m.AppendEntries(3, 3, 2, entries), 10)
     assert describe(granted) == "n2 votes for n1 in term 3."
-    assert describe(sent) == "n1 sends AppendEntries to n2: store entries 4 to 5 after entry 3 of term 2."
+    assert describe(sent) == 'n1 sends AppendEntries to n2: "store entries 4 to 5 after entry 3 of term 2".'
     assert section(granted) == "§5.2"
     assert section(bare(e.LogTruncated)) == "§5.3"
     assert section(bare(e.TransferStarted)) == "dissertation §3.10"

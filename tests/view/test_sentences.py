@@ -28,7 +28,9 @@ def test_a_batch_of_entries_is_told_with_its_terms_and_what_the_first_ones_carry
         == "n1 stores entries 5 to 10 of terms 2 and 3. These entries include `x=5`, `x=6`, `x=7` and `x=8`."
     )
     many = tuple(Entry(index, 2 * index, "normal", "") for index in range(1, 4))
-    assert at(e.EntriesAppended, many) == "n1 stores entries 1 to 3 from several terms between 2 and 6."
+    assert at(e.EntriesAppended, many) == "n1 stores entries 1 to 3 of terms 2, 4 and 6."
+    more = tuple(Entry(index, 2 * index, "normal", "") for index in range(1, 6))
+    assert at(e.EntriesAppended, more) == "n1 stores entries 1 to 5 from 5 different terms."
 
 
 def test_a_command_that_a_source_cannot_read_is_no_code() -> None:
@@ -125,8 +127,8 @@ def test_a_snapshot_says_what_stays_in_the_log() -> None:
     )  # fmt: skip
     assert [message_label(message) for message in (whole, piece, last)] == ["snap 12", "snap 12+400", "snap 12+800"]
     assert at(e.MessageSent, "n2", piece) == (
-        "n1 sends a piece of a snapshot to n2: the snapshot ends at entry 12 of term 2, "
-        "and this piece has characters 401 to 404."
+        'n1 sends a piece of a snapshot to n2: "the snapshot ends at entry 12 of term 2, '
+        'and this piece has characters 401 to 404".'
     )
 
 
@@ -140,7 +142,7 @@ def test_a_read_goes_from_the_follower_to_its_leader_and_back() -> None:
         "The answer must contain all changes up to entry 7."
     )
     assert at(e.ReadConfirmed, context, 7, node="n2", rule="follower_read") == (
-        "n2 can answer read request 3 of client c1 after it has applied entry 7."
+        "If n2 has already applied entry 7, n2 can now answer read request 3 of client c1."
     )
     assert at(e.ReadAnswered, context, "x", None, "c1", 3, "linearizable", 5, node="n2") == (
         "n2 answers read request 3 of client c1: `x` does not exist (revision 5)."
@@ -158,7 +160,10 @@ def test_what_a_crash_takes_along() -> None:
 def test_disks_and_clocks() -> None:
     held = e.MessageHeld(40, "n1", None, None, "n2", m.AppendEntriesReply(3, True, 5))
     assert describe(held) == "n1 can't answer n2 yet: n1 waits for its disk."
-    assert at(e.FsyncDone, 4, 3, "n1") == "n1 has saved to disk: term 3, its vote for itself and its log up to entry 4."
+    assert (
+        at(e.FsyncDone, 4, 3, "n1")
+        == "n1 finishes an fsync. Now it has term 3, its vote for itself and its log up to entry 4 on disk."
+    )
     assert at(e.DiskChanged, None, 3_000_040) == "The disk of n1 hangs for 3.0 s."
     assert at(e.DiskChanged, DiskModel(10, 1_000)).endswith("needs 10 us to write an entry and 1 ms for an fsync.")
     assert at(e.ClockChanged, 980_000) == "The clock of n1 now runs 2% too slow."
@@ -209,11 +214,11 @@ def test_a_command_is_told_as_it_was_given(command: c.AnyCommand, said: str) -> 
         ),
         (
             e.MessageSent(40, "n2", None, None, "n1", m.AppendEntriesReply(3, False, 0, 1)),
-            "n2 answers n1: no, I refuse this message (my term is 3).",
+            'n2 answers n1: "no, I refuse this message (my term is 3)".',
         ),
         (
             e.MessageSent(40, "n2", None, None, "n1", m.AppendEntriesReply(3, False, 0, 4, 0, 2)),
-            "n2 answers n1: no, entry 4 is missing or different in my log.",
+            'n2 answers n1: "no, entry 4 is missing or different in my log".',
         ),
     ],
     ids=["an old term", "a log that differs", "an entry that no log names", "an answer", "an answer with a conflict"],

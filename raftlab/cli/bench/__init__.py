@@ -31,7 +31,11 @@ MODULES = {
 @click.argument("names", nargs=-1, metavar="[NAME...]")
 @format_option
 def command(names: tuple[str, ...], form: str) -> None:
-    """Measure how fast raftlab is. NAME is a group of measurements, such as engine, or one measurement."""
+    """Measure how fast raftlab is. Without NAME, raftlab runs all measurements.
+
+    To run one group of measurements, give its name, such as `engine`. To see only one measurement, give its full name,
+    such as `timeline.seek_ms.p99`.
+    """
     words = {name.partition(".")[0] for name in names} or set(MODULES)
     unknown = sorted(words - set(MODULES))
     if unknown:

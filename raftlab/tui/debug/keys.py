@@ -80,7 +80,7 @@ DEBUG_KEYS: list[BindingType] = [
         hidden("R,shift+f5", "do('breaks.run', -1)", tr("run back to the previous breakpoint"), display="R"),
         hidden("b,f9", "do('breaks.ask')", tr("set a breakpoint"), display="b"),
         hidden("B", "do('breaks.all')", tr("list the breakpoints")),
-        hidden("escape", "stop", tr("stop playing or searching, or clear the filter"), display="esc"),
+        hidden("escape", "stop", tr("stop playing, searching or filtering"), display="esc"),
     ),
     *group(
         tr("watch and compare"),

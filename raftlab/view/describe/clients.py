@@ -174,7 +174,7 @@ def _read_confirmed(event: e.ReadConfirmed) -> str:
     if event.read_index is UNKNOWN:
         return tr("{node} can answer {read}", node=event.node, read=read)
     return tr(
-        "{node} can answer {read} after it has applied entry {read_index}",
+        "If {node} has already applied entry {read_index}, {node} can now answer {read}",
         node=event.node,
         read=read,
         read_index=event.read_index,

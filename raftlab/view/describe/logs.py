@@ -49,9 +49,9 @@ def _stores(node: str | None, entries: tuple[Entry, ...]) -> str:
 @lru_cache  # All nodes store the same entries, so the cache saves work.
 def _stored_parts(entries: tuple[Entry, ...]) -> tuple[str, str, str, tuple[str, ...]]:
     terms = sorted({entry.term for entry in entries if entry.term is not UNKNOWN})
-    if len(terms) > 2:
-        sentence, terms = tr("{node} stores {entries} from several terms between {terms}"), [terms[0], terms[-1]]
-    elif len(terms) == 2:
+    if len(terms) > 4:
+        sentence, terms = tr("{node} stores {entries} from {terms} different terms"), [len(terms)]
+    elif len(terms) > 1:
         sentence = tr("{node} stores {entries} of terms {terms}")
     else:
         sentence = tr("{node} stores {entries} of term {terms}") if terms else tr("{node} stores {entries}")
@@ -154,7 +154,8 @@ def _forgotten(event: e.PeerForgotten) -> str:
 
 def _confirmed(event: e.LeadConfirmed) -> str:
     return tr(
-        "{node} learns that {peer} accepted {node} as the leader at {sent} or later (on {node}'s clock)",
+        "{peer} has answered a message that {node} sent at {sent} (on {node}'s clock). "
+        "So {peer} still followed {node} after that time",
         peer=event.peer,
         node=event.node,
         sent=format_us(event.sent_us),

@@ -122,7 +122,7 @@ def _timer_text(node: str, timer: str, time: str) -> str:
 
 
 def _written(event: e.FsyncStarted | e.FsyncDone) -> str:
-    """Return what an fsync saves: "term 3, its vote for n1 and its log up to entry 4"."""
+    """Return what is on disk after an fsync: "term 3, its vote for n1 and its log up to entry 4"."""
     parts = [] if event.term is UNKNOWN else [tr("term {term}", term=event.term)]
     if event.vote and event.vote is not UNKNOWN:
         parts.append(
@@ -162,14 +162,19 @@ WORDS: Words = {
 WORDS |= (
     short(
         e.FsyncStarted,
-        lambda event: tr("{node} starts an fsync to save {data}", node=event.node, data=_written(event)),
+        lambda event: tr(
+            "{node} starts an fsync, so that it will have {data} on disk", node=event.node, data=_written(event)
+        ),
     ),
     short(e.MessageSent, _sent),
     short(e.TimerFired, lambda event: tr("{node}'s {timer} runs out", node=event.node, timer=timer_name(event.timer))),
     short(
         e.TimerCancelled, lambda event: tr("{node} stops its {timer}", node=event.node, timer=timer_name(event.timer))
     ),
-    short(e.FsyncDone, lambda event: tr("{node} has saved to disk: {data}", node=event.node, data=_written(event))),
+    short(
+        e.FsyncDone,
+        lambda event: tr("{node} finishes an fsync. Now it has {data} on disk", node=event.node, data=_written(event)),
+    ),
     short(
         e.DiskFoundTorn,
         lambda event: tr("{node} does not start, because its disk has lost saved data", node=event.node),

@@ -164,7 +164,7 @@ class Debug(Page):
         from raftlab.web.pages.debug.run import RunView  # Importing here lets the page open faster.
 
         if not len(opened.timeline):
-            raise TraceError(tr("This trace has no events"))
+            raise TraceError(tr("This trace has no events. Open another file"))
         self._run = RunView(self._browser, opened, self._place, title)
 
     def _place(self, file: str, line: int) -> str:
