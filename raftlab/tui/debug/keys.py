@@ -60,9 +60,7 @@ DEBUG_KEYS: list[BindingType] = [
     ),
     *group(
         tr_as("key", "see"),
-        shown(
-            "tab", "tab(1)", tr_as("key", "view"), tr("next view. In a narrow window, switch between list and picture")
-        ),
+        shown("tab", "tab(1)", tr_as("key", "view"), tr("next view, or switch between list and picture")),
         hidden("shift+tab", "tab(-1)", tr("previous view, such as `why` or `node`")),
         hidden("t", "diagram", tr("show the space-time diagram")),
         hidden("1", "number(1)", tr("choose a diagnosis step or a node by its number"), display="1-9"),
@@ -102,7 +100,7 @@ DEBUG_KEYS: list[BindingType] = [
     *group(
         tr_as("key", "more"),
         hidden("H", "histories", tr("check the answers that clients got")),
-        hidden("K", "what_if", tr("repeat the run without this event's command, such as a crash")),
+        hidden("K", "what_if", tr("repeat the run without this event's command")),
         hidden("w", "watch", tr("let the cluster continue from here")),
         shown("q", "app.go_back", tr_as("key", "quit"), tr("go back, or leave raftlab")),
     ),
