@@ -37,6 +37,8 @@ class StoryLine(Struct, frozen=True):
     `say` and `why` replace the beat's caption. `ask` turns the beat into a question with `options`. `right` is the
     number of the right option, from 1, and `because` explains the answer.
 
+    `mark` lists commands. The entries with these commands get a red frame.
+
     `check` is a query that must be true at this beat. It makes sure that the author's words still match the run.
 
     `skip` leaves out all beats of a kind, such as "elect.votes" or "elect.". Together with `at_us`, it leaves out only
@@ -54,6 +56,7 @@ class StoryLine(Struct, frozen=True):
     because: str = ""
     check: str = ""
     skip: str = ""
+    mark: tuple[str, ...] = ()
 
 
 class Scenario(Struct, frozen=True):

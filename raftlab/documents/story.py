@@ -22,7 +22,7 @@ from raftlab.documents.kinds import write_duration, write_list, write_mapping, w
 from raftlab.documents.yaml_reader import Reader
 from raftlab.language import tr
 
-_KEYS: Final = ("see", "at", "message", "say", "why", "ask", "options", "right", "because", "check", "skip")
+_KEYS: Final = ("see", "at", "message", "say", "why", "ask", "options", "right", "because", "check", "skip", "mark")
 
 
 def read_story(reader: Reader) -> tuple[StoryLine, ...]:
@@ -47,7 +47,8 @@ def _line(item: Reader) -> StoryLine:
     message = fields["message"].texts() if "message" in fields else ()
     if message and len(message) != 2:
         fields["message"].wrong(tr("name the sender and the receiver of the message, such as [n1, n2]"))
-    return StoryLine(**words, at_us=at_us, message=message, options=options, right=right)
+    mark = fields["mark"].texts() if "mark" in fields else ()
+    return StoryLine(**words, at_us=at_us, message=message, options=options, right=right, mark=mark)
 
 
 def write_line(line: StoryLine) -> str:
@@ -58,4 +59,5 @@ def write_line(line: StoryLine) -> str:
     words = {key: write_text(text) for key in _KEYS if (text := getattr(line, key, "")) and isinstance(text, str)}
     message = {"message": write_list(line.message)} if line.message else {}
     answers = {"options": write_list(line.options), "right": str(line.right)} if line.options else {}
-    return write_mapping({**at, **message, **words, **answers})
+    mark = {"mark": write_list(line.mark)} if line.mark else {}
+    return write_mapping({**at, **message, **words, **answers, **mark})

@@ -16,7 +16,7 @@ from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
 from raftlab.language import tr, tr_as
 from raftlab.scene.evidence import evidence
-from raftlab.scene.picture import LONGEST, Bar, Client, Picture, Row, shortened, snapshot_text
+from raftlab.scene.picture import JOINT, LONGEST, Bar, Client, Picture, Row, shortened, snapshot_text
 from raftlab.scene.reach import config_of, enough, groups, reached, runs, share_of
 from raftlab.view.quorum import configuration, is_quorum, voters_of
 
@@ -45,6 +45,7 @@ class Flight(Struct, frozen=True):
         back: If true, the message flies to a leader, a candidate or a client.
         after_ms: The message leaves after this delay.
         is_late: If true, the message doesn't change its receiver in this beat.
+        replaces: The receiver deletes these entries when the message arrives. Each is an index and a term.
     """
 
     kind: str
@@ -55,6 +56,7 @@ class Flight(Struct, frozen=True):
     back: bool = False
     after_ms: int = 0
     is_late: bool = False
+    replaces: tuple[tuple[int, int], ...] = ()
 
     @property
     def name(self) -> str:
@@ -79,7 +81,8 @@ class Director:
 
     def act(self, beat: Beat) -> Act:
         """Return the animation of a beat. The result depends only on the run and the beat."""
-        return _ACTS.get(beat.kind, Director.still)(self, beat)
+        act = _ACTS.get(beat.kind, Director.still)(self, beat)
+        return replace(act, end=replace(act.end, marked=beat.marked)) if beat.marked else act
 
     # -- states and pictures --------------------------------------------------------------------------------------
 
@@ -112,8 +115,7 @@ class Director:
         older = {tuple(it.term for it in row.log if it.term != row.term or row.role != "leader") for row in rows}
         if len(older) > 1:  # A difference between the logs can decide an election, so it must be easy to see.
             more["faint_logs"] = False
-        if (config := configuration(cluster)).outgoing:
-            more["joint"] = config
+        more["config"] = configuration(cluster)
         return Picture(
             rows, columns=columns, lit=lit, cuts=self.stage.cuts(cluster), longest=self.stage.longest, **more
         )
@@ -202,11 +204,12 @@ class Director:
         return Act(picture, picture)
 
     def _with_votes(self, picture: Picture, position: int, node: str) -> Picture:
-        """Return the picture with the votes that a candidate has counted."""
+        """Return the picture with the votes and refusals that a candidate has counted."""
         cluster = self.state(position)
         yes = tuple(name for name, granted in cluster.nodes[node].votes.items() if granted)
+        no = tuple(name for name in cluster.nodes[node].votes if name not in yes)
         bars = _bars(cluster, node, yes, cluster.nodes[node].current_term, "votes")
-        return _with(replace(picture, bars=bars), {node: "candidate"})
+        return _with(replace(picture, bars=bars, refused=no), {node: "candidate"})
 
     def fault(self, beat: Beat) -> Act:
         """Show the cluster before and after a fault or a repair, such as a crash or a restart."""
@@ -278,7 +281,8 @@ class Director:
         yes = (node,) if votes is UNKNOWN else tuple(name for name, granted in votes.items() if granted) or (node,)
         picture = self.show(position, about=(node, *who), bars=_bars(cluster, node, yes, term, "votes"))
         picture = _with(picture, {node: "candidate"})
-        return Act(picture, picture, tuple(Flight("no", name, node, NO, term, back=True) for name in who))
+        flights = tuple(Flight("no", name, node, NO, term, back=True) for name in who)
+        return Act(picture, replace(picture, refused=tuple(who)), flights)
 
     def win(self, beat: Beat) -> Act:
         """Show the result of an election: the candidate's votes, and a crown if it becomes the leader."""
@@ -458,16 +462,13 @@ class Director:
         """Show how followers delete their conflicting entries and store the leader's entries instead."""
         facts = beat.facts
         node, who, index = facts["node"], facts["nodes"], facts["index"]
-        lost = {(index, term) for index, term, _ in facts["lost"]}
+        lost = tuple((index, term) for index, term, _ in facts["lost"])
         start = self.show(self.before(facts["start"]), index, about=(node, *who))
         end = self.show(self.after(beat.position), index, about=(node, *who))
-
-        def fall(row: Row) -> Row:
-            log = tuple(replace(it, state="lost") if (it.index, it.term) in lost else it for it in row.log)
-            return replace(row, log=log)
-
-        flights = self._entries(self.state(beat.position), node, who, index) if end.row(node) is not None else ()
-        return Act(_changed(start, who, fall), end, flights)
+        if end.row(node) is None:
+            return Act(_crossed_out(start, who, lost), end)
+        flights = self._entries(self.state(beat.position), node, who, index)
+        return Act(start, end, tuple(replace(it, replaces=lost) for it in flights))
 
     def catch_up(self, beat: Beat) -> Act:
         """Show how nodes get many missing entries at once."""
@@ -521,10 +522,12 @@ class Director:
         about = (node, *already, *who) if confirmed else ()
         start = self.show(position, index, about=about, bars=_bars(cluster, node, already, term, coming=who))
         if not confirmed:
-            others = [name for name in dict.fromkeys((*facts["old"], *facts["new"])) if name != node]
-            return Act(
-                start, start, tuple(Flight("entry", node, name, tr_as("entry", "joint"), term) for name in others)
-            )
+            voters = dict.fromkeys((*facts["old"], *facts["new"]))
+            others = [name for name in voters if name != node and not cluster.is_cut(node, name)]
+            soon = self.state(self._timeline.index_at(beat.at_us + SOON_US)).nodes
+            have = [name for name in others if name in soon and soon[name].log.term_at(index) == term]
+            flights = tuple(Flight("entry", node, name, JOINT, term, is_late=name not in have) for name in others)
+            return Act(start, _given(start, node, have), flights)
         full = _bars(cluster, node, (*already, *who), term)
         return Act(start, replace(start, bars=full), _answers([it for it in who if it != node], node, term))
 
@@ -536,7 +539,7 @@ class Director:
         bar = Bar(
             facts["node"],
             tuple(facts["voters"]),
-            (),
+            (facts["node"],) if facts["node"] in facts["voters"] else (),
             term,
             tr("{need} of {n} are a majority", need=facts["need"], n=facts["n"]),
         )
@@ -556,9 +559,7 @@ class Director:
             return Act(picture, picture)
         words, text, to_client = _CLIENT_WORDS[beat.kind]
         words, text = words.format(**beat.facts), text.format(**beat.facts).replace("`", "")
-        who = str(beat.facts.get("client", ""))
-        name = who if who.istitle() and " " not in who else tr("client")
-        picture = self.show(position, about=(node,), client=Client(name, words, node))
+        picture = self.show(position, about=(node,), client=_client(beat, words))
         if not text:
             return Act(picture, picture)
         return Act(picture, picture, (Flight("value", node, node, shortened(text), back=to_client),))
@@ -579,11 +580,18 @@ class Director:
         near = reached(cluster, node)
         term = cluster.nodes[node].current_term
         yes = [name for name in enough(config_of(cluster, node), [node, *near]) if name != node]
-        start = self.show(position, bars=_bars(cluster, node, (node,), term, "follow", yes))
+        client = _client(beat, tr_as("client", "waits")) if "client" in beat.facts else None
+        start = self.show(position, bars=_bars(cluster, node, (node,), term, "follow", yes), client=client)
         full = _bars(cluster, node, (node, *yes), term, "follow")
         answers = _answers(yes, node, term, ROUND_TRIP_MS)
         asks = tuple(Flight("ask", node, name, "?", term) for name in near if name != node)
         return Act(start, replace(start, bars=full), asks + answers)
+
+
+def _client(beat: Beat, words: str) -> Client:
+    """Return the client of a beat. It has a name only if this is the name of a person."""
+    who = str(beat.facts.get("client", ""))
+    return Client(who if who.istitle() and " " not in who else tr("client"), words, beat.facts["node"])
 
 
 def _can_follow(cluster: Cluster, leader: str) -> list[str]:
@@ -606,9 +614,14 @@ def _short(entry: Entry) -> str:
 
 
 def landed(picture: Picture, flight: Flight) -> Picture:
-    """Return the picture after one message has arrived: its vote is counted, or its entry is stored."""
+    """Return the picture after one message has arrived: its vote is counted, or its entry is stored.
+
+    If the message replaces entries, they are only crossed out.
+    """
     if flight.is_late:
         return picture
+    if flight.replaces:
+        return _crossed_out(picture, (flight.target,), flight.replaces)
     if flight.kind == "entry":
         return _given(picture, flight.source, {flight.target})
     if flight.kind != "vote":
@@ -655,6 +668,16 @@ def _given(picture: Picture, source: str, targets: Collection[str]) -> Picture:
     return _changed(picture, targets, lambda row: replace(row, log=log, last=""))
 
 
+def _crossed_out(picture: Picture, names: Collection[str], lost: Collection[tuple[int, int]]) -> Picture:
+    """Return the picture with some entries of these nodes crossed out. `lost` has the index and term of each."""
+
+    def cross_out(row: Row) -> Row:
+        log = tuple(replace(it, state="lost") if (it.index, it.term) in lost else it for it in row.log)
+        return replace(row, log=log)
+
+    return _changed(picture, names, cross_out)
+
+
 def _changed(picture: Picture, names: Collection[str], change: Callable[[Row], Row]) -> Picture:
     return replace(picture, rows=tuple(change(row) if row.name in names else row for row in picture.rows))
 
@@ -665,7 +688,7 @@ def _is_forward(picture: Picture, name: str) -> bool:
 
 
 _CLIENT_WORDS: Final = {
-    "read.ask": (tr("asks for {key}"), "{key}?", False),
+    "read.ask": (tr("reads {key}"), "{key}?", False),
     "read.answer": (tr("has the answer"), "{value}", True),
     "read.no": (tr("gets no value"), "", False),
     "client.ask": (tr_as("client", "asks"), "{what}", False),

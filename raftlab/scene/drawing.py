@@ -9,6 +9,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.language import tr
+from raftlab.scene.acts import NO
 from raftlab.scene.colours import mix, term_colour, term_line, text_on_term
 from raftlab.scene.measure import size_to_fit, two_lines, width_of
 from raftlab.scene.picture import COLUMNS, EMPTY_LOG, UNTOLD, short_name, snapshot_text
@@ -251,7 +252,8 @@ class Painting:
             found.append(Path(f"cut {place}", 1, (left, y, right, y), self.theme.bad, 5, DASHED))
         for row in self.picture.rows:
             found += self._row(row)
-        if self.picture.client is not None and self.picture.client.node in self.y:
+        has_room = not (self.places.bars_on_top and self.picture.bars)
+        if self.picture.client is not None and self.picture.client.node in self.y and has_room:
             found += self._client(self.picture.client)
         found += self._bars()
         if self.picture.without_terms:
@@ -310,6 +312,8 @@ class Painting:
         for cell in row.log:
             if cell.index in self.columns:
                 found += self._cell(row, cell, y)
+                if cell.command in self.picture.marked:
+                    found.append(self._mark(row, cell, y))
         if row.snapshot and self.columns and row.snapshot >= self.columns[0]:
             found += self._snapshot(row, y)
         elif self.columns and self.columns[0] > 1 and (row.log or row.snapshot):
@@ -328,8 +332,23 @@ class Painting:
         if self.picture.is_cut(row):
             end = self.places.line_x - self.radius - 20
             found.append(Path(f"{row.name} cut", 1, (end - 90, y, end, y), self.theme.bad, 5, DASHED))
+        if row.name in self.picture.refused:
+            found += self._refusal(row, y)
         found += self._node(row, self.x(row), y, self.size(row))
         return found if opacity == 1 else self._faded(found, opacity)
+
+    def _mark(self, row: Row, cell: Cell, y: float) -> Box:
+        """Draw a red frame around an entry."""
+        x = self.places.log_x + (cell.index - self.columns[0]) * self.places.column
+        frame = _inside(x, y - self.cell_height / 2, self.places.column - 8, self.cell_height, -8)
+        return Box(f"{row.name} mark {cell.index}", 1, *frame, 18, "", self.theme.bad, 7)
+
+    def _refusal(self, row: Row, y: float) -> list[Shape]:
+        """Draw the answer "no" beside a node, on the side where its messages leave."""
+        x = self.x(row) + self._door(row)[1] * (max(self.size(row), PILL[0] / 2) + 60)
+        key, theme, height = f"{row.name} refusal", self.theme, min(76, self.cell_height)  # not for people
+        box = Box(key, 1, x - 42, y - height / 2, 84, height, 11, theme.ground, theme.muted, 4)
+        return [box, _label(f"{key} text", x, y + 12, NO, 36, theme.ink)]
 
     def _faded(self, shapes: list[Shape], part: float) -> list[Shape]:
         """Return the shapes with less opacity. Texts get the main text colour, so that they stay readable."""
@@ -370,7 +389,8 @@ class Painting:
 
     def _cell_text(self, key: str, cell: Cell, x: float, y: float, room: float, colour: str) -> list[Shape]:
         """Draw the text of an entry, in a size that fits into the width `room`."""
-        size = size_to_fit(cell.text, 36, room - 10, mono=True)
+        borders = 20 if room == self.places.column - 8 else 10  # Beside a term, the text has only one border.
+        size = size_to_fit(cell.text, 36, room - borders, mono=True)
         return [Text(f"{key} text", 1, x + room / 2, y + size * 0.35, cell.text, size, colour, "middle", mono=True)]
 
     def _snapshot(self, row: Row, y: float) -> list[Shape]:
@@ -517,7 +537,10 @@ class Painting:
             rows = [self.y[name] for name in bar.voters if name in self.y]
             if rows:
                 return sum(rows) / len(rows)
-        return self.y.get(bar.node, self.places.top + 67)
+        y = self.y.get(bar.node, self.places.top + 67)
+        if self.picture.client is not None and self.picture.client.node == bar.node:
+            return y + 170 if y < 650 else y - 180  # The client has the place beside the node.
+        return y
 
     def _bar(self, bar: Bar, number: int, y: float, height: float, title: str) -> list[Shape]:
         """Draw a majority bar: one slot for each voter, and a vertical line that marks the majority."""

@@ -131,7 +131,7 @@ class Hall:
         _, y1 = self._drawing.row_of(picture, above[-1].name)
         _, y2 = self._drawing.row_of(picture, below[0].name)
         middle = (y1 + y2) / 2
-        config = picture.joint or Config(voters=tuple(row.name for row in picture.rows if not row.is_learner))
+        config = picture.config or Config(voters=tuple(row.name for row in picture.rows if not row.is_learner))
         words = []
         for key, side, y in (("above", above, middle - 36), ("below", below, middle + 64)):
             count = sum(row.status == "up" for row in side)

@@ -128,6 +128,8 @@ class Picture(Struct, frozen=True):
         is_asked: If true, the options of a question need room at the left.
         longest: At the end of the run, the longest of the last commands has this many characters.
         only_ends: If true, a row shows no entries. It only says where the log ends.
+        refused: These nodes have refused to vote for the candidate.
+        marked: The entries with these commands get a red frame.
     """
 
     rows: tuple[Row, ...] = ()
@@ -140,10 +142,12 @@ class Picture(Struct, frozen=True):
     is_asked: bool = False
     client: Client | None = None
     longest: int = 0
-    joint: Config | None = None  # During joint consensus, this has the old and the new voters.
+    config: Config | None = None  # During joint consensus, this has the old and the new voters.
     is_from_log_files: bool = False  # If true, a node can be down although no log line has reported this yet.
     without_roles: bool = False  # If true, every node looks like a follower, even a leader.
     only_ends: bool = False
+    refused: tuple[str, ...] = ()
+    marked: tuple[str, ...] = ()
 
     def row(self, name: str) -> Row | None:
         """Return a node's row, or None if the node isn't in the picture."""
@@ -251,12 +255,14 @@ class Stage:
                 command = self._short(_command(entry))
                 text = _change(cluster, node, entry) if entry.kind == "config" else shortened(command) or "–"
                 cells.append(Cell(entry.index, entry.term, text, state, starts, command))
-        leaders = [config_of(cluster, leader.name) for leader in cluster.leaders()] or [configuration(cluster)]
+        # A leader's new list of voters can't reach a node that is cut off. So this node still uses its own list.
+        deciders = [node if cluster.is_cut(it.name, node.name) else it for it in cluster.leaders()]
+        lists = [config_of(cluster, it.name) for it in deciders] or [configuration(cluster)]
         is_shown = cells or log.last_index in (UNKNOWN, 0) or (bool(columns) and log.snapshot_index >= columns[0])
         last = tr("{last_index} (term {last_term})", last_index=log.last_index, last_term=log.last_term)
         return Row(
             node.name, role, status, None if node.current_term is UNKNOWN else node.current_term, tuple(cells),
-            log.snapshot_index, not any(node.name in voters_of(config) for config in leaders),
+            log.snapshot_index, not any(node.name in voters_of(config) for config in lists),
             last="" if is_shown else last, never_ran=node.never_ran,
         )  # fmt: skip
 
@@ -322,7 +328,7 @@ def _change(cluster: Cluster, node: Node, entry: Entry) -> str:
         return MEMBERS
     old = earlier[-1]
     changes = [f"{'+' if it in new.voters else '-'}{short_name(it)}" for it in {*old.voters} ^ {*new.voters}]
-    return tr_as("entry", "new") if old.outgoing else " ".join(sorted(changes)) if len(changes) in (1, 2) else MEMBERS
+    return tr_as("entry", "new") if old.outgoing or len(changes) > 2 else " ".join(sorted(changes)) or MEMBERS
 
 
 def shortened(text: str) -> str:

@@ -35,6 +35,8 @@ STEP_MS: Final = 500
 FLIGHT_MS: Final = 900
 CHANGE_MS: Final = 350
 """The result of a beat fades in during this time."""
+CROSSED_OUT_MS: Final = 900
+"""A deleted entry stays crossed out for this time, before the new entry takes its place."""
 LEAST_REST_MS: Final = 1_000
 
 
@@ -166,6 +168,8 @@ class Show:
         if number not in self._landings:
             act, picture, found = self.act(number), self.act(number).start, list[tuple[int, Picture]]()
             times = sorted({flight.after_ms + FLIGHT_MS for flight in act.flights}) or [0]
+            if any(flight.replaces for flight in act.flights):
+                times.append(times[-1] + CROSSED_OUT_MS)
             for time in times[:-1]:
                 for flight in act.flights:
                     if flight.after_ms + FLIGHT_MS == time:
@@ -221,7 +225,7 @@ class Show:
         act = self.act(number)
         before = self.shown_before(number)
         steps = STEP_MS if before != act.start else 0
-        flights = max((flight.after_ms + FLIGHT_MS for flight in act.flights), default=0)
+        flights = self.landings(number)[-1][0]
         change = CHANGE_MS if act.start != act.end else 0
         return steps + flights + change
 

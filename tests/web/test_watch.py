@@ -249,6 +249,12 @@ def test_the_number_12_opens_the_real_database_which_shows_its_partition():
     assert "no connection" not in str(Reader("#/present/lecture?scene=12&step=6").now)
 
 
+def test_the_hall_says_that_a_rule_is_off_without_its_internal_name():
+    text = Reader("#/present/lecture?scene=10").view.text
+    assert "modified Raft" in text
+    assert "several-at-once" not in text
+
+
 def test_the_hall_tells_a_screen_reader_no_role_while_crowns_are_hidden():
     assert "n1 runs." in Reader("#/present/lecture").view.text
 

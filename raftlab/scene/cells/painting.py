@@ -279,7 +279,7 @@ class Painting:
         Return None if no client can be shown.
         """
         client = self.picture.client
-        if client is None or client.node not in self.rows:
+        if client is None or client.node not in self.rows or self.picture.bars:
             return None
         name = cells(client.name)
         room = self.x(self.rows[client.node]) - 1 - (MARGIN + 1) - LEAST_WAY

@@ -26,6 +26,7 @@ class Beat(Struct):
         position: The beat is about the event at this position.
         facts: These values fill the placeholders of the sentence. The picture uses them, too.
         weight: The higher the weight, the more important the beat is.
+        marked: The picture marks the entries with these commands.
     """
 
     kind: str
@@ -36,6 +37,7 @@ class Beat(Struct):
     sentence: str = ""
     reason: str = ""
     question: Question | None = None
+    marked: tuple[str, ...] = ()
 
     def is_about(self, *kinds: str) -> bool:
         """Return whether the beat has one of these kinds. "elect." matches all kinds that begin with "elect."."""

@@ -294,7 +294,9 @@ class Clients:
         elif "read-at-once" in cluster.off:
             return  # With this broken rule, the leader asks no other node.
         elif cluster.parameters.read_mode == "read_index" and not is_quorum(config_of(cluster, node.name), [node.name]):
-            self.walk.once("read.proof", "situation", node=event.node, situation=self.walk.situation)
+            asked = [it.facts for it in self.walk.noted("read.ask")[-1:] if it.at_us == self.walk.now_us]
+            client = {"client": asked[0]["client"]} if asked and asked[0]["node"] == event.node else {}
+            self.walk.once("read.proof", "situation", "node", node=event.node, situation=self.walk.situation, **client)
 
     def store_read(self, event: e.RequestAccepted) -> None:
         """Add a beat if a leader stores a read as an entry in its log."""

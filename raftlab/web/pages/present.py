@@ -20,7 +20,6 @@ from raftlab.scene.story.beat import LETTERS
 from raftlab.session.experiment import Experiment, Replay, act_within_limits, moment_options, number_in
 from raftlab.session.parts import lecture_parts, lesson_parts, other_parts
 from raftlab.session.presenter import BACK, BLACK, NEXT, Part, Presenter
-from raftlab.view.modified import modified_label
 from raftlab.web.elements import Element, button, marked, tag
 from raftlab.web.page import Address, Browser, Page, Problem
 from raftlab.web.sharing import leaving_keys, link_warning, replay_notice
@@ -142,7 +141,7 @@ class Lecture(Page):
         )  # fmt: skip
         off = self._presenter.player.lane.timeline.header.modified if view.scene and not view.rules else ()
         words = self._words(view)  # This call draws the scene. `_nodes` needs the positions from that drawing.
-        label = tag("p.modified", modified_label(off))
+        label = tag("p.modified", tr("modified Raft: a rule is off") if off else "")
         screen = tag(
             "main", picture(self._draw, _AREA, self.title, label, scenes, self._nodes(view)),
             words, description(view.scene.after) if view.scene else None, id="screen",

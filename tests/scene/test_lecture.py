@@ -1,0 +1,68 @@
+"""The pictures of the lecture show what their sentences say."""
+
+from __future__ import annotations
+
+from functools import cache
+
+import pytest
+
+from raftlab.content import data_path
+from raftlab.scene.colours import DARK
+from raftlab.scene.drawing import Drawing
+from raftlab.scene.scene import Show
+from raftlab.session.parts import lecture_parts
+
+
+@cache
+def scene(number: int) -> Show:
+    return lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[number - 1].begin().show
+
+
+def steps(show: Show, kind: str) -> list[int]:
+    return [number for number, beat in enumerate(show.beats) if beat.kind == kind]
+
+
+def nodes_with(shape: str, show: Show, step: int) -> list[str]:
+    """The nodes that have a shape of this kind in the last picture of a step."""
+    keys = [it.key.split() for it in Drawing(DARK).painting(show.act(step).end).shapes()]
+    return sorted({key[0] for key in keys if key[1:2] == [shape]})
+
+
+@pytest.mark.parametrize(("number", "nodes"), [(1, ["n1", "n2"]), (10, ["n1", "n2", "n3", "n4", "n5"])])
+def test_the_entries_of_two_owners_are_marked(number: int, nodes: list[str]) -> None:
+    assert nodes_with("mark", scene(number), 5) == nodes
+
+
+@pytest.mark.parametrize("number", [4, 9])
+def test_a_refusal_stays_in_the_picture(number: int) -> None:
+    show = scene(number)
+    assert nodes_with("refusal", show, steps(show, "elect.no")[0]) == ["n2", "n3"]
+    assert nodes_with("refusal", show, steps(show, "message")[0]) == ["n2", "n3"]
+
+
+def test_a_reader_waits_while_each_leader_counts_its_followers() -> None:
+    ends = [scene(7).act(step).end for step in steps(scene(7), "read.proof")]
+    assert [(it.client.name, it.bars[0].counted) for it in ends] == [("Dan", ("n1", "n2")), ("Dan", ("n4", "n3", "n5"))]
+
+
+def test_an_entry_is_crossed_out_only_after_the_message_has_arrived() -> None:
+    show = scene(8)
+    (step,) = steps(show, "log.drop")
+    seen = []
+    for at_ms in range(0, show.duration_ms(step), 50):
+        now = show.scene(step, at_ms)
+        cell = (now.after if now.change >= 0.5 else now.before).row("n2").log[0]
+        seen.append("flies" if now.flying and cell.state != "lost" else f"{cell.text} {cell.state}")
+    assert list(dict.fromkeys(seen)) == ["x=Ann waiting", "flies", "x=Ann lost", "x=Bob waiting"]
+
+
+def test_a_node_that_cannot_get_the_new_list_still_looks_like_a_voter() -> None:
+    end = scene(10).act(steps(scene(10), "conf.new")[0]).end
+    assert not any(row.is_learner for row in end.rows)
+    assert (end.row("n3").log[-1].text, end.bars[0].counted) == ("new", ("n3",))
+
+
+def test_both_lists_land_only_on_the_side_of_the_leader() -> None:
+    act = scene(11).act(0)
+    assert [it.target for it in act.flights] == ["n4", "n5"]
+    assert [row.name for row in act.end.rows if row.log[-1].text == "old+new"] == ["n3", "n4", "n5"]
