@@ -181,8 +181,9 @@ def fill(choices: Sentences, values: dict[str, Any]) -> str:
 def _tidy(text: str) -> str:
     """Correct a sentence after its values are filled in: "from 10:00:05 to 10:00:05" becomes "at 10:00:05".
 
-    Also add a missing capital letter, and remove spaces between Chinese words.
+    Also add a missing capital letter, and remove spaces between Chinese words and a doubled full stop after a quote.
     """
+    text = re.sub(r"( \w+)\.(`[.。])", r"\1\2", text)
     for time in re.findall(r"\d\d:\d\d:\d\d", text):
         for period, moment in _NO_PERIODS.items():
             text = text.replace(period.format(time=time), moment.format(time=time))
@@ -231,7 +232,7 @@ class _Writer:
         names = [rf"(?a)(?<!\w){re.escape(node.removeprefix(UNNAMED))}(?!\w)" for node in first.nodes]
         names_one = any(re.search(name, it.text) for it in first.do_first for name in names)
         more = [Action(fill(tr("Repeat the steps about {node} for {rest}."), values))] if names_one else []
-        effect = fill(tr("The files show this at {time}."), {"time": steps[0].when})
+        effect = self._when_shown([case.first.at_us for cases in groups for case in cases])
         return replace(
             first, headline=fill(kinds()[first.kind].together, values), effect=effect,
             nodes=tuple(nodes), from_us=min(it.from_us for it in found), to_us=max(it.to_us for it in found),
@@ -260,7 +261,8 @@ class _Writer:
         if sign := case.warning():
             text = fill(tr("{node} logs `{text}`."), {**sign.values, "node": sign.node})
             ranked.insert(1, self.step(text, sign, sign.at_us))
-        effect = fill(kind.effect, values) or fill(tr("The files show this at {time}."), values)
+        starts = {it.node: it.start_us for it in reversed(case.signs)} if len(case.nodes) > 1 else {}
+        effect = fill(kind.effect, values) or self._when_shown([case.start_us, *starts.values()])
         effect = sentences(effect, fill(tr("{alone} found no majority for {alone_for}."), values))
         if len(cases) > 1:
             again = tr("This happened {count:,} times, first at {time}.")
@@ -277,6 +279,12 @@ class _Writer:
             case.kind, fill(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
             tuple(ranked), next((it.event for it in ranked), case.first.position), actions,
         )  # fmt: skip
+
+    def _when_shown(self, times_us: list[int]) -> str:
+        """Return a sentence with the earliest time. It says "first" if the trouble begins at different times."""
+        first, last = self._time(min(times_us)), self._time(max(times_us))
+        text = tr("The files show this at {time}.") if first == last else tr("The files show this first at {time}.")
+        return fill(text, {"time": first})
 
     def with_changes(self, finding: Finding) -> Finding:
         """Add recent changes, such as a new flag, to the steps of a finding. Then sort the steps by time.
@@ -444,6 +452,8 @@ class _Writer:
             "no_reserve": len(case.voters) in (3, 4) and is_only_one_down and history.gone().isdisjoint(running),
         }  # fmt: skip
         values["never_a_leader"] = history.never_has_a_leader()
+        values.setdefault("group", self.timeline.header.group)
+        values["no_group"] = not values["group"]
         values["one_moment"] = values["time"] == values["end"]
         for key in [key for key in values if key.endswith("_us")]:
             values[key.removesuffix("_us")] = self._span(values[key])

@@ -271,7 +271,7 @@ class History:
         If `moment` is "unseen", the node stopped at an unknown time before `sign`.
         """
         values = {"how": how, moment: True, "witness": sign.node if sign.node != node else ""}
-        values["is_crash"] = how == "sudden"
+        values["is_crash"], values["is_signal"] = how == "sudden", how == "signal"
         return replace(sign, name="down", node=node, end_us=self.end_us, values=values, marks={})
 
     def _seen_to_end(self, node: str, started_us: int, next_start_us: int) -> Sign | None:

@@ -91,6 +91,7 @@ class Imported(Struct):
     clocks: dict[str, int] = {}
     cut_short: str = ""
     checked: bool = False
+    group: str = ""
 
 
 UNSEEN_AFTER_US: Final = 1_000_000

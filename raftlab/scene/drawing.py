@@ -325,6 +325,8 @@ class Painting:
             words, x = tr("not started") if row.never_ran else last, self.places.log_x
             size = size_to_fit(words, 36, self.places.right - x)
             found.append(Text(f"{row.name} last", 1, x, y + 13, words, size, self.theme.muted))
+            if row.is_role_unknown and self.row_height >= 100:
+                found.append(Text(f"{row.name} role", 1, x, y - 29, tr("role not known"), size, self.theme.muted))
         if row.role != "follower":
             start = self.places.forward_x + self.size(row) + 26
             line = (start, y, self.places.line_x + self.radius, y)

@@ -122,7 +122,10 @@ class Moments:
             rows = tuple(replace(row, is_dim=row.name not in about) for row in rows)
         asking = {bar.node for bar in votes}
         rows = tuple(
-            replace(row, role="candidate") if row.name in asking and row.role == "follower" else row for row in rows
+            replace(row, role="candidate", is_role_unknown=False)
+            if row.name in asking and row.role == "follower"
+            else row
+            for row in rows
         )
         picture = Picture(rows, bars, columns, lit, self._stage.cuts(cluster), is_from_log_files=is_from_log_files)
         return Scene(sentence, reason, picture, picture, 1.0, _flying(event, picture), (), 0, 0)

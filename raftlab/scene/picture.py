@@ -39,7 +39,7 @@ MEMBERS: Final = tr_as("entry", "nodes")
 JOINT: Final = tr_as("entry", "old+new")
 """Membership entries have these labels. `JOINT` is for an entry with both the old and the new voters."""
 EMPTY_LOG: Final = tr("empty log")
-UNTOLD: Final = tr("log not known")
+UNTOLD: Final = tr("last entry not known")
 """A picture shows this text if the log files say nothing about a node's Raft log."""
 
 
@@ -68,6 +68,7 @@ class Row(Struct, frozen=True):
         is_cut: If true, a link between this node and the leader or candidate is cut.
         words: A screen reader says this text for a node that doesn't run Raft.
         snapshot_term: This is 0, unless the picture is about the snapshot's term.
+        is_role_unknown: If true, the node runs and is drawn among the followers, but the trace doesn't show its role.
     """
 
     name: str
@@ -83,6 +84,7 @@ class Row(Struct, frozen=True):
     never_ran: bool = False
     words: str = ""
     snapshot_term: int = 0
+    is_role_unknown: bool = False
 
 
 class Bar(Struct, frozen=True):
@@ -264,6 +266,7 @@ class Stage:
             node.name, role, status, None if node.current_term is UNKNOWN else node.current_term, tuple(cells),
             log.snapshot_index, not any(node.name in voters_of(config) for config in lists),
             last="" if is_shown else last, never_ran=node.never_ran,
+            is_role_unknown=node.role is UNKNOWN and status == "up",
         )  # fmt: skip
 
     def columns(self, cluster: Cluster, lit: int = 0) -> tuple[int, ...]:

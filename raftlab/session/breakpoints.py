@@ -2,6 +2,7 @@
 
     kind BecameLeader            node n1 message AppendEntries term 3         invariant
     n1.role == "leader" and n2.term > 3                                       kind CommitAdvanced if n1.term > 3
+    no leader                    n2 crashes
 
 With criteria (see `criteria`) or a predicate about the event, the debugger stops at each matching event. With a
 predicate about the cluster's state, it stops only where the predicate changes from false to true.
@@ -10,6 +11,7 @@ predicate about the cluster's state, it stops only where the predicate changes f
 from __future__ import annotations
 
 import re
+from difflib import get_close_matches
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import QueryError
@@ -17,6 +19,7 @@ from raftlab.language import tr
 from raftlab.session.criteria import WORDS, is_criteria, parse_criteria
 from raftlab.session.search import Search, Tracks
 from raftlab.trace.query import Query
+from raftlab.trace.scope import NODE_NAMES
 from raftlab.view.describe import describe
 
 if TYPE_CHECKING:
@@ -50,7 +53,7 @@ class Condition:
         self.text = text.strip()
         self._timeline, self._broken = timeline, broken
         known = tuple(dict.fromkeys(nodes))
-        criteria, predicate = _parts(self.text, known)
+        criteria, predicate = _parts(_spelled_out(self.text, known), known)
         self._criteria = parse_criteria(criteria, known) if criteria else None
         self._query = _query(predicate, known) if predicate else None
         self.needs_state = self._query is not None and self._query.needs_state
@@ -194,6 +197,14 @@ class Breakpoints:
         )
 
 
+def _spelled_out(text: str, nodes: Collection[str]) -> str:
+    """Return the condition for plain words, such as "no leader" or "n2 crashes". Return other texts unchanged."""
+    if text.lower().split() == ["no", "leader"]:
+        return "leader is None"  # not for people
+    found = re.fullmatch(r"(\S+)(?:\.| +| +is +)(?:down|crash(?:e[sd])?|stops|stopped)", text)
+    return f"kind NodeCrashed node {found[1]}" if found and found[1] in nodes else text  # not for people
+
+
 def _parts(text: str, nodes: Collection[str]) -> tuple[str, str]:
     """Split a condition into its criteria and its predicate. A missing part is ""."""
     if not text:
@@ -205,7 +216,12 @@ def _parts(text: str, nodes: Collection[str]) -> tuple[str, str]:
 
 
 def _query(text: str, nodes: Collection[str]) -> Query:
-    query = Query(text, describe)
+    node = next((it for it in nodes if it.isidentifier()), "NODE")
+    examples = tr("Try `no leader`, `{node} crashes` or `{node}.term > 3`.", node=node)
+    try:
+        query = Query(text, describe)
+    except QueryError as error:
+        raise QueryError(f"{error}. {examples}") from None
     unknown = query.unknown_names(nodes)
     if unknown and nodes:
         there = ", ".join(nodes)
@@ -226,4 +242,8 @@ def _query(text: str, nodes: Collection[str]) -> Query:
                 nodes=there,
             )
         )
+    if fields := query.unknown_fields():
+        problem = tr("a node has no {name!r}", name=fields[0])
+        close = get_close_matches(fields[0], NODE_NAMES, 1)
+        raise QueryError(f"{problem}. {tr('Did you mean `{name}`?', name=close[0]) if close else examples}")
     return query

@@ -108,6 +108,7 @@ def open_traces(
         knows=tuple(imported.knows),
         skipped=skipped,
         clocks=imported.clocks,
+        group=imported.group,
     )
     timeline = Timeline(header)
     timeline.cut_short = imported.cut_short

@@ -63,6 +63,8 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     events: int | None = None
     cut_short: str = ""
     found: str = ""
+    group: str = ""
+    """If the log files name their Raft groups, such as the regions of TiKV, the trace shows this group."""
 
 
 class _WithOrigin(Struct, frozen=True):

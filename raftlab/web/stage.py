@@ -26,6 +26,7 @@ _NARROW: Final = (0, 10, 820, 960)
 _STATES: Final = {
     "up": tr("{name} runs."),
     "follower": tr("{name} is a follower."),
+    "unknown": tr("The role of {name} is not known."),
     "former": tr("{name} is a follower."),
     "candidate": tr("{name} is a candidate."),
     "leader": tr("{name} is the leader."),
@@ -178,6 +179,8 @@ def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
         role = "last-leader"
     if shown.without_roles and role == "follower":
         role = "up"
+    if row.is_role_unknown and role == "follower":
+        role = "unknown"
     state = role if row.status == "up" else "new" if row.never_ran else row.status
     yield _STATES[state].format(name=row.name)
     if row.term is not None and not shown.without_terms:

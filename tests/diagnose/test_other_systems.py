@@ -81,3 +81,21 @@ def test_the_answer_says_only_what_the_lines_show(lines: list[str], true: str, f
 
     assert true in said
     assert false not in said
+
+
+def test_the_advice_for_tikv_names_the_region_and_explains_the_numbers(tmp_path: Path) -> None:
+    line = TIKV.replace("FATAL", "WARN") + '["leader missing longer than x"] [peer_id=396] [region_id=393]'
+
+    action = of_lines(tmp_path, [line]).findings[0].do_first[0]
+
+    assert action.command == "pd-ctl region 393"
+    assert "396 is a peer ID" in action.reason
+
+
+def test_the_advice_for_a_refused_candidate_names_the_node_that_nobody_reaches(tmp_path: Path) -> None:
+    refusal = VAULT + "rejecting vote request since our last term is greater: candidate=b:1 last-term=8"
+
+    found = of_lines(tmp_path, [voters("a", "b", "c"), fails("c", "dial tcp: it actively refused it."), *[refusal] * 2])
+
+    assert "check that c:1 runs" in found.findings[0].do_first[0].text
+    assert "refused it`." in as_text(found)

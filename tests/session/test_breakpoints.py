@@ -417,3 +417,17 @@ def test_the_examples_of_the_page_are_understood() -> None:
     assert len(values) > 10
     for text in [*examples, *(f"{value} != 7" for value in values)]:
         assert breakpoints().condition(text).words
+
+
+@pytest.mark.parametrize("text", ["n2.down", "n2 down", "n2 is down", "n2 crashes", "no leader"])
+def test_plain_words_are_a_condition(text: str) -> None:
+    meant = "leader is None" if text == "no leader" else "kind NodeCrashed node n2"
+    assert breakpoints().add(text).words == meant
+
+
+@pytest.mark.parametrize(
+    ("text", "advice"), [("new leader", "`n1 crashes`"), ("n2.ill", "`n1 crashes`"), ("n2.trem", "`term`")]
+)
+def test_a_mistake_says_what_to_type(text: str, advice: str) -> None:
+    with pytest.raises(QueryError, match=advice):
+        breakpoints().add(text)

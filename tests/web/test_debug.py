@@ -551,3 +551,50 @@ def test_the_time_scale_counts_the_nodes_that_it_does_not_show(count, notes):
     view = TimeScale(Browser(), timeline, {f"n{it}": True for it in range(count)}, []).view((), 0, print)
 
     assert [it.text for it in view.walk() if it.tag == "span" and "more node" in it.text] == notes
+
+
+def etcd_file(folder, *messages):
+    path = folder / "n1.log"
+    lines = (
+        {"level": "info", "ts": f"2026-03-09T02:14:{at:02}.000Z", "caller": "raft/raft.go:1", "msg": it}
+        for at, it in messages
+    )
+    path.write_text("".join(json.dumps(it, separators=(",", ":")) + "\n" for it in lines))
+    return path
+
+
+@pytest.mark.parametrize(
+    ("lost", "words", "bars"),
+    [("a" * 16, "a is the last known leader. Its term is 411.", 1), ("c" * 16, "a is not known. Its term is 411.", 0)],
+)
+def test_a_node_is_no_follower_just_because_its_file_begins_after_the_election(tmp_path, lost, words, bars):
+    node, other = "a" * 16, "b" * 16
+    path = etcd_file(
+        tmp_path,
+        (1, f"{node} [term: 411] received a MsgAppResp message with higher term from {other} [term: 413]"),
+        (2, f"{node} became follower at term 413"),
+        (2, f"raft.node: {node} lost leader {lost} at term 413"),
+    )
+    reader = dropped(path)
+    reader.use("All events")
+
+    reader.use(next(it for it in texts(reader, "event") if "receives" in it))
+
+    assert words in " ".join(texts(reader, "unseen"))
+    assert len(texts(reader, "is-leads")) == bars
+
+
+def test_the_legend_has_the_colour_of_a_lost_election():
+    timeline = open_traces([str(LOGS[0])]).timeline
+    lost = Period("lost", "n1", timeline.end_us, timeline.end_us, 412)
+
+    view = TimeScale(Browser(), timeline, {"n1": True}, [lost]).view((), 0, print)
+
+    circle, legend = (it.attributes["style"] for it in view.walk() if it.attributes.get("class") == "is-lost")
+    assert circle.startswith(legend)
+
+
+def test_why_says_that_a_fatal_error_ends_a_running_node():
+    reader = dropped(*sorted((OUTAGES / "waltwo-35").glob("*.gz")))
+
+    assert "This error ends the process" in reader.view.text

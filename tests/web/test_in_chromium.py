@@ -200,3 +200,18 @@ def test_on_a_low_screen_a_click_on_a_step_brings_the_picture_into_view(visit):
     page.wait_for_selector(".card[data-reveal]")
     picture = page.locator(".stepper .picture").bounding_box()
     assert 0 <= picture["y"] <= 769 - picture["height"]
+
+
+def test_the_debug_page_has_room_for_events_and_their_log_line_and_shows_code_in_an_error(visit):
+    page = visit("#/debug/example", 1400, 850)
+    page.click("text=All events")
+    page.wait_for_selector("#panel-events")
+
+    line = page.locator(".raw").bounding_box()
+    assert line["y"] + line["height"] <= 850
+    assert page.locator(".scrolls").bounding_box()["height"] > 280
+
+    page.click(".panel-names >> text=Breakpoints")
+    page.fill("#panel-breaks input", "new leader")
+    page.keyboard.press("Enter")
+    assert page.inner_text("#error code") == "no leader"

@@ -242,6 +242,9 @@ def refusal_matters(case: Case) -> bool:
     start = case.history.first("started", case.node, case.start_us - 10 * SECOND, case.end_us)
     if start and start.values.get("term") == 0 and (leader or new):
         return False  # The log of a new node is always behind.
+    failures = case.history.all("unreachable", "", case.start_us - 10 * SECOND, case.end_us)
+    unreached = sorted({it.peer for it in failures} - {"", case.node, *case.others})
+    case.values |= {"unreached": unreached, "all_reached": not unreached}
     return all(it.node != case.node for it in (leader, new) if it) and (len(case.others) > 1 or not new)
 
 

@@ -100,7 +100,9 @@ advice:
       reason: This tests an MTU of 1500 bytes. With a wrong MTU, heartbeats arrive but large entries don't.
     - *proxy
   log-behind:
-    - {text: "If there is no leader, start the nodes that are down.", reason: "Don't delete the data of {others}: it can be the only copy of some entries."}
+    - text: "If there is no leader, check that {unreached} <unreached:runs|run>. Start each node that is down."
+      reason: &keep-data "Don't delete the data of {others}: it can be the only copy of some entries."
+    - {text: "{?all_reached}If there is no leader, start the nodes that are down.", reason: *keep-data}
     - text: "Find out why {node} got no entries."
   votes-refused: [{text: "Add the log files of {others}. They show the reason.", reason: Often the candidate's log is behind.}]
   many-elections: [{text: Check that the election timeouts are random and much longer than a round trip.}]

@@ -29,7 +29,7 @@ swapped:
     first: "The process at {peer}'s address has the ID of {owner}."
     other: "The process at {other.peer}'s address has the ID of {other.owner}."
     panic: "The process with {panic}'s ID stops."
-    stop: "{?stop.seen}{stop} stops."
+    stop: [&begins "{?stop.is_signal}{stop} begins to stop.", "{?stop.seen}{stop} stops."]
 old-id:
   sign: removed-still-running
   when: [starts_after_removal, was_added_again]
@@ -41,7 +41,7 @@ old-id:
     asked: "{node} refuses a connection for its new ID."
     empty: "{node} starts without data, but with its old ID."
     refused: "The cluster refuses {node}, and {node} stops itself."
-    stop: "{?stop.seen}{node} stops."
+    stop: [*begins, "{?stop.seen}{node} stops."]
 wrong-id:
   about: peer
   when: [has_another_id, find_unused_id, note_a_single_file]
@@ -52,7 +52,7 @@ wrong-id:
   effect: "This begins at {first.time}. The process uses {owner}'s data or a copy of it, or the address is wrong."
   steps:
     first: "The process refuses a connection for {node}, because its own ID is that of {owner}."
-    stop: &stops ["{?stop.seen}{?stop.is_crash}{node} seems to end suddenly.", "{?stop.seen}{node} stops."]
+    stop: &stops [*begins, "{?stop.seen}{?stop.is_crash}{node} seems to end suddenly.", "{?stop.seen}{node} stops."]
     panic: "A process with this ID stops: it lacks entries that {owner} had confirmed."
 empty-majority:
   sign: wiped
@@ -579,8 +579,8 @@ majority-lost:
     - "{nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
   effect: ["From {time} on, nobody could write for at least {length}.{?back}", "From {time} on, nobody can write."]
   steps:
-    first: ["{?unseen}{node} stopped at this time or earlier. Too few nodes run.", "{node} stops. Now too few nodes run."]
-    stop: ["{?stop.unseen}{stop} stopped at this time or earlier.", "{stop} stops."]
+    first: ["{?unseen}{node} stopped at this time or earlier. Too few nodes run.", "{?first.is_signal}{node} begins to stop. Then too few nodes run.", "{node} stops. Now too few nodes run."]
+    stop: ["{?stop.unseen}{stop} stopped at this time or earlier.", *begins, "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
     alone: "{alone} finds no majority."
     back: "{back} restarts."
@@ -592,7 +592,7 @@ needed-voter-removed:
   effect: ["From {time} on, nobody could write for at least {length}.{?back}", "From {time} on, nobody can write."]
   steps:
     first: "{node} is no longer a voter. Now too few voters run."
-    stop: "{stop} stops."
+    stop: [*begins, "{stop} stops."]
     gave_up: "{gave_up} finds no majority, and steps down."
     back: "{back} restarts."
 slow-disk:
@@ -756,7 +756,7 @@ paused-voter:
     asks: "{asks} finds no majority."
 paused-together:  # chains.py makes this kind from several pauses that end together.
   headline: "{nodes} were probably paused at the same time."
-  effect: "From {time} to {end}, these nodes didn't answer."
+  effect: "The first pause begins at {time}, and the last one ends at {end}."
   steps:
     wakes: "{wakes} logs a line again."
     also_wakes: "{also_wakes} logs a line again."

@@ -10,7 +10,11 @@ signs:
   unreachable: ['(?P<error>wait connect timeout|connection abort|broadcasting unreachable)…store_id={peer}']
 
 advice:
-  one-way-network: &region [{text: Ask PD which node leads this region., command: pd-ctl region ID}]
+  one-way-network: &region
+    - text: "Ask PD which node leads region {group}."
+      command: "pd-ctl region {group}"
+      reason: "{node} is a peer ID, like the other node numbers here. The command shows the TiKV store of each peer."
+    - {text: "{?no_group}Ask PD which node leads this region.", command: pd-ctl region ID}
   leader-missing: *region
   empty-disk: &replace
     - text: Check that each region has a majority without this store. Then remove the store in PD, and add a new, empty store.

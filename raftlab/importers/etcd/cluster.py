@@ -9,7 +9,7 @@ import re
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
-from raftlab.core.model import UNKNOWN, UP
+from raftlab.core.model import LEADER, UNKNOWN, UP
 from raftlab.importers.fact import Fact
 from raftlab.importers.imported import TraceBuilder
 from raftlab.importers.known_node import KnownNode
@@ -121,6 +121,7 @@ class Builder:
         self.reports = reports
         self.members: dict[str, Member] = {}
         self.last_us: dict[str, int] = {}
+        self.first_leaders: dict[Fact, int] = {}
         self.knows_commits = False
         self.observer: Observer | None = None
 
@@ -130,6 +131,8 @@ class Builder:
 
         def handle(fact: Fact) -> str | None:
             member = self.member(fact.node)
+            if (term := self.first_leaders.get(fact)) and member["role"] is UNKNOWN and member.term in (None, term):
+                member.observe(role=LEADER, term=term, leader=member.name)
             handler = handlers[fact.form]
             reason = handler if isinstance(handler, str) else handler(self, member, fact)
             if observer is not None:

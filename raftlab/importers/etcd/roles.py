@@ -6,6 +6,7 @@ they log "elected leader".
 
 from __future__ import annotations
 
+from itertools import islice
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
@@ -14,11 +15,14 @@ from raftlab.importers.etcd.messages import FROM_LEADER
 from raftlab.language import stored
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from raftlab.importers.etcd.cluster import Builder, Member
     from raftlab.importers.fact import Fact
 
 REPEATS: Final = stored("raft line that repeats earlier lines")
 NO_STATE: Final = stored("raft line that says nothing about the state")
+_CHANGES: Final = ("became_", "leader_", "new_raft", "process_")
 _EARLY_ERRORS: Final = ("error verifying flags", "error listing data dir", "flag provided")  # not for people
 """etcd can stop with these errors before it logs its start."""
 
@@ -160,6 +164,24 @@ def leader_lost(builder: Builder, member: Member, fact: Fact) -> str | None:
     member.emit(e.LeaderLearned, member.because(fact), leader=None, term=int(fact.args[1]))
     member.known["leader"] = None
     return None
+
+
+def first_leaders(streams: Sequence[Sequence[Fact]]) -> dict[Fact, int]:
+    """Find the nodes that already lead when their files begin. Map the first line of each such node to its term.
+
+    The proof is that the node's first change of role is to a follower, and that it then logs "lost leader ITSELF".
+    """
+    found = {}
+    for facts in streams:
+        changes = list(islice((it for it in facts if it.form.startswith(_CHANGES)), 2))
+        if [it.form for it in changes] != ["became_follower", "leader_lost"]:
+            continue
+        follows, lost = changes
+        before = [it for it in facts[: facts.index(follows)] if it.node == follows.node]
+        reason = next((it for it in reversed(before) if it.form in ("higher_term", "quorum_not_active")), None)
+        if reason and follows.node == lost.node == lost.args[0]:
+            found[before[0]] = int((reason if reason.form == "higher_term" else follows).args[0])
+    return found
 
 
 def leader_forgotten(builder: Builder, member: Member, fact: Fact) -> None:

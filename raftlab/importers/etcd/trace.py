@@ -87,6 +87,7 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
     leaders = pair(ordered)
     joining.join(ordered)
     builder = Builder(names, leaders, reports)
+    builder.first_leaders = roles.first_leaders(ordered)
     add_observer(builder, ordered)
     has_clock = any(stream.clock is not None and stream.facts for stream in streams)
     for wal in wals:

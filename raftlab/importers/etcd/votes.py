@@ -69,6 +69,8 @@ def vote_refused(builder: Builder, member: Member, fact: Fact) -> None:
     answered = fact.form == "vote_rejected"
     reason = _reason(member, fact) if answered else fact.form.removeprefix("vote_ignored_")
     log_term, index, vote, word, candidate, _, _, term = fact.args
+    if fact.form == "vote_ignored_lease" and member.term is None:
+        member.hear_term(int(term))
     cause = _asked(builder, member, fact)
     builder.show_end(member, int(log_term), int(index), vote)
     name, pre = builder.names.key(candidate), kind_of_request(word) == "MsgPreVote"
@@ -109,7 +111,9 @@ def vote_received(builder: Builder, member: Member, fact: Fact) -> None:
 
 def higher_term(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit the arrival of a message with a higher term. The next line shows the node's new role."""
-    _, kind, sender, term = fact.args
+    own_term, kind, sender, term = fact.args
+    if member.term is None:
+        member.hear_term(int(own_term))
     builder.arrive(member, sender, _message(kind, int(term)), fact)
 
 

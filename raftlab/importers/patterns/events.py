@@ -76,7 +76,7 @@ def read_with(format_: Format, sources: Sequence[Source], progress: Progress | N
         "step" if not log.has_times else "us" if 0 <= trace.now_us < _YEAR_US and format_.time in UNITS_US else "clock"
     )
     knows, log.lines = maker.knows(), []  # Free the lines now, so the garbage collector has less to check.
-    return msgspec.structs.replace(trace.imported(reports, knows, lacks, unit), clocks=maker.clocks)
+    return msgspec.structs.replace(trace.imported(reports, knows, lacks, unit), clocks=maker.clocks, group=log.group)
 
 
 def check_samples(format_: Format) -> None:

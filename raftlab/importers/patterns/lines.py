@@ -51,6 +51,7 @@ class Log:
         self.lines: list[LogLine] = []
         self.name = cache(self._name)
         self.ids: dict[str, str] = {}
+        self.group = ""
         self._names: dict[str, str] = {}
         self._aliases: dict[re.Pattern[str], dict[str, dict[str, str]]] = {it: {} for it in format_.aliases}
         self._owners: dict[tuple[int, str], str] = {}
@@ -151,6 +152,7 @@ class Log:
         counts = Counter(line.group for line in self.lines if line.about_raft and line.group)
         chosen = max(counts, key=lambda group: (counts[group], group), default="")
         reason = stored("not from {chosen}, the group with the most lines", chosen=chosen)
+        self.group = chosen if chosen.isdecimal() else ""  # A run in a file with several runs is no real group.
         notable, kept = self.format.other_groups, []
         for line in self.lines:
             if not chosen or line.group in (chosen, ""):

@@ -127,7 +127,10 @@ function show(answer) {
   if (answer.went) scrollTo(0, 0);
   if (answer.title) document.title = answer.title;
   if (answer.address && !waiting.some((it) => "open" in it)) history.replaceState(null, "", answer.address);
-  if ("error" in answer) $("#error").textContent = answer.error;
+  if ("error" in answer) { // Backticks mark code.
+    const code = (textContent) => Object.assign(document.createElement("code"), { textContent });
+    $("#error").replaceChildren(...answer.error.split("`").map((it, place) => place % 2 ? code(it) : it).filter(Boolean));
+  }
   for (const [download, text] of Object.entries(answer.downloads ?? {})) {
     Object.assign(document.createElement("a"), { download, href: URL.createObjectURL(new Blob([text])) }).click();
   }

@@ -97,11 +97,11 @@ class RunView:
         """Return the diagnosis, the time scale and the events. After a "What if?", add buttons for the two runs."""
         stepper, finding = self.stepper, self._findings.chosen
         is_acting = stepper.front == "what-if"
+        scale = self._scale.view(finding.steps if finding else (), stepper.lane.position, stepper.seek)
         return (
             self._runs(),
             self._findings.view(stepper.lane.position),
-            self._scale.view(finding.steps if finding else (), stepper.lane.position, stepper.seek),
-            stepper.view(self._acting.picture if is_acting else None),
+            tag("div.run-views", scale, stepper.view(self._acting.picture if is_acting else None)),
         )
 
     # -- what if? -----------------------------------------------------------------------------------------------------

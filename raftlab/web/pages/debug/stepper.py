@@ -39,6 +39,8 @@ _WENT_ON: Final = {
     1: tr("The search started again at the first event."),
     -1: tr("The search started again at the last event."),
 }
+_ENDS: Final = tr("This error ends the process, so the picture shows {node} as down.")
+_NOT_RUNNING: Final = tr("{node} wrote this line while it was stopping or trying to start. So it counts as down.")
 _TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")
 
 
@@ -292,15 +294,13 @@ class Stepper:
         newest = (it for it in begun if not any(new.nodes == it.nodes and new.from_us > it.from_us for new in begun))
         ongoing = next((it for it in newest if asked.at_us <= it.to_us + 10_000), None)
         nodes = with_ends(self.lane.state(), here, self.down).nodes
-        writer = nodes.get(event.node or "") if isinstance(event, SourceNoted) else None
-        down = (
-            writer is not None
+        down = ""
+        if (
+            isinstance(event, SourceNoted)
+            and (writer := nodes.get(event.node or ""))
             and writer.status is Status.CRASHED
-            and tr(
-                "{node} wrote this line while it was stopping or trying to start. So it counts as down.",
-                node=event.node,
-            )
-        )
+        ):
+            down = (_ENDS if event.text.startswith("fatal: ") else _NOT_RUNNING).format(node=event.node)
         remark = len(causes) == 1 and tr("The trace does not link this event to an earlier one.")
         if remark and (steps := next((it for it in chains if self._asked in it), None)):
             causes, remark = steps, tr("This event is a step of the diagnosis:")
@@ -315,7 +315,7 @@ class Stepper:
             effects,
         )
         return (
-            down and tag("p.muted", down),
+            bool(down) and tag("p.muted", down),
             rows,
             here != self._asked and tag("div", button(tr("Explain this event"), partial(self.seek, here))),
         )
@@ -389,7 +389,7 @@ class Stepper:
 
         is_off = not breakpoints.enabled
         node = next((it for it in self.nodes if it.isidentifier()), "NODE")
-        hint = tr("Type a condition, such as `term > 2` or `{node}.leads`.", node=node)
+        hint = tr("Type a condition, such as `no leader`, `term > 2` or `{node}.leads`.", node=node)
         runs = (
             button(tr("Run back"), partial(self._run, -1), disabled=is_off, data_keys="R"),
             button(tr("Run to the next breakpoint"), partial(self._run, 1), main=True, disabled=is_off, data_keys="r"),

@@ -23,6 +23,8 @@ _PIN: Final = 30
 _SMALLEST_MARK: Final = 6
 _ZOOM: Final = 3
 _MOST_LANES: Final = 15
+_TWO_COLUMNS: Final = 1200
+"""From this width of the window on, debug.css puts the list of events beside the time scale."""
 _KINDS: Final = {
     "leads": tr("leader"),
     "old": tr("old leader"),
@@ -68,7 +70,10 @@ class TimeScale:
 
     @property
     def _width(self) -> int:
-        return max(260, self._browser.width - (60 if self._browser.is_phone else 120))
+        width = self._browser.width
+        if width >= _TWO_COLUMNS:
+            return (width - 80) * 54 // 100 - 64
+        return max(260, width - (60 if self._browser.is_phone else 120))
 
     def _x(self, time_us: int) -> int:
         part = min(1, max(0, (time_us - self._start_us) / self._length_us))
@@ -98,7 +103,9 @@ class TimeScale:
             viewBox=f"0 0 {self._width} {self._bottom + 22}", on_point=point, role="img", aria_label=tr('Time scale'),
         )  # fmt: skip
         kinds = dict.fromkeys(it.kind for it in shown)
-        signs = (tag(f"span.is-{it}", self._words[it]) for it in kinds if it != "leads")
+        # A circle has the colour of its term. The legend shows the first of these colours.
+        fill = next((f"--fill:{term_colour(it.term)}" for it in shown if it.kind == "lost" and it.term), None)
+        signs = (tag(f"span.is-{it}", self._words[it], style=it == "lost" and fill) for it in kinds if it != "leads")
         missing = not all(self._lanes.values()) and tag("span.is-missing", tr("no log file"))
         more = tr_count("{count} more node isn't shown", "{count} more nodes aren't shown", self._left_out)
         legend = tag("div.legend", signs, missing, self._left_out > 0 and tag("span", more))
