@@ -448,14 +448,20 @@ class Painting:
             ring: list[Shape] = [Circle(key, 1, x, y, radius + 9, "", theme.ink, 5)]
             if later is not None and later.role == "leader":
                 # When the node becomes the leader, its crown moves down from this position.
-                ring.append(faded(self._crown(row, x, y - radius - 100, radius), 0))
+                ring.append(faded(self._crown_on(row, x, y, radius, 100), 0))
             return ring
         if row.role == "leader":
-            return [Circle(key, 1, x, y, radius + 9, "", theme.ring, 7), self._crown(row, x, y - radius - 16, radius)]
+            return [Circle(key, 1, x, y, radius + 9, "", theme.ring, 7), self._crown_on(row, x, y, radius, 16)]
         if row.role == "old":
-            crown = self._crown(row, x, y - radius - 18, radius)
+            crown = self._crown_on(row, x, y, radius, 18)
             return [Circle(key, 1, x, y, radius + 10, "", theme.muted, 7, DOTTED), crown]
         return []
+
+    def _crown_on(self, row: Row, x: float, y: float, radius: float, gap: float) -> Path:
+        """Draw a crown `gap` above a node's circle, or beside it if a leader or candidate is directly above."""
+        if self._neighbours(row, above=True):
+            return self._crown(row, x + radius + 46, y - 12 - gap, 72)
+        return self._crown(row, x, y - radius - gap, radius)
 
     def _crown(self, row: Row, x: float, y: float, radius: float) -> Path:
         """Draw a crown with its base at (x, y). The crown is smaller if a leader or candidate is directly above it."""

@@ -3,11 +3,15 @@
 import re
 from functools import cache
 from itertools import combinations
+from math import dist
 
 import pytest
 
 from raftlab.scene.colours import DARK
+from raftlab.scene.drawing import Painting
 from raftlab.scene.hall import Hall, View
+from raftlab.scene.picture import Picture, Row
+from raftlab.scene.places import WIDE
 from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Text
 from raftlab.session.lesson_slides import paragraphs, plain
@@ -133,6 +137,14 @@ def test_a_small_old_leader_keeps_its_crown() -> None:
     frame = Hall(DARK).frame(View(parts_of("elections")[4].open().show.scene(1, 0)))
 
     assert sum(it.key.endswith("crown") for it in (*frame.still, *frame.moving)) == 2
+
+
+def test_a_crown_stays_out_of_the_ring_of_the_leader_above() -> None:
+    picture = Picture((Row("n1", "old"), Row("n2", "leader"), Row("n3"), Row("n4"), Row("n5")))
+    shapes = {it.key: it for it in Painting(DARK, picture, picture, WIDE).shapes()}
+
+    ring, points = shapes["n1 ring"], shapes["n2 crown"].points
+    assert all(dist(it, (ring.x, ring.y)) > ring.radius for it in zip(points[::2], points[1::2], strict=True))
 
 
 def test_the_next_leader_has_the_shortest_timer_during_the_question() -> None:
