@@ -64,7 +64,7 @@ class LessonControls:
     @property
     def can_reset(self) -> bool:
         """Return whether it is useful to begin the step again."""
-        return self.play.kind == "act" or (self.play.kind == "watch" and self.play.passed)
+        return self.play.kind == "act" or (self.play.kind in ("watch", "predict") and self.play.passed)
 
     @property
     def has_failed(self) -> bool:
@@ -109,6 +109,8 @@ class LessonControls:
     def remark(self) -> str:
         """Return the reply to the learner's last action."""
         still = tr("It is your turn. Time stands still until you act or press `space`.")
+        if self.show.stands_still:
+            still = tr("You haven't reached the goal. Time has stopped: act now, or press `space` to see what happens.")
         return self.said or (still if self.show.learners_turn else "")
 
     def reply(self) -> tuple[bool, str, str, str] | None:
@@ -183,17 +185,16 @@ class LessonControls:
             self.said = tr("This is the first step.")
 
     def go(self, index: int) -> None:
-        """Go to a step that the learner has reached before."""
+        """Go to a step that is open to the learner."""
         self.play.go(index)
         self._begin_step()
 
-    def skip_to_end(self) -> None:
-        """Go to the last step of a lesson that the learner has finished before."""
-        self.play.skip_to_end()
-        self._begin_step()
-
     def reset(self) -> None:
-        """Begin the step again."""
+        """Begin the step again. After a prediction, keep the answer, and only show the result again."""
+        if self.play.kind == "predict" and self.play.passed:
+            self._begin_step()
+            self.show.replay()
+            return
         self.play.reset()
         self._begin_step()
         if self.play.kind == "watch":

@@ -238,7 +238,9 @@ class LessonPlay:
         return True
 
     def go(self, index: int) -> None:
-        """Go to the step with this number, but not past the furthest step that the learner has reached."""
+        """Go to the step with this number, but not past `last_open`. Skipped steps are solved without credit."""
+        if self.reached < index <= self.last_open:
+            self._solve_up_to(index)
         self._current.keep(self.session)
         self._index = max(0, min(index, self.reached))
         self._current.show(self.session)
@@ -250,10 +252,15 @@ class LessonPlay:
         """Return whether the learner has finished this lesson before, and plays it again."""
         return not self.done and self.progress.lesson(self.lesson.name).done
 
-    def skip_to_end(self) -> None:
-        """Go to the last step. The steps before it are solved without credit."""
-        self.go(self.reached)
-        self._resume(self.lesson.steps[-1].id)
+    @property
+    def last_open(self) -> int:
+        """Return the number of the furthest step that the learner can go to. In a finished lesson, all are open."""
+        return self.steps - 1 if self.is_repeated else self.reached
+
+    @property
+    def start(self) -> tuple[list[int], int]:
+        """Return the position of each cluster, and the time in microseconds, at which the step began."""
+        return self._current.start
 
     def reset(self) -> None:
         """Begin the step again. Tries and hints still count."""
@@ -384,13 +391,18 @@ class LessonPlay:
         at = next((ids.index(it) for it in (wanted, record.at) if it in ids), 0)
         if record.done and at == last and wanted is None:
             return  # The learner has finished this lesson, so start it from the beginning.
-        furthest = max(at, min(last, sum(1 for _ in takewhile(record.steps.__contains__, ids))))
-        while self._index < furthest:
+        self._solve_up_to(max(at, min(last, sum(1 for _ in takewhile(record.steps.__contains__, ids)))))
+        if at <= self.reached:
+            self.go(at)
+
+    def _solve_up_to(self, index: int) -> None:
+        """Solve the steps before the step with this number, and begin that step."""
+        self.go(self.reached)
+        while self._index < index:
             self._solve()
             if not self._current.passed:
                 return  # The lesson's own solution fails. `lessons --check` reports this mistake.
             self._enter(self.lesson.steps[self._index + 1])
-        self.go(at)
 
     def _solve(self) -> None:
         """Solve the step with the lesson's own solution, without an animation and without points."""

@@ -12,11 +12,13 @@ from msgspec.structs import replace
 
 from raftlab.core.errors import ScenarioError
 from raftlab.core.scenario import StoryLine
+from raftlab.language import tr
 from raftlab.scene.scene import Show
 from raftlab.scene.story import status
 from raftlab.session.board_show import BoardShow
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
+from raftlab.tutor.course import number_if_later
 from raftlab.tutor.goals import WatchedGoal
 
 if TYPE_CHECKING:
@@ -161,6 +163,11 @@ class LessonShow:
             self.play.conclude()
             self._tell(seen)
 
+    def replay(self) -> None:
+        """Show again what has happened since the step began. The clusters and the verdict don't change."""
+        self._from, self._since_us = self.play.start
+        self._tell(0)
+
     def solve(self) -> None:
         """Show how the step is solved."""
         if self.play.allowed:  # Remove the learner's own try from the picture.
@@ -284,6 +291,7 @@ class LessonShow:
         for number, (lane, show) in enumerate(zip(lanes, shows, strict=True)):
             if show is None:
                 continue
+            self._name_later_lesson(show)
             self.players[number] = Player(lane, show)
             quiet = "stays" if self._in_step else ""  # During a task, skip the beats in which nothing happens.
             self._queue += [_Turn(it.at_us, number, place) for place, it in enumerate(show.beats) if it.kind != quiet]
@@ -294,6 +302,15 @@ class LessonShow:
             self._queue, self._later = in_time, self._queue[len(in_time) :]
         self.paused = False
         self._next()
+
+    def _name_later_lesson(self, show: Show) -> None:
+        """Explain the exception of Figure 8 to a learner who knows only that a majority commits an entry."""
+        for beat in show.beats:
+            if beat.kind == "entry.old" and (number := number_if_later("figure-8", self.play.lesson.name)):
+                beat.reason = tr(
+                    "It is from an older term. Even on a majority, such an entry can get lost (lesson {number}).",
+                    number=number,
+                )
 
     def _next(self) -> None:
         """Begin the next beat, or end the animation."""

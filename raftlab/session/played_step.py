@@ -79,6 +79,11 @@ class PlayedStep:
         self.begun = True
         self._begin_try(now_us)
 
+    @property
+    def start(self) -> tuple[list[int], int]:
+        """Return the position of each cluster, and the time in microseconds, at which each try begins."""
+        return [position for _, position, _ in self._start], self._start_us
+
     def restart(self, session: Session) -> None:
         """Begin another try from the start of the step."""
         self.lanes = [Lane.forked(*start) for start in self._start]

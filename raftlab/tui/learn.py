@@ -432,6 +432,8 @@ class LearnScreen(Acting):
             return tr_as("key", "play") if self.show.telling or play.kind == "watch" else tr_as("key", "wait")
         if action == "do('reset')" and self.controls.has_failed:
             return None
+        if action == "do('reset')" and play.kind != "act":
+            return tr("watch again")
         if action == "do('hint')" and play.passed:
             return tr("free hint")
         if (

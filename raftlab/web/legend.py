@@ -18,7 +18,16 @@ def legend() -> Element:
             "The **colour and small number of an entry** show the term in which a leader created it. "
             "An entry without this number has the same term as the entry before it."
         ),
-        tr("A **filled** entry is committed. An entry with a **dashed** border isn't committed yet."),
+        tr(
+            "A **filled** entry is committed in the cluster. A follower learns this later, and only then applies it. "
+            "An entry with a **dashed** border isn't committed yet."
+        ),
+        tr("A node with a **ring** but no crown is a candidate: it asks the others for their votes."),
+        tr("A **faded** node isn't important at this moment. A crashed node has a red cross."),
+        tr(
+            "The **bar** has one slot for each voter. It counts votes, confirmations, or the nodes that a leader "
+            "reaches. If all slots before the line are filled, that is a majority."
+        ),
         tr("An entry marked **–** is empty: it has no command."),
     )
     title = tag("h2", tr("How to read the picture of a Raft cluster"))

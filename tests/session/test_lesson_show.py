@@ -308,3 +308,13 @@ def test_after_a_return_a_wrong_answer_is_not_shown_as_a_right_one() -> None:
     again.back()
 
     assert again.solution_shown
+
+
+@pytest.mark.parametrize(("lesson", "names_lesson"), [("log-replication", True), ("final-exam", False)])
+def test_before_lesson_11_an_uncommitted_entry_on_a_majority_names_this_lesson(lesson: str, names_lesson: bool) -> None:
+    show = course_step("log-replication", "repair")
+    show.play.lesson = open_lesson(lesson)[0]
+    show.do(Crash("n1"))
+
+    old = next(beat for beat in show.players[0].show.beats if beat.kind == "entry.old")
+    assert ("lesson 11" in old.reason) == names_lesson

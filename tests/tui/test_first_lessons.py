@@ -17,10 +17,10 @@ async def test_p_offers_a_value_that_is_not_in_the_log() -> None:
 
 
 async def test_without_a_leader_a_running_node_is_offered_for_a_read() -> None:
-    async with showing(lambda: screen_at("why-logs", 6)) as (app, pilot):
+    async with showing(lambda: screen_at("why-logs", 5)) as (app, pilot):
         await pilot.press("c", "2", "c", "1", "m", "2", "enter", "enter")
 
-        assert given(app)[-1] == Read("p2", "n3", "serializable")
+        assert given(app)[-1] == Read("shop", "n3", "serializable")
 
 
 async def test_a_task_with_many_keys_still_offers_its_hint() -> None:

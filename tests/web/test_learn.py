@@ -194,3 +194,30 @@ def test_a_task_at_rest_counts_for_the_leader_that_its_sentence_names():
     scene = show.players[0].scene()
     assert scene.sentence.startswith("n1 leads.")
     assert [bar.node for bar in scene.after.bars] == ["n1"]
+
+
+def test_every_step_of_a_finished_lesson_is_open():
+    record = LessonRecord(at="summary", done=True)
+    learner = Learner("elections", storage={"progress elections": write_records({"elections": record}).decode()})
+    learner.choose("Step 7")
+    assert learner.play.step.id == "exam-refused"
+
+
+def test_the_result_of_a_prediction_can_be_watched_again():
+    learner = at("elections", "exam-refused")
+    assert "t" not in learner.buttons()
+    learner.press("2", "enter")
+    first = learner.view.text
+    learner.see_all()
+    last = learner.view.text
+    learner.use("Watch again")
+    assert learner.view.text == first
+    learner.see_all()
+    assert (learner.view.text, learner.play.tries) == (last, 1)
+
+
+def test_a_stop_before_a_failure_does_not_look_like_success():
+    learner = at("odd-node-sizing", "one-cut")
+    learner.press("/", "1", "enter")
+    learner.see_all()
+    assert "You haven't reached the goal" in learner.view.text

@@ -116,7 +116,7 @@ class LessonPage(Page):
         marks = (
             tag(
                 "button", on_click=partial(self._controls.go, at), aria_label=tr("Step {number}", number=at + 1),
-                aria_current=at == play.index and "step", disabled=at > play.reached,
+                aria_current=at == play.index and "step", disabled=at > play.last_open,
             )
             for at in range(play.steps)
         )  # fmt: skip
@@ -186,9 +186,9 @@ class LessonPage(Page):
             ("n", tr("next step"), controls.next, is_second_try and not telling),
             (
                 "t",
-                tr("Watch again") if play.kind == "watch" else tr("Try again"),
+                tr("Try again") if play.kind == "act" else tr("Watch again"),
                 controls.reset,
-                controls.can_reset and not controls.has_failed and not (telling and play.kind == "watch"),
+                controls.can_reset and not controls.has_failed and not (telling and play.kind != "act"),
             ),
             ("e", tr("Save a report for your teacher"), self._ask_name, play.lesson.exam and controls.is_over),
             ("b", tr("Back"), controls.back, play.index),
@@ -197,7 +197,7 @@ class LessonPage(Page):
             if is_shown:
                 yield button(label, partial(self._do, action), data_keys=key, id=f"key-{key}")
         if play.index == 0 and play.is_repeated and not telling:
-            yield button(tr("Go to the last step"), controls.skip_to_end, id="last")
+            yield button(tr("Go to the last step"), partial(controls.go, play.last_open), id="last")
         if play.step.game:
             yield tag("a.button", tr("Play the game"), href="#/break/game", data_keys="g")
 
