@@ -53,7 +53,7 @@ def page(
     """
     colours = _Colours()
     layouts = {name: _layout(show, colours, *size) for name, size in _LAYOUTS.items()}
-    clocks = [_clock(show, beat.at_us, when) for beat in show.beats]
+    clocks = [_clock(show, show.clock_us(number), when) for number in range(len(show.beats))]
     beats = [_beat(show, number, colours, clocks[number]) for number in range(len(show.beats))]
     data = {
         "colours": colours.pairs, "layouts": layouts, "beats": beats, "flight": FLIGHT_MS, "change": CHANGE_MS,

@@ -116,9 +116,8 @@ class Director:
         if len(older) > 1:  # A difference between the logs can decide an election, so it must be easy to see.
             more["faint_logs"] = False
         more["config"] = configuration(cluster)
-        return Picture(
-            rows, columns=columns, lit=lit, cuts=self.stage.cuts(cluster), longest=self.stage.longest, **more
-        )
+        cuts, longest = self.stage.cuts(cluster), self.stage.longest
+        return Picture(rows, columns=columns, lit=lit, cuts=cuts, longest=longest, position=position, **more)
 
     def state(self, position: int) -> Cluster:
         return self._timeline.state(position)
@@ -230,14 +229,15 @@ class Director:
     def _reach_bars(self, cluster: Cluster, picture: Picture) -> tuple[Bar, ...]:
         """Return a bar for each leader, with the voters that it reaches.
 
-        An old leader that reaches a majority gets no bar, because it will step down soon.
+        A leader that reaches a node in a higher term gets no bar, because it will step down soon.
         """
         return tuple(
             replace(bar, title="")
             for row in picture.rows
             if row.role == "leader"
             or (row.role == "old" and not is_quorum(config_of(cluster, row.name), reached(cluster, row.name)))
-            for bar in _bars(cluster, row.name, _can_follow(cluster, row.name), row.term or 0, "reaches")
+            if not _reaches_higher_term(cluster, row.name)
+            for bar in _bars(cluster, row.name, reached(cluster, row.name), row.term or 0, "reaches")
         )
 
     # Elections
@@ -594,10 +594,9 @@ def _client(beat: Beat, words: str) -> Client:
     return Client(who if who.istitle() and " " not in who else tr("client"), words, beat.facts["node"])
 
 
-def _can_follow(cluster: Cluster, leader: str) -> list[str]:
-    """Return the nodes that a leader reaches. Leave out nodes in a higher term, because they refuse its messages."""
+def _reaches_higher_term(cluster: Cluster, leader: str) -> bool:
     terms = {name: node.current_term or 0 for name, node in cluster.nodes.items()}
-    return [name for name in reached(cluster, leader) if terms[name] <= terms[leader]]
+    return any(terms[name] > terms[leader] for name in reached(cluster, leader))
 
 
 def _answers(who: Sequence[str], node: str, term: int, after_ms: int = 0) -> tuple[Flight, ...]:

@@ -132,6 +132,7 @@ class Picture(Struct, frozen=True):
         only_ends: If true, a row shows no entries. It only says where the log ends.
         refused: These nodes have refused to vote for the candidate.
         marked: The entries with these commands get a red frame.
+        position: The director has drawn the cluster after the event at this position.
     """
 
     rows: tuple[Row, ...] = ()
@@ -150,6 +151,7 @@ class Picture(Struct, frozen=True):
     only_ends: bool = False
     refused: tuple[str, ...] = ()
     marked: tuple[str, ...] = ()
+    position: int = 0
 
     def row(self, name: str) -> Row | None:
         """Return a node's row, or None if the node isn't in the picture."""

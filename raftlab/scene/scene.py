@@ -14,6 +14,7 @@ from msgspec.structs import replace
 from raftlab.core.widths import words_to_read
 from raftlab.language import tr
 from raftlab.scene.acts import SOON_US, Act, Director, Flight, landed
+from raftlab.scene.course import ARRIVED_US, Course
 from raftlab.scene.picture import Picture, Stage
 from raftlab.scene.story import recite, tell
 from raftlab.scene.story.beat import LETTERS, Question
@@ -71,12 +72,10 @@ class Scene(Struct, frozen=True):
     is_revealed: bool = False
 
 
-ARRIVED_US: Final = 300_000
-"""We assume that the messages of a beat arrive within this time."""
-
-
 class Show:
     """Plays the beats of a run, or of a part of a run. It returns the scene for any time in a beat."""
+
+    _course: Course | None = None  # Only a simulated run has a course. Log files don't show every state.
 
     def __init__(
         self,
@@ -102,6 +101,8 @@ class Show:
         self._cuts = cuts
         self.beats = list(beats) or story.beats
         self._director = Director(Stage(timeline, story.commits))
+        if timeline.header.source == "raftlab":
+            self._course = Course(self._director, self.beats, start)
         self._acts: dict[int, Act] = {}
         self._landings: dict[int, list[tuple[int, Picture]]] = {}
         self.terms = tuple(self._term(beat) for beat in self.beats)
@@ -134,16 +135,9 @@ class Show:
 
     def _whole_act(self, number: int) -> Act:
         """Return the pictures and messages of a beat, before `act` removes the hidden details."""
-        act = self._director.act(self.beats[number])
-        if self.beats[number].kind == "elect.start" and number + 1 < len(self.beats):
-            # The user can interrupt the run before the next beat.
-            # So a node that gets the vote request only after that beat must keep its old term in the picture.
-            nodes = self.timeline.state(self.beats[number + 1].position).nodes
-            pairs = ((act.start.row(new.name) or new, new) for new in act.end.rows)
-            rows = (
-                old if old.name in nodes and nodes[old.name].current_term == old.term else new for old, new in pairs
-            )
-            act = replace(act, end=replace(act.end, rows=tuple(rows)))
+        act = self._director.act(self.beats[number]) if self._course is None else self._course.stop(number).act
+        # Two pictures that look the same must be equal, or the animation would wait for a change.
+        act = replace(act, start=replace(act.start, position=0), end=replace(act.end, position=0))
         if self._director.stage.is_recording:  # In a recording, a bug can really make a term or a commit index go down.
             return act
         if number and self._start_us(number) - self.beats[number - 1].at_us < SOON_US:
@@ -180,6 +174,8 @@ class Show:
 
     def last_of(self, number: int) -> int:
         """Return the position of the last event that a beat shows. This includes the arrival of its messages."""
+        if self._course is not None:
+            return self._course.stop(number).last
         beat, timeline = self.beats[number], self.timeline
         last = self._director.after(max(beat.position, beat.facts.get("last", 0)))
         if not self.act(number).flights:
@@ -189,6 +185,14 @@ class Show:
             next_us = timeline.time_of(self.beats[number + 1].position)
             arrived = min(arrived, timeline.index_at(next_us - 1))
         return max(last, arrived)
+
+    def is_inside_step(self, number: int) -> bool:
+        """Return whether a beat shows only the first part of a node's step, such as the last vote without the win."""
+        return self._course is not None and self._course.stop(number).shown < self.last_of(number)
+
+    def clock_us(self, number: int) -> int:
+        """Return the time of the state that a beat shows at its end."""
+        return self.beats[number].at_us if self._course is None else self.timeline.time_of(self.last_of(number))
 
     def moment(self, number: int) -> tuple[Timeline, int] | None:
         """Return a beat's timeline and the position of its last event.
@@ -297,7 +301,7 @@ class Show:
             )
         return Scene(
             sentence, reason, *pictures, change, flying, self.terms, number,
-            beat.at_us - self._first_us, question, lit, bool(is_revealed),
+            self.clock_us(number) - self._first_us, question, lit, bool(is_revealed),
         )  # fmt: skip
 
 
@@ -323,7 +327,7 @@ def _not_before(picture: Picture, before: Picture, end: Picture) -> Picture:
             log = [cells[index] for index in sorted(cells)]
             terms = {it.index: it.term for it in log}
             log = [replace(it, starts_term=terms.get(it.index - 1) != it.term) for it in log]
-            row = replace(row, term=term, log=tuple(log))
+            row = replace(row, role=row.role if term == row.term else old.role, term=term, log=tuple(log))
         rows.append(row)
     return replace(picture, rows=tuple(rows))
 

@@ -227,6 +227,17 @@ class Player:
         self.playing = self._moves = False
         self.at_ms = float(self._result_ms())
 
+    def finish_step(self) -> bool:
+        """Show the result of the current beat, in a state that a command can meet. Return whether the beat changed.
+
+        A command can't interrupt a node's step. So if later beats show the rest of the step, go to the last of them.
+        """
+        self.finish()
+        beat = self.beat
+        while self.show.is_inside_step(self.beat):
+            self.go(self.beat + 1)
+        return self.beat != beat
+
     def play(self) -> None:
         """Start or stop playing the beats automatically."""
         if not self.playing and self.at_end:
@@ -265,7 +276,7 @@ class Player:
         if command is None:
             lane.fork()
         else:
-            lane.do(command, at_us)
+            lane.do(command, at_us - 1)  # Other events can be due at `at_us`, too. The picture hasn't shown them.
         until_us = at_us + max(AHEAD_US, 3 * lane.state().parameters.election_timeout_max_us)
         if most_events:
             lane.run_limited(until_us, most_events)

@@ -287,7 +287,7 @@ class Presenter:
 
     def choose_node(self, name: str) -> None:
         """Choose the node that the next key acts on."""
-        self.player.finish()
+        self.player.finish_step()
         self._node, self._leaving = name, False
 
     def _node_keys(self, name: str) -> tuple[Key, ...]:
@@ -327,8 +327,10 @@ class Presenter:
         elif not self.player.can_act:
             self._refuse()
         elif key == "/":
-            self.player.finish()
+            self.player.finish_step()
             self._cut = max(1, len(self._names()) // 2)
+        elif self.player.finish_step():
+            self._message = tr("This happens at the same moment. Press your key again.")
         elif key == "x":
             self._repair()
         else:

@@ -135,11 +135,14 @@ class Simulation:
             if type(first) is ClusterCreated:
                 simulation._create(first)
             elif type(first) is CommandGiven and not first.scripted:
-                simulation.give(first.command, first.at_us)
+                simulation.run(first.at_us - 1)  # Items that are still due at the same time came after the command.
+                simulation._carry_out(first.command, first.at_us, scripted=False)
             elif type(first) is CommandGiven and not scripted:  # Without the script, this command isn't in the heap.
                 simulation._carry_out(first.command, first.at_us, scripted=True)
             else:
-                simulation.take_next()
+                position = cluster.position
+                while simulation._heap and cluster.position == position:  # A paused node's timer makes no event.
+                    simulation.take_next()
         return simulation
 
     # -- what rules and commands use (engine.World) ----------------------------------------------------------

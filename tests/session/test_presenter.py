@@ -98,7 +98,7 @@ def test_escape_goes_back_one_level_and_never_ends_the_lecture() -> None:
 )
 def test_the_teacher_acts_and_goes_back_to_before(keys: tuple[str, ...], command: object) -> None:
     it = presenter()
-    press(it, *["pagedown"] * 5)
+    press(it, *["pagedown"] * 6)
     beat, timeline = it.player.beat, it.player.lane.timeline
     press(it, *keys)
     assert given(it) == [command]
@@ -159,7 +159,8 @@ def test_a_clicker_leaves_the_list_of_scenes() -> None:
 
 def test_what_the_script_had_planned_does_not_happen_after_an_action() -> None:
     it = presenter("leader-crash")
-    press(it, "pagedown", "pagedown", "pagedown", "w")
+    press(it, "pagedown", "pagedown", "pagedown", "1", "escape", "w")
+    assert given(it)
 
     crashes = [event for event in it.player.lane.timeline.events(0) if type(event).__name__ == "NodeCrashed"]
     assert not crashes
@@ -546,7 +547,8 @@ def test_a_leader_does_not_count_nodes_in_a_higher_term() -> None:
     it.player.go(3)
     press(it, "/", "l", "w", "pagedown", "2", "c", "x")
 
-    assert [bar.label for bar in it.view().scene.after.bars] == ["reaches 1 of 5"]
+    assert it.view().scene.sentence == "The network works again."
+    assert not it.view().scene.after.bars
 
 
 def test_the_list_of_scenes_gives_back_the_place() -> None:

@@ -51,7 +51,7 @@ async def test_a_value_is_proposed_to_the_leader_or_to_a_node() -> None:
         await pilot.press(*"y", "equals_sign", *"7", "tab", "tab", "tab", "enter")
         await pilot.pause()
 
-        assert [(it.text, it.node) for it in given(app) if isinstance(it, Propose)] == [("x=8", None), ("y=7", "n3")]
+        assert [(it.text, it.node) for it in given(app) if isinstance(it, Propose)] == [("x=7", None), ("y=7", "n3")]
 
 
 async def test_the_network_is_cut_in_two_and_mended() -> None:

@@ -50,6 +50,11 @@ class Entries:
         self.walk = walk
         # `_waiting` maps an uncommitted entry's (index, term) to (leader, entry, position of the storing event).
         self._waiting: dict[tuple[int, int], tuple[str, Entry, int]] = {}
+        for node in walk.cluster.nodes.values():  # A story can begin while entries wait for their commit.
+            if node.log.last_index is not UNKNOWN and walk.timeline.header.source == "raftlab":
+                for entry in node.log.between(walk.commits.highest + 1, node.log.last_index):
+                    if entry.kind == "normal":
+                        self._waiting[entry.index, entry.term] = (node.name, entry, walk.start - 1)
         self._told_in = -1  # This is the value of `walk.situation` at the last commit that got its own beat.
         self._more: Beat | None = None  # This beat counts the later commits that need no beat of their own.
         # `_stored` has the position and the term at which each follower last got entries.
@@ -60,6 +65,8 @@ class Entries:
             e.EntryAppended: self.store,
             e.EntriesAppended: self.store,
             e.CommitAdvanced: self.commit,
+            e.EntryApplied: self.apply,
+            e.EntriesApplied: self.apply,
             e.ProgressChanged: self.progress,
             e.AppendRefused: self.refuse,
             e.LogTruncated: self.delete,
@@ -154,7 +161,9 @@ class Entries:
         done = [key for key in self._waiting if key[0] <= event.index and leader.log.term_at(key[0]) == key[1]]
         for key in sorted(done):
             _, entry, position = self._waiting.pop(key)
-            self._tell_commit(leader, entry, position)
+            # An entry of an older term from before the story gets no beat if a newer entry explains its commit.
+            if position >= walk.start or entry.term == max(done)[1]:
+                self._tell_commit(leader, entry, position)
 
     def _tell_commit(self, leader: Node, entry: Entry, stored_at: int) -> None:
         """Add the beats of a commit.
@@ -193,7 +202,7 @@ class Entries:
                 walk.note("entry.can", **facts, nodes=others, text=text, because=because, situation=walk.situation)
         elif not walk.has("entry.commit"):
             is_sent_at_once = not (walk.cluster.parameters.batch_delay_us or walk.has("entry.wait", index=entry.index))
-            if is_own and is_sent_at_once and others:
+            if is_own and is_sent_at_once and others and stored_at >= walk.start:
                 walk.note("entry.send", stored_at, **facts)
                 itself = tr("{leader} counts itself, too.", leader=leader.name) if leader.name in have else ""
                 because = sentences(itself, majority)
@@ -233,6 +242,19 @@ class Entries:
             self._more.position, self._more.at_us = walk.position, walk.now_us
         else:
             self._more = walk.note("entry.more", count=1, text=tr("One more entry follows in the same way."), **facts)
+
+    def apply(self, event: e.EntryApplied | e.EntriesApplied) -> None:
+        """Add a beat the first time that a leader skips an entry, because the log has the same request earlier."""
+        node = self.walk.cluster.nodes[event.node]
+        if node.role is not LEADER or self.walk.timeline.header.source != "raftlab":
+            return
+        results = event.results if isinstance(event, e.EntriesApplied) else (event.result,)
+        for index, result in enumerate(results, node.last_applied - len(results) + 1):
+            entry = node.log.entry(index) if result is not UNKNOWN and result.outcome == "repeated" else None
+            if entry is not None and entry_name(entry) == f"`{entry.text}`":
+                request = (entry.client, entry.sequence)
+                if any((it.client, it.sequence) == request for it in node.log if it.index < index):
+                    self.walk.once("entry.twice", node=node.name, what=entry_name(entry))
 
     def progress(self, event: e.ProgressChanged) -> None:
         """Add a beat if a majority has an entry of an older term, but the leader can't commit it (Figure 8)."""

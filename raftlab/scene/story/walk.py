@@ -127,7 +127,9 @@ class Walk:
         for position in postings[max(0, bisect_left(postings, start) - _LAST) : bisect_left(postings, start)]:
             event = timeline.event(position)
             if isinstance(event, e.CommitAdvanced) and event.index is not UNKNOWN:
-                self.commits.add(start - 1, self.cluster.nodes[event.node].log, event.index)
+                # If a rule is off, the node may have replaced its committed entries since then.
+                cluster = timeline.state(position) if self.cluster.off else self.cluster
+                self.commits.add(start - 1, cluster.nodes[event.node].log, event.index)
 
     def note(self, kind: str, position: int | None = None, **facts: Any) -> Beat:
         """Add a beat about the current event, or about an earlier one."""

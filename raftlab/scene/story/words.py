@@ -75,6 +75,11 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "entry.can": (6, "{text}", "{because}"),
     "entry.seen": (6, tr("Entries {first} to {index} are committed."), ""),
     "entry.more": (2, "{text}", ""),
+    "entry.twice": (
+        8,
+        tr("The log repeats {what}, but it runs only once."),
+        tr("The client has sent this request several times. Each copy has the same number."),
+    ),
     "entry.wait": (9, "{text}", "{because}"),
     "entry.copy": (10, tr("{node} sends {what} to {to}."), ""),
     "entry.old": (10, "{text}", "{because}"),

@@ -1,0 +1,138 @@
+"""Keep the pictures of a simulated run in the order of time.
+
+The `Director` draws each beat alone, and guesses what its messages will do. But a person can act after any beat.
+So each beat must end with a state that the run really has, and the next beat must not begin before this state.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from raftlab.core import events as e
+from raftlab.scene.acts import Act
+from raftlab.view.quorum import configuration
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from raftlab.scene.acts import Director, Flight
+    from raftlab.scene.picture import Picture, Row
+    from raftlab.scene.story.beat import Beat
+
+ARRIVED_US: Final = 300_000
+"""A beat waits at most this long for its messages."""
+_SENDING: Final = (
+    "elect.start", "elect.again", "elect.two", "pre.ask", "pre.again", "transfer", "entry.send", "entry.wait",
+    "read.log", "read.noop", "read.index", "read.proof", "snap.send", "conf.learn", "conf.joint",
+)  # fmt: skip
+"""These kinds of beats are about the moment at which a node sends messages. The messages arrive later."""
+
+
+class Stop(Struct, frozen=True):
+    """The animation of a beat, and the place in the run at which the beat stops.
+
+    Attributes:
+        last: The beat stops after the event at this position. A person's command comes next.
+        shown: The last picture shows the cluster at this position.
+            It is lower than `last` only if a later beat shows the rest of a node's step.
+    """
+
+    act: Act
+    last: int
+    shown: int
+
+
+class Course:
+    """Finds the `Stop` of each beat."""
+
+    def __init__(self, director: Director, beats: Sequence[Beat], start: int) -> None:
+        self._director, self._beats = director, beats
+        self._stage, self._timeline = director.stage, director.stage.timeline
+        self._start = start
+        self._stops: list[Stop] = []
+
+    def stop(self, number: int) -> Stop:
+        """Return the stop of a beat. The first beat has the number 0."""
+        while len(self._stops) <= number:
+            self._stops.append(self._find(len(self._stops)))
+        return self._stops[number]
+
+    def _find(self, number: int) -> Stop:
+        director, beat = self._director, _origin(self._beats[number])
+        act = director.act(self._beats[number])
+        earlier = self._stops[-1] if self._stops else Stop(act, self._start - 1, self._start - 1)
+        following = next((it for it in map(_origin, self._beats[number + 1 :]) if it is not beat), None)
+        start = self._moved(act.start, earlier.shown) if act.start.position < earlier.shown else act.start
+        last = max(earlier.last, director.after(max(beat.position, beat.facts.get("last", 0))))
+        if beat.is_about(*_SENDING):
+            last = max(last, self._arrival(beat, following))
+        elif following is not None and following.position <= last:
+            # One step of a node makes two beats, such as the last vote and the win.
+            shown = max(earlier.shown, min(act.end.position, director.before(beat.position)))
+            end = self._moved(act.end, shown) if act.end.position < shown else act.end
+            if self._moved(end, last).rows != end.rows:
+                return Stop(Act(start, end, act.flights), last, shown)
+        end = self._moved(act.end, last)
+        if act.start == act.end and not act.flights:
+            start = end
+        return Stop(Act(start, end, tuple(_checked(it, start, end) for it in act.flights)), last, last)
+
+    def _arrival(self, beat: Beat, following: Beat | None) -> int:
+        """Return the position at which a beat's messages have arrived. Stop before the `following` beat begins."""
+        director, timeline = self._director, self._timeline
+        limit = timeline.index_at(beat.at_us + ARRIVED_US)
+        if following is not None:
+            begin = following.facts["start"] if following.kind == "log.drop" else following.position
+            limit = min(limit, director.before(begin))
+        flights = [it for it in director.act(beat).flights if not it.is_late]
+        answers = {(it.source, it.target) for it in flights if it.after_ms}
+        unsent = {(it.source, it.target) for it in flights if not it.after_ms}
+        flying, last = set[int | None](), beat.position
+        first = director.before(beat.position) + 1
+        for position, event in enumerate(timeline.events(first, max(first, limit + 1)), first):
+            if isinstance(event, e.MessageSent) and (way := (str(event.node), event.to)) in unsent:
+                unsent.remove(way)
+                flying.add(position)
+            elif isinstance(event, e.MessageReceived) and event.cause in flying:
+                unsent |= answers & {(str(event.node), event.sender)}
+                last = position
+        return director.after(last)
+
+    def _moved(self, picture: Picture, position: int) -> Picture:
+        """Return the picture with the nodes as they are at `position`. Keep its bars and its highlights."""
+        stage, cluster = self._stage, self._timeline.state(position)
+        rows = stage.rows(cluster, position, picture.columns)
+        drawn = rows
+        if position != picture.position:
+            drawn = stage.rows(self._timeline.state(picture.position), picture.position, picture.columns)
+        roles = {row.name: row.role for row in drawn}
+        rows = tuple(_styled(row, picture.row(row.name), roles.get(row.name)) for row in rows)
+        return replace(picture, rows=rows, cuts=stage.cuts(cluster), config=configuration(cluster), position=position)
+
+
+def _origin(beat: Beat) -> Beat:
+    """Return the beat whose picture an author's line or question uses. Other beats have their own picture."""
+    while beat.facts.get("of") is not None:
+        beat = beat.facts["of"]
+    return beat
+
+
+def _styled(row: Row, drawn: Row | None, old_role: str | None) -> Row:
+    """Return `row` in the style of `drawn`. A role that the director has chosen stays until the real role changes."""
+    if drawn is None:
+        return row
+    lost = {(it.index, it.term) for it in drawn.log if it.state == "lost"}
+    log = tuple(replace(it, state="lost") if (it.index, it.term) in lost else it for it in row.log)
+    return replace(row, role=drawn.role if row.role == old_role else row.role, is_dim=drawn.is_dim, log=log)
+
+
+def _checked(flight: Flight, start: Picture, end: Picture) -> Flight:
+    """Return the flight. Mark it as late if its receiver doesn't have the sender's entries at the end of the beat."""
+    source, target = start.row(flight.source), end.row(flight.target)
+    if flight.kind != "entry" or flight.replaces or source is None or target is None:
+        return flight
+    sent = {(it.index, it.term) for it in source.log if it.index in end.columns}
+    return replace(flight, is_late=not sent <= {(it.index, it.term) for it in target.log})

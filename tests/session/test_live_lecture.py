@@ -1,0 +1,162 @@
+"""A teacher acts in the middle of the lecture. The pictures must stay true, and must never go back in time."""
+
+from __future__ import annotations
+
+from functools import cache
+from itertools import pairwise
+from random import Random
+from typing import TYPE_CHECKING
+
+import pytest
+
+from raftlab.content import data_path
+from raftlab.session.parts import lecture_parts
+from raftlab.session.presenter import Presenter
+from tests.session.test_presenter import given, press
+
+if TYPE_CHECKING:
+    from raftlab.scene.picture import Picture
+    from raftlab.scene.scene import Scene, Show
+    from raftlab.session.presenter import Part
+
+
+@cache
+def parts() -> dict[str, Part]:
+    found = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))
+    return {f"{number}-{part.name}": part for number, part in enumerate(found, 1)}
+
+
+def at_step(part: Part, step: int) -> Presenter:
+    it = Presenter([part])
+    it.go(0)
+    it.player.go(step)
+    return it
+
+
+def at_first(name: str, kind: str) -> Presenter:
+    part = next(it for it in parts().values() if it.name == name)
+    part.begin().leave_actions()
+    return at_step(part, [beat.kind for beat in part.begin().show.beats].index(kind))
+
+
+def steps(name: str) -> list[int]:
+    """Return the steps of a scene at which the teacher can act."""
+    part = parts()[name]
+    count = len(at_step(part, 0).player.show.beats)
+    return [step for step in range(count) if at_step(part, step).player.can_act]
+
+
+def scene_of(it: Presenter) -> Scene:
+    scene = it.view().scene
+    assert scene is not None
+    return scene
+
+
+def nodes_in(picture: Picture, other: Picture) -> dict[str, object]:
+    """Return what a picture says about each node. Leave out the entries that `other` has no column for."""
+    return {
+        row.name: (
+            row.status,
+            row.term,
+            row.role in ("leader", "old"),
+            [(it.index, it.term, it.state) for it in row.log if it.index in other.columns],
+        )
+        for row in picture.rows
+    }
+
+
+def assert_action_meets_the_screen(it: Presenter, key: str) -> None:
+    seen, actions = scene_of(it), len(it.player.actions)
+    press(it, key)
+    if len(it.player.actions) == actions:
+        return
+    show = it.player.show
+    position = show.timeline.postings("CommandGiven")[-1]
+    met = show._director.show(position - 1, near=seen.after.columns[-2])
+    assert nodes_in(met, seen.after) == nodes_in(seen.after, met), seen.sentence
+    assert show.timeline.time_of(position) == seen.at_us, seen.sentence
+
+
+def assert_no_step_back(show: Show, first: Picture | None = None) -> None:
+    """Check all pictures of a show: no term falls, no commit is undone, and no entry goes and comes back."""
+    follows_rules = not show.timeline.header.modified  # Otherwise a node can really delete a committed entry.
+    pictures = [] if first is None else [("", first)]
+    for number, beat in enumerate(show.beats):
+        frames = (show.act(number).start, *(picture for _, picture in show.landings(number)))
+        pictures += [(beat.sentence, picture) for picture in frames]
+    for (_, old), (sentence, new) in pairwise(pictures):
+        for before in old.rows:
+            after = new.row(before.name)
+            if after is None:
+                continue
+            assert (after.term or 0) >= (before.term or 0), sentence
+            if after.term == before.term and before.role == "follower":
+                assert after.role != "old", sentence
+            cells = {(it.index, it.term): it.state for it in after.log}
+            for cell in (it for it in before.log if it.index in new.columns and follows_rules):
+                state = cells.get((cell.index, cell.term))
+                assert cell.state != "committed" or state == "committed", sentence
+                is_replaced = any(it.index <= cell.index and it.term > cell.term for it in after.log)
+                assert state or is_replaced or cell.state == "lost", sentence
+    clocks = [show.scene(number, show.result_ms(number)).at_us for number in range(len(show.beats))]
+    assert clocks == sorted(clocks)
+
+
+@pytest.mark.parametrize("name", parts())
+def test_at_each_step_an_action_meets_the_state_on_the_screen(name: str) -> None:
+    for step in steps(name):
+        it = at_step(parts()[name], step)
+        press(it, "3")
+        assert_action_meets_the_screen(it, it.view().keys[0][0])
+        assert given(it)
+
+
+@pytest.mark.parametrize("name", parts())
+def test_after_random_actions_the_picture_never_goes_back_in_time(name: str) -> None:
+    for step in steps(name):
+        it, dice = at_step(parts()[name], step), Random(f"{name} {step}")
+        assert_no_step_back(it.player.show)
+        for _ in range(3):
+            *choice, key = dice.choice(["w", "w", "x", *(dice.choice("12345") + key for key in "cr/z")])
+            press(it, *choice)
+            seen, show = scene_of(it).after, it.player.show
+            assert_action_meets_the_screen(it, key)
+            if it.player.show is not show:
+                assert_no_step_back(it.player.show, seen)
+            it.player.go(it.player.beat + dice.randrange(4))
+
+
+def test_the_old_entry_stays_until_its_own_beat_deletes_it() -> None:
+    it = at_first("two-leaders", "elect.win")
+    press(it, "x")
+    it.player.go(len(it.player.show.beats))
+    press(it, "w")
+
+    assert "y=Bob" in [cell.text for cell in it.player.show.act(0).end.rows[0].log]
+    assert_no_step_back(it.player.show)
+
+
+def test_a_repaired_network_has_no_bar_that_says_the_opposite() -> None:
+    it = at_first("two-leaders", "entry.wait")
+    press(it, "x")
+    assert [bar.label for bar in scene_of(it).after.bars] == ["reaches 5 of 5"]
+
+
+def test_a_key_in_the_middle_of_a_step_first_shows_the_rest_of_this_step() -> None:
+    it = at_first("ann-buys", "entry.yes")
+    press(it, "w")
+    assert "commits" in scene_of(it).sentence
+    assert not given(it)
+
+    press(it, "w")
+    assert given(it)
+
+
+def test_entries_from_before_an_action_get_their_commit_and_repeated_ones_are_explained() -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, *"2c3c4c")
+    it.player.go(len(it.player.show.beats))
+    press(it, *"4r")
+
+    said = [beat.sentence for beat in it.player.show.beats]
+    assert said.index("n1 commits `t=3`.") < said.index("The log repeats `t=3`, but it runs only once.")
