@@ -1,6 +1,6 @@
 """The settings of a cluster: parameters, links and disks. There are presets for the paper and for etcd.
 
-If etcd has the same setting, raftlab uses etcd's name. In YAML files, names have hyphens, as in `heartbeat-interval`.
+The names here are for Python code. docs/scenarios.md lists the names for YAML files, such as `heartbeat-interval`.
 Durations are integer microseconds.
 """
 
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 class Parameters(Struct, frozen=True):
-    """The parameters of a cluster. Scenarios and `--set` change them by these names.
+    """The parameters of a cluster. Scenarios and `--set` use other names and values: see `documents.settings`.
 
     The defaults follow the paper, with election timeouts of 150-300 ms (section 9.3). They differ from `PAPER` in one
     point: `vote_heeds_leader` is off, so that a script can start an election at any time. `ETCD` has etcd's defaults.
@@ -29,7 +29,7 @@ class Parameters(Struct, frozen=True):
       CheckQuorum.
     - With `vote_heeds_leader`, a node that hears from a leader ignores vote requests (dissertation 4.2.3).
     - With `check_quorum`, a leader steps down if it doesn't hear from a majority (dissertation 6.2). As in etcd, this
-      setting also has the effect of `vote_heeds_leader`.
+      setting also has the effect of both `heeds_leader` settings.
     - With `noop_on_election`, a new leader starts its term with an empty entry (section 8). Without this setting, a
       leader adds the entry only when a read or an unfinished membership change needs it.
 
@@ -38,6 +38,7 @@ class Parameters(Struct, frozen=True):
       changes only after an answer, as in the paper.
     - Before a leader sends new entries, it waits `batch_delay_us` for more commands.
     - With `separate_heartbeats`, heartbeats carry no entries and skip the consistency check, as in etcd.
+    - With `forward_proposals`, a follower sends a client's command to the leader, as in etcd.
 
     Membership:
     - `membership` is "joint" or "single". With `auto_leave`, a joint configuration ends by itself.
@@ -47,7 +48,7 @@ class Parameters(Struct, frozen=True):
       If it is "apply", the node waits until it applies the entry, as in etcd.
 
     Reads:
-    - `read_mode` is "log", "read_index" or "lease".
+    - `read_mode` is "log", "read_index" or "lease". "lease" also has the effect of both `heeds_leader` settings.
     - A read lease is safe if the speeds of the clocks differ by at most `clock_drift_ppm`.
 
     Log:

@@ -19,7 +19,7 @@ from raftlab.core.events import (
     WatchNotified,
 )
 from raftlab.core.model import LEADER
-from raftlab.core.operations import Get, parse
+from raftlab.core.operations import Delete, Get, Revoke, parse
 
 if TYPE_CHECKING:
     from raftlab.core.machine import Lease, Result
@@ -43,9 +43,9 @@ def apply_committed(step: Step) -> None:
             request = node.waiting.get(entry.index)
             if request is not None:
                 client, sequence = request
-                missing = _missing_key(entry, result)
+                answer = (result.answer, _missing_key(entry, result), _deleted_keys(entry, result))
                 answered = ClientAnswered(
-                    *step.stamp, "apply_committed", client, sequence, "ok", entry.index, None, result.answer, missing
+                    *step.stamp, "apply_committed", client, sequence, "ok", entry.index, None, *answer
                 )
                 step.emit(answered)
     if node.watches:
@@ -65,6 +65,13 @@ def _missing_key(entry: Entry, result: Result) -> str | None:
         return None
     operation = parse(entry.text)
     return operation.key if isinstance(operation, Get) else None
+
+
+def _deleted_keys(entry: Entry, result: Result) -> int | None:
+    """Return how many keys a `del` or a `lease revoke` has deleted, or None for every other result."""
+    if result.answer is None or not result.answer.isdecimal():
+        return None
+    return int(result.answer) if isinstance(parse(entry.text), Delete | Revoke) else None
 
 
 def execute(step: Step, entries: tuple[Entry, ...]) -> tuple[Result, ...]:

@@ -14,6 +14,7 @@ from raftlab.core.events import (
     BecameCandidate,
     BecameFollower,
     LeaderLearned,
+    RequestIgnored,
     TermAdvanced,
     TimerCancelled,
     VoteCounted,
@@ -30,6 +31,8 @@ from raftlab.core.messages import (
     Message,
     PreVote,
     PreVoteReply,
+    Proposal,
+    ReadIndex,
     RequestVote,
     RequestVoteReply,
 )
@@ -80,6 +83,8 @@ def reject_stale_term(step: Step, sender: str, message: Message) -> None:
         step.send(sender, InstallSnapshotReply(term), "reject_stale_term")
     elif isinstance(message, Heartbeat):
         step.send(sender, HeartbeatReply(term), "reject_stale_term")
+    elif isinstance(message, Proposal | ReadIndex):
+        step.emit(RequestIgnored(*step.stamp, "reject_stale_term", sender, "term", kind is ReadIndex))
 
 
 def time_out(step: Step) -> None:

@@ -14,6 +14,7 @@ from raftlab.core.events import (
     EntriesAppended,
     EntryAppended,
     RequestAccepted,
+    RequestIgnored,
 )
 from raftlab.core.messages import Proposal
 from raftlab.core.model import LEADER, Entry
@@ -56,7 +57,11 @@ def accept_batch(step: Step, texts: list[str]) -> None:
 
 def take_forwarded(step: Step, sender: str, message: Proposal) -> None:
     """Accept the commands that a follower has forwarded to this leader, as etcd does."""
-    if step.node.role is LEADER and step.node.transfer_to is None:
+    if step.node.role is not LEADER:
+        step.emit(RequestIgnored(*step.stamp, "accept_proposal", sender, "leader"))
+    elif step.node.transfer_to is not None:
+        step.emit(RequestIgnored(*step.stamp, "transfer_leadership", sender, "transferring"))
+    else:
         for entry in message.entries:
             step.rules.accept_proposal(step, entry.text, entry.client or "", entry.sequence, message.session)
 

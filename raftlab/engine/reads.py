@@ -22,6 +22,7 @@ from raftlab.core.events import (
     ReadConfirmed,
     ReadForwarded,
     ReadStarted,
+    RequestIgnored,
 )
 from raftlab.core.log import UNKNOWN
 from raftlab.core.messages import ReadIndex, ReadIndexReply
@@ -75,7 +76,10 @@ def start_read(step: Step, context: str, key: str, client: str, sequence: int, o
         # So only an answer to a message with a later clock time proves that the node still led.
         since_us += 1
     lease = _has_lease(step)
-    started = ReadStarted(*step.stamp, "read_index", context, key, client, sequence, index, since_us, origin, lease)
+    after_transfer = lease is False and node.lease_broken
+    started = ReadStarted(
+        *step.stamp, "read_index", context, key, client, sequence, index, since_us, origin, lease, after_transfer
+    )
     step.because(step.emit(started))
     if index is UNKNOWN and node.log.last_term != node.current_term and node.transfer_to is None:
         # A leader knows the newest commit index only after it commits an entry of its own term (dissertation 6.4).
@@ -143,6 +147,8 @@ def handle_read_index(step: Step, follower: str, message: ReadIndex) -> None:
     """Handle a ReadIndex: a follower asks which index it must apply before it answers a read (dissertation 6.4)."""
     if step.node.role is LEADER:
         start_read(step, message.context, "", "", 0, follower)
+    else:
+        step.emit(RequestIgnored(*step.stamp, "follower_read", follower, "leader", True))
 
 
 def handle_read_index_reply(step: Step, leader: str, message: ReadIndexReply) -> None:

@@ -191,13 +191,14 @@ def check_consistency(step: Step, message: AppendEntries) -> bool:
 def refuse_entries(step: Step, leader: str, message: AppendEntries) -> None:
     """Refuse an AppendEntries (§5.3). Say where the conflict begins, so that the leader can skip a whole term."""
     log, prev = step.node.log, message.prev_log_index
-    step.because(step.emit(AppendRefused(*step.stamp, "check_consistency", leader, prev)))
     conflict_term = log.term_at(prev) or 0
     first = log.last_index + 1
     if conflict_term:
         first = prev
         while first > log.snapshot_index + 1 and log.term_at(first - 1) == conflict_term:
             first -= 1
+    hint = (conflict_term, first) if step.cluster.parameters.back_off == "by_term" else (0, 0)
+    step.because(step.emit(AppendRefused(*step.stamp, "check_consistency", leader, prev, "log", *hint)))
     refusal = AppendEntriesReply(step.node.current_term, False, 0, prev, conflict_term, first, message.clock_us)
     step.send(leader, refusal, "check_consistency")
 

@@ -123,10 +123,11 @@ def install_snapshot(step: Step, message: InstallSnapshot, text: str) -> None:
     """Replace the log up to the snapshot's last entry (§7). Later entries stay if the log matches the snapshot."""
     node = step.node
     config = message.config or node.config
-    position = step.emit(
-        SnapshotInstalled(*step.stamp, "install_snapshot", message.last_index, message.last_term, config, text)
-    )
-    step.because(position)
+    index, term = message.last_index, message.last_term
+    differs = node.log.last_index > index and node.log.term_at(index) not in (term, None)
+    deleted_up_to = node.log.last_index if differs else 0
+    installed = SnapshotInstalled(*step.stamp, "install_snapshot", index, term, config, text, deleted_up_to)
+    step.because(step.emit(installed))
     config, index = config_at(node, node.log.last_index)
     counts = step.cluster.parameters.config_on == "append"
     if index and counts and (config, index) != (node.config, node.config_index):

@@ -248,6 +248,8 @@ def _why_useless(cluster: Cluster, command: AnyCommand) -> str:
     node = cluster.nodes[command.node] if isinstance(command, Watch) and command.node else cluster.leader()
     if node is None:
         return stored("this command needs a leader, but there is none now")
+    if node.status is not UP and not (isinstance(command, Watch) and command.node):
+        return stored("this command needs a running leader, but leader {node} is paused", node=node.name)
     if node.status is not UP:
         return stored(
             "this command needs a running node, but {node} is {status}", node=node.name, status=_STATUS[node.status]
@@ -261,7 +263,7 @@ def _why_no_transfer(leader: Node, target: str) -> str:
     if target == leader.transfer_to:
         return stored("the transfer to {node} has already started", node=target)
     if target not in leader.config.voters:
-        return stored("the leader's newest list of voters doesn't include {node}", node=target)
+        return stored("the list of voters that the leader uses doesn't include {node}", node=target)
     return ""
 
 

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from raftlab.core import commands as c
 from raftlab.core.log import UNKNOWN
+from raftlab.core.settings import CHOICES
 from raftlab.core.times import format_span
 from raftlab.language import tr, tr_as, tr_count
 from raftlab.view.clauses import (
@@ -64,6 +65,8 @@ def parameter_value(name: str, value: Any) -> str:
     """Return a parameter's value as text: "50 ms", "1%", "on". The end of the parameter's name gives the unit."""
     if isinstance(value, bool):
         return tr_as("setting", "on") if value else tr_as("setting", "off")
+    if name in CHOICES:
+        return code(str(value).replace("_", "-"))  # Show the word that a scenario and `--set` accept.
     if name.endswith("_us") and isinstance(value, int):
         return format_span(value)
     return f"{value / 10_000:g}%" if name.endswith("_ppm") and isinstance(value, int) else str(value)

@@ -217,6 +217,7 @@ CLIENTS = [
     ),
     (at_n1(e.ReadConfirmed, "r", 5), {"n1.reads": {"r": PendingRead("x", "c1", 6, 5, -1, "n2")}}),
     (at_n1(e.ReadConfirmed, "s", 5), {}),
+    (at_n1(e.RequestIgnored, "n2", "leader"), {}),
     (at_n1(e.ReadForwarded, "r"), {"n1.reads": {}}),
     (at_n1(e.ReadAbandoned, "r"), {"n1.reads": {}}),
     (at_n1(e.ReadAbandoned, "s"), {}),
@@ -472,7 +473,8 @@ WEIGHTS = {
         RequestAccepted SnapshotChunkStored TermAdvanced VoteCounted WatchNotified""",
     e.STEP: """AppendRefused BecamePreCandidate CatchUpRound CatchUpStarted ClientAsked ClockChanged ClusterCreated
         ConfigChanged DiskChanged EntriesAppended EntryAppended NodeJoined ParameterSet PeerForgotten ReadAbandoned
-        ReadAnswered ReadStarted RetryDue SnapshotTaken SourceNoted VoteGranted VoteRefused WatchStarted""",
+        ReadAnswered ReadStarted RequestIgnored RetryDue SnapshotTaken SourceNoted VoteGranted VoteRefused
+        WatchStarted""",
     e.TURN: """BecameCandidate BecameLeader CatchUpEnded CommandGiven CommandLeftOut CommitAdvanced ConfigRefused
         DiskFoundTorn LogTruncated NodeCrashed NodePaused NodeRemoved NodeRestarted NodeResumed SnapshotInstalled
         TransferStarted""",

@@ -253,3 +253,36 @@ def test_an_installed_snapshot_names_its_voters() -> None:
     (installed,) = shipped("snapshot-during-membership-change").all(e.SnapshotInstalled, node="n3")
 
     assert "new voters n1, n2, n4; old voters n1, n2, n3" in describe(installed)
+
+
+@pytest.mark.parametrize(
+    ("name", "sentence"),
+    [
+        ("snapshot-deletes-log", "n1 also deletes entries 3 to 5, because its own entry 2 is from another term."),
+        ("transfer-forwarded", "n1 ignores a command that n2 has forwarded: it is transferring its leadership."),
+        ("removed-leader-asked", "n1 ignores a command that n2 has forwarded: it is not the leader."),
+        ("removed-leader-asked", "n1 ignores a question from n2 about a read: it is not the leader."),
+        ("forwarded-old-term", "n1 ignores a command that n2 has forwarded: the message has an old term."),
+        ("forwarded-old-term", "n1 ignores a question from n2 about a read: the message has an old term."),
+        ("forwarded-old-term", "`read-mode` is now `read-index`."),
+        ("forwarded-old-term", "this command needs a running leader, but leader n3 is paused."),
+        ("transfer-ends-lease", "n1 has started a leadership transfer in this term, so it uses no read lease."),
+        ("single-before-write", "Send a command, wait until it is committed, and try again."),
+    ],
+)
+def test_an_event_explains_a_surprise(name: str, sentence: str) -> None:
+    assert any(sentence in describe(event) for event in run(name).events)
+
+
+@pytest.mark.parametrize(
+    ("name", "sentence"),
+    [
+        ("back-off-by-term", "n3 reports this entry's term, 3, and its first entry of this term, entry 7."),
+        ("back-off-by-term", "n2 reports that its first missing entry is entry 10."),
+        ("back-off-by-term", "n1 plans to send entry 7 to n3 next."),
+        ("back-off-by-term", "n1 now expects an answer from n3 about entries 7 to 10."),
+        ("kv-watches", "n1 answers your request 4: the command has deleted 1 key."),
+    ],
+)
+def test_a_shipped_scenario_says_this_once(name: str, sentence: str) -> None:
+    assert sum(sentence in describe(event) for event in shipped(name).events) == 1

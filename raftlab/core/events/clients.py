@@ -57,6 +57,22 @@ class RequestAccepted(Event, frozen=True, gc=False):
         cluster.nodes[self.node].waiting[self.index] = (self.client, self.sequence)
 
 
+class RequestIgnored(Event, frozen=True, gc=False):
+    """A node ignores a command or a read (`is_read`) that `sender` has forwarded. The node sends no answer.
+
+    `reason` is one of these words:
+    - "leader": This node isn't the leader.
+    - "transferring": The leader is transferring its leadership.
+    - "term": The message has an old term.
+    """
+
+    weight = STEP
+
+    sender: str
+    reason: str
+    is_read: bool = False
+
+
 class ClientAnswered(Event, frozen=True, gc=False):
     """A client gets an answer. `answer` is the result of the state machine. If `get` finds no key, `missing` names it.
 
@@ -67,6 +83,8 @@ class ClientAnswered(Event, frozen=True, gc=False):
     - "nobody": The client found no leader, or the node that it asked isn't running.
     - "too large": The command is larger than `max_request_bytes`.
     - "transferring": The leader is transferring its leadership.
+
+    For `del` and `lease revoke`, the answer is the number of deleted keys. `deleted` then has this number, too.
     """
 
     client: str
@@ -76,6 +94,7 @@ class ClientAnswered(Event, frozen=True, gc=False):
     leader: str | None = None
     answer: str | None = None
     missing: str | None = None
+    deleted: int | None = None
 
     def evolve(self, cluster: Cluster) -> None:
         _settle(cluster, self.client, self.sequence, self.outcome in ("ok", "too large"))  # not for people
@@ -151,6 +170,7 @@ class ReadStarted(Event, frozen=True, gc=False):
     `origin` names this follower. `context` is the ID of the read.
 
     `has_lease` says whether the leader's read lease holds. It is None if the leader doesn't rely on a lease.
+    `after_transfer` is set if the leader has no lease because it has started a leadership transfer in this term.
     """
 
     weight = STEP
@@ -164,6 +184,7 @@ class ReadStarted(Event, frozen=True, gc=False):
     since_us: int = 0
     origin: str | None = None
     has_lease: bool | None = None
+    after_transfer: bool = False
 
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]

@@ -43,6 +43,8 @@ class AppendRefused(Event, frozen=True, gc=False):
 
     If `reason` is "log", the entry at `prev_log_index` is missing or has another term (5.3).
     If `reason` is "term", the message has an old term (5.1).
+
+    `conflict_term` and `conflict_index` are as in AppendEntriesReply. They are 0 unless `back_off` is "by_term".
     """
 
     weight = STEP
@@ -51,6 +53,8 @@ class AppendRefused(Event, frozen=True, gc=False):
     leader: str
     prev_log_index: int = UNKNOWN
     reason: str = "log"
+    conflict_term: int = 0
+    conflict_index: int = 0
 
     def rule_id(self) -> str:
         rules = {"term": "reject_stale_term", "log": "check_consistency"}

@@ -58,6 +58,9 @@ class SnapshotInstalled(Event, frozen=True, gc=False):
     """A follower installs the leader's snapshot (section 7).
 
     `machine` is the snapshot's state machine as text, or UNKNOWN if a log file doesn't give it.
+
+    If the follower's log differs from the snapshot, the follower also deletes its entries after `index` (Figure 13).
+    `deleted_up_to` is the last of these entries, or 0 if there is none.
     """
 
     weight = TURN
@@ -68,6 +71,7 @@ class SnapshotInstalled(Event, frozen=True, gc=False):
     term: int = UNKNOWN
     config: Config = UNKNOWN
     machine: str = UNKNOWN
+    deleted_up_to: int = 0
 
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]

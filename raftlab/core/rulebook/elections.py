@@ -55,7 +55,10 @@ ELECTIONS: tuple[Rule, ...] = (
     Rule(
         "reject_stale_term",
         "5.1",
-        tr("A node refuses entries and vote requests with an old term. Its answer contains its own, higher term."),
+        tr(
+            "A node refuses entries and vote requests with an old term. Its answer contains its own, higher term. A "
+            "node ignores a forwarded command or read with an old term."
+        ),
         "Election Safety",
     ),
     Rule(

@@ -19,9 +19,10 @@ LOGS: tuple[Rule, ...] = (
         "accept_proposal",
         "5.3",
         tr(
-            "A leader stores a client's command in its log and sends it to the other nodes. If a follower "
-            "gets a command, it tells the client which node leads. In etcd, the follower sends the command to "
-            "the leader instead."
+            "A leader stores a client's command in its log and sends it to the other nodes. If a follower gets a "
+            "command, it tells the client which node leads. With `forward-proposals`, as in etcd, the follower sends "
+            "the command to the leader instead. A node that no longer leads ignores such a command. A real etcd can "
+            "forward it again."
         ),
         "Leader Append-Only",
     ),
@@ -208,9 +209,9 @@ LOGS: tuple[Rule, ...] = (
         "execute",
         "dissertation 6.3",
         tr(
-            "A node keeps a session for each client, to remember which requests it has applied. So the node "
-            "applies a repeated request only once. In etcd, there are no sessions, so a repeated request can "
-            "take effect twice."
+            "A node keeps a session for each client that uses `retry`. The session remembers the last applied "
+            "request. So the node applies a repeated request only once. A real etcd has no sessions, so a repeated "
+            "request can take effect twice."
         ),
         "At Most Once",
         (

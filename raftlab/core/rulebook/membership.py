@@ -115,13 +115,13 @@ MEMBERS: tuple[Rule, ...] = (
         "catch_up",
         "dissertation 4.2.1",
         tr(
-            "A new node starts as a learner and copies the log in rounds. Each round brings the entries that "
-            "the leader had at the start of this round. When a round takes less than an election timeout, the "
-            "leader makes the node a voter. If the node is too slow or doesn't answer, the leader gives up, "
-            "and the node stays a learner. If another node becomes the leader during the rounds, you must ask "
-            "for the membership change again. In etcd, a plain `member add` adds a voter without these "
-            "rounds. A real etcd refuses to promote a learner that is far behind the leader. raftlab's preset "
-            "`etcd` promotes such a learner anyway."
+            "If `catch-up-rounds` is above 0, a new voter starts as a learner and copies the log in rounds. Each "
+            "round brings the entries that the leader had at the start of this round. When a round takes less than an "
+            "election timeout, the leader makes the node a voter. If the node is too slow or doesn't answer, the "
+            "leader gives up, and the node stays a learner. If another node becomes the leader during the rounds, you "
+            "must ask for the membership change again. In etcd, a plain `member add` adds a voter without these "
+            "rounds. A real etcd refuses to promote a learner that is far behind the leader. raftlab's preset `etcd` "
+            "promotes such a learner anyway."
         ),
         "Liveness",
     ),

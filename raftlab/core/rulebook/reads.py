@@ -10,9 +10,10 @@ READING: tuple[Rule, ...] = (
         "read_index",
         "dissertation 6.4",
         tr(
-            "When a read arrives, the leader notes its commit index. Then a majority must confirm that this "
-            "node still leads. The leader applies its log up to the noted index, and answers. With a valid "
-            "read lease, the leader doesn't have to ask the others."
+            "When a read arrives, the leader notes its commit index. Then a majority must confirm that this node "
+            "still leads. The leader applies its log up to the noted index, and answers. With a valid read lease, the "
+            "leader doesn't have to ask the others. With `read-mode: log`, the leader adds the read to its log "
+            "instead."
         ),
         "Linearizable Read",
         (
@@ -59,9 +60,10 @@ READING: tuple[Rule, ...] = (
         "lease_us",
         "dissertation 6.4.1",
         tr(
-            "During a read lease, a leader answers a read without asking other nodes. The lease lasts for the "
-            "shortest election timeout, minus a safety margin. The margin is needed because clocks run at "
-            "different speeds."
+            "During a read lease, a leader answers a read without asking other nodes. The lease starts when the "
+            "leader sends a message that a majority later answers. It does not start when the answers arrive. The "
+            "lease lasts for the shortest election timeout, minus a safety margin. The margin is needed because "
+            "clocks run at different speeds."
         ),
         "Linearizable Read",
         (
@@ -81,8 +83,9 @@ READING: tuple[Rule, ...] = (
         "follower_read",
         "dissertation 6.4",
         tr(
-            "A follower asks for the leader's commit index before it answers a linearizable read. It answers "
-            "after applying its log up to this index."
+            "A follower asks for the leader's commit index before it answers a linearizable read. It answers after "
+            "applying its log up to this index. A node that no longer leads ignores this question. With `read-mode: "
+            "log`, the follower treats the read like a command instead."
         ),
         "Linearizable Read",
     ),

@@ -394,7 +394,14 @@ class Clients:
         elif event.outcome == "ok" and event.answer and " " in asked.text:
             answer = event.answer if len(event.answer) <= 28 else f"{event.answer[:27]}…"
             text = tr("{node} answers the client: `{answer}`.", node=event.node, answer=answer)
-            if _has_name(event.client):
+            if event.deleted is not None:
+                text = tr_count(
+                    "{node} answers that it has deleted {count} key.",
+                    "{node} answers that it has deleted {count} keys.",
+                    event.deleted,
+                    node=event.node,
+                )
+            elif _has_name(event.client):
                 text = tr(
                     "{node} answers {client}: `{answer}`.", node=event.node, client=_title(event.client), answer=answer
                 )

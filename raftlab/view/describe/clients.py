@@ -5,7 +5,7 @@ from __future__ import annotations
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.times import format_span, format_us
-from raftlab.language import tr, tr_as
+from raftlab.language import tr, tr_as, tr_count
 from raftlab.view.clauses import (
     followed_by,
     with_detail,
@@ -47,12 +47,31 @@ def _accepted(event: e.RequestAccepted) -> str:
     return tr("{node} accepts {request} as entry {index}", node=event.node, request=request, index=event.index)
 
 
+_IGNORED_BECAUSE = {
+    "leader": tr("it is not the leader"),
+    "transferring": tr("it is transferring its leadership"),
+    "term": tr("the message has an old term"),
+}
+
+
+def _ignored(event: e.RequestIgnored) -> str:
+    if event.is_read:
+        fact = tr("{node} ignores a question from {sender} about a read", node=event.node, sender=event.sender)
+    else:
+        fact = tr("{node} ignores a command that {sender} has forwarded", node=event.node, sender=event.sender)
+    return with_detail(fact, _IGNORED_BECAUSE.get(event.reason, ""))
+
+
 def _answered(event: e.ClientAnswered) -> str:
     request = request_of(event.client, event.sequence)
     if event.outcome == "ok":
         answer = tr_as("answer", "done") if event.answer is None else code(event.answer)
         if event.missing:
             answer = tr("{key} does not exist", key=code(event.missing))
+        if event.deleted is not None:
+            answer = tr_count(
+                "the command has deleted {count} key", "the command has deleted {count} keys", event.deleted
+            )
         return tr("{node} answers {request}: {answer}", node=event.node, request=request, answer=answer)
     if event.outcome == "refused" and event.rule not in (None, "accept_proposal", "read_index"):
         return tr(
@@ -159,7 +178,12 @@ def _read_started(event: e.ReadStarted) -> str:
         then = tr("{node} must first commit an entry of its own term", node=event.node) if event.rule else ""
     else:
         then = tr("The answer must contain all changes up to entry {read_index}", read_index=event.read_index)
-        if event.has_lease is not None:
+        if event.after_transfer:
+            cause = tr(
+                "{node} has started a leadership transfer in this term, so it uses no read lease", node=event.node
+            )
+            then = followed_by(followed_by(then, cause), tr("It must first hear from a majority"))
+        elif event.has_lease is not None:
             then = followed_by(then, _LEASES[event.has_lease].format(node=event.node))
     if event.origin:
         return followed_by(
@@ -219,7 +243,7 @@ def _read_answered(event: e.ReadAnswered) -> str:
 WORDS: Words = {
     e.ClientAsked: _asked, e.RequestAccepted: _accepted, e.ClientAnswered: _answered, e.RetryScheduled: _retry,
     e.RetryDue: _retry_due, e.TurnSkipped: _turn_skipped, e.WatchStarted: _watch, e.WatchNotified: _notified,
-    e.LeaseRenewed: _lease, e.LeaseExpired: _lease_expired,
+    e.LeaseRenewed: _lease, e.LeaseExpired: _lease_expired, e.RequestIgnored: _ignored,
     e.ReadStarted: _read_started, e.ReadConfirmed: _read_confirmed,
     e.ReadForwarded: _read_forwarded, e.ReadAbandoned: _read_abandoned, e.ReadAnswered: _read_answered,
 }  # fmt: skip

@@ -118,6 +118,8 @@ def _change_refused(event: e.ConfigRefused) -> str:
     hint = (
         tr("It names {leader} as the leader", leader=event.leader) if event.leader and event.reason == "leader" else ""
     )
+    if event.reason == "own term":  # not for people
+        hint = tr("Send a command, wait until it is committed, and try again")
     return followed_by(with_detail(fact, why), hint)
 
 

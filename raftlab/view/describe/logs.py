@@ -79,12 +79,19 @@ def _refused(event: e.AppendRefused) -> str:
     before = (
         tr("an earlier entry") if event.prev_log_index is UNKNOWN else tr("entry {index}", index=event.prev_log_index)
     )
-    return tr(
+    fact = tr(
         "{node} refuses a message from {leader}: {before} is missing or different on {node}",
         node=event.node,
         leader=event.leader,
         before=before,
     )
+    if not event.conflict_index:
+        return fact
+    if event.conflict_term:
+        hint = tr("{node} reports this entry's term, {term}, and its first entry of this term, entry {index}")
+    else:
+        hint = tr("{node} reports that its first missing entry is entry {index}")
+    return followed_by(fact, hint.format(node=event.node, term=event.conflict_term, index=event.conflict_index))
 
 
 def _commit(event: e.CommitAdvanced) -> str:
@@ -124,6 +131,14 @@ def _progress(event: e.ProgressChanged) -> str:
             node=event.node,
             peer=event.peer,
             pending_snapshot=event.pending_snapshot,
+        )
+    if not event.match_index and event.rule == "replicate" and event.next_index <= event.sent_index:
+        entries = indices(event.next_index, event.sent_index)
+        return tr(
+            "{node} now expects an answer from {peer} about {entries}",
+            node=event.node,
+            peer=event.peer,
+            entries=entries,
         )
     if not event.match_index:
         return tr(
@@ -190,6 +205,14 @@ def _snapshot_chunk(event: e.SnapshotChunkStored) -> str:
 
 def _installed(event: e.SnapshotInstalled) -> str:
     fact = tr("{node} installs the leader's snapshot up to entry {index}", node=event.node, index=event.index)
+    if event.deleted_up_to:
+        deleted = tr(
+            "{node} also deletes {entries}, because its own entry {index} is from another term",
+            node=event.node,
+            entries=indices(event.index + 1, event.deleted_up_to),
+            index=event.index,
+        )
+        fact = followed_by(fact, deleted)
     if event.config is UNKNOWN or not event.config.voters:
         return fact
     return followed_by(fact, tr("The snapshot also has the configuration: {config}", config=config_text(event.config)))
