@@ -244,7 +244,7 @@ def test_a_node_that_does_not_catch_up_stays_a_learner() -> None:
 def test_a_read_says_whether_the_lease_holds_only_with_lease_reads() -> None:
     said = [describe(it) for it in shipped("lease-read").all(e.ReadStarted)]
 
-    assert ["read lease holds" in it for it in said] == [True, True, False]
+    assert ["read lease is still valid" in it for it in said] == [True, True, False]
     assert "no valid read lease" in said[2]
     assert not any("lease" in describe(it) for it in shipped("read-index").all(e.ReadStarted))
 

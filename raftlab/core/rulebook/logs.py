@@ -191,11 +191,10 @@ LOGS: tuple[Rule, ...] = (
         "append_noop",
         "8",
         tr(
-            "A new leader starts its term with an empty entry if `noop-on-election` is on, as in etcd. "
-            "Section 8 of the paper asks for this entry, because a leader can't answer a read until it knows "
-            "which entries are committed. If the setting is off, a leader adds the entry only when a read or "
-            "an unfinished membership change needs it. When this entry is committed, all entries before it "
-            "are committed, too."
+            "A new leader starts its term with an empty entry if `noop-on-election` is on, as in etcd. Section 8 of "
+            "the paper asks for this entry. A leader can't answer a read until it knows which entries are committed. "
+            "Without the setting, a leader adds the entry only when a read or an unfinished membership change needs "
+            "it. When this entry is committed, all entries before it are committed, too."
         ),
         "Liveness",
     ),
@@ -245,10 +244,7 @@ LOGS: tuple[Rule, ...] = (
     Rule(
         "refuse_torn_disk",
         "dissertation 3.8",
-        tr(
-            "A node does not start if its disk has lost saved data, because the node might have confirmed the "
-            "lost entries."
-        ),
+        tr("A node does not start if its disk has lost saved data. The node might have confirmed the lost entries."),
         "Leader Completeness",
         (
             Variant(
