@@ -21,7 +21,7 @@ from raftlab.scene.colours import DARK, LIGHT, term_line
 from raftlab.scene.drawing import Drawing
 from raftlab.scene.picture import Picture
 from raftlab.scene.places import Places, narrow, wide
-from raftlab.scene.scene import CHANGE_MS, FLIGHT_MS, STEP_MS, Show
+from raftlab.scene.scene import CHANGE_MS, FLIGHT_MS, Show
 from raftlab.scene.shapes import Shape
 
 _PAGE: Final = Path(__file__).parent / "page"
@@ -170,7 +170,7 @@ def _beat(show: Show, number: int, colours: _Colours, clock: str) -> dict[str, A
         "sentence": _marked(beat.sentence), "reason": _marked(beat.reason), "clock": clock,
         "colour": colours.place(term_line(term, DARK), term_line(term, LIGHT)),
         "reading": show.reading_ms(number), "result": show.result_ms(number), "duration": show.duration_ms(number),
-        "steps": STEP_MS if show.shown_before(number) != show.act(number).start else 0,
+        "steps": show.stepping_ms(number),
     }  # fmt: skip
     if lead_in := show.lead_in(number):
         found["leadIn"] = _marked(lead_in)

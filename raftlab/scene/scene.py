@@ -201,16 +201,17 @@ class Show:
         """
         return self.timeline, self.last_of(number)
 
-    def reading_ms(self, number: int, *, by_key: bool = False) -> int:
-        """Return how long people can read the sentence before anything moves."""
-        if self._is_late(number):
-            return 0
-        words = words_to_read(self.lead_in(number) or self.beats[number].sentence)
-        return AFTER_A_KEY_MS if by_key else max(LEAST_READING_MS, WORD_MS * words)
+    def stepping_ms(self, number: int) -> int:
+        """Return how long the previous beat's picture needs to turn into the first picture of this beat.
 
-    def _is_late(self, number: int) -> bool:
-        """Return whether a beat names the winner of an election, while the screen still shows too few votes."""
-        return self.beats[number].kind == "elect.win" and self.shown_before(number).bars != self.act(number).start.bars
+        This happens at once. Otherwise people would read "n1 wins" beside an old bar with 1 of 3 votes.
+        """
+        return STEP_MS if self.shown_before(number) != self.act(number).start else 0
+
+    def reading_ms(self, number: int, *, by_key: bool = False) -> int:
+        """Return how long people can read the sentence before the first message leaves."""
+        words = words_to_read(self.lead_in(number) or self.beats[number].sentence)
+        return max(self.stepping_ms(number), AFTER_A_KEY_MS if by_key else max(LEAST_READING_MS, WORD_MS * words))
 
     def lead_in(self, number: int) -> str:
         """Return the sentence for the time in which a commit's messages are still on their way, or "" for other beats.
@@ -227,11 +228,13 @@ class Show:
     def moving_ms(self, number: int) -> int:
         """Return how long the movement of a beat takes."""
         act = self.act(number)
-        before = self.shown_before(number)
-        steps = STEP_MS if before != act.start else 0
         flights = self.landings(number)[-1][0]
         change = CHANGE_MS if act.start != act.end else 0
-        return steps + flights + change
+        return flights + change
+
+    def moves(self, number: int) -> bool:
+        """Return whether the picture changes during a beat."""
+        return bool(self.stepping_ms(number) or self.moving_ms(number))
 
     def result_ms(self, number: int, *, by_key: bool = False) -> int:
         """Return the time at which the animation of a beat ends and its result is visible."""
@@ -241,8 +244,8 @@ class Show:
         """Return how long a beat takes, including the pause at its end."""
         beat = self.beats[number]
         words = words_to_read(beat.sentence)
-        if self.lead_in(number) or self._is_late(number):  # People had no time to read before the movement.
-            words += words_to_read(beat.reason if self.lead_in(number) else beat.sentence)
+        if self.lead_in(number):  # People haven't seen the reason during the movement.
+            words += words_to_read(beat.reason)
         rest = max(LEAST_REST_MS, WORD_MS * words)
         question = beat.question
         if question is not None:
@@ -272,19 +275,18 @@ class Show:
         beat, act = self.beats[number], self.act(number)
         before = self.shown_before(number)
         at = at_ms - self.reading_ms(number, by_key=by_key)
-        steps = STEP_MS if before != act.start else 0
         flying = tuple(
-            Flying(flight, ease((at - steps - flight.after_ms) / FLIGHT_MS))
+            Flying(flight, ease((at - flight.after_ms) / FLIGHT_MS))
             for flight in act.flights
-            if 0 < at - steps - flight.after_ms < FLIGHT_MS
+            if 0 < at - flight.after_ms < FLIGHT_MS
         )
-        if at < steps:
-            pictures, change = (before, act.start), ease(at / STEP_MS)
+        if at_ms < self.stepping_ms(number):
+            pictures, change = (before, act.start), ease(at_ms / STEP_MS)
         else:
             earlier, pictures, change = act.start, (act.start, self.landings(number)[0][1]), 0.0
             for time, picture in self.landings(number):
-                if at - steps >= time:
-                    pictures, change = (earlier, picture), ease((at - steps - time) / CHANGE_MS)
+                if at >= time:
+                    pictures, change = (earlier, picture), ease((at - time) / CHANGE_MS)
                 earlier = picture
         sentence, question, reason = beat.sentence, beat.question, beat.reason
         if self.lead_in(number) and at < self.moving_ms(number) - CHANGE_MS:

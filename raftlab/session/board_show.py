@@ -24,7 +24,7 @@ class BoardShow:
         self.show = SheetShow([replace(it, sentence=it.sentence or title) for it in sheets])
         self._last = len(sheets) - 1
         self._beat, self._at_ms = 1, 0.0
-        if self._last == 0 or (self._last == 1 and not self.show.moving_ms(1)):
+        if self._last == 0 or (self._last == 1 and not self.show.moves(1)):
             self.finish()
 
     @property
@@ -49,7 +49,7 @@ class BoardShow:
 
     def skip(self) -> None:
         """Skip to the end of the current movement. If nothing moves, go to the next state of the board."""
-        if self._at_ms < self._result_ms() and self.show.moving_ms(self._beat):
+        if self._at_ms < self._result_ms() and self.show.moves(self._beat):
             self._at_ms = self._result_ms()
         elif self._beat < self._last:
             self._beat, self._at_ms = self._beat + 1, 0.0

@@ -189,7 +189,7 @@ class Player:
             self.finish()
             return True
         if self.at_ms == 0 and self.beat == 0:
-            if self.show.moving_ms(0):
+            if self.show.moves(0):
                 self._begin(0, by_key=True)
                 return True
             self.finish()  # Nothing moves in this beat, so its result is already on the screen.
@@ -252,7 +252,7 @@ class Player:
     def start(self) -> None:
         """Play the first beat. If nothing moves in this beat, show its picture at once."""
         self.rewind()
-        if self.show.moving_ms(0):
+        if self.show.moves(0):
             self._begin(0, by_key=True)
 
     def begin(self) -> None:

@@ -21,12 +21,12 @@ const seen = (places) => places.map((place) => shapes[place]);
 
 function draw() {
   const now = layout.beats[beat], time = story.beats[beat], since = at - time.reading;
-  const landed = time.steps + Math.max(0, ...now.flights.map((it) => it.after + story.flight));
+  const landed = Math.max(0, ...now.flights.map((it) => it.after + story.flight));
   context.clearRect(0, layout.top, layout.width, layout.height);
-  if (since < time.steps) paint(context, between(seen(now.pictures[0]), seen(now.pictures[1]), ease(since / time.steps)));
+  if (at < time.steps) paint(context, between(seen(now.pictures[0]), seen(now.pictures[1]), ease(at / time.steps)));
   else paint(context, between(seen(now.pictures[2]), seen(now.pictures[3]), ease((since - landed) / story.change)));
   for (const flight of now.flights) {
-    const part = (since - time.steps - flight.after) / story.flight;
+    const part = (since - flight.after) / story.flight;
     const colour = story.colours[flight.colour][bright.matches ? 1 : 0];
     if (part > 0 && part < 1) paint(context, flying({ ...flight, colour }, ease(part), seen(flight.shapes)));
   }
@@ -63,7 +63,7 @@ function tell() {
 
 function go(number, moving) {
   beat = Math.max(0, Math.min(story.beats.length - 1, number));
-  at = moving && !calm.matches ? Math.max(0, story.beats[beat].reading - 300) : story.beats[beat].result;
+  at = moving && !calm.matches ? story.beats[beat].steps ? 0 : story.beats[beat].reading - 300 : story.beats[beat].result;
   tell();
   run();
 }
