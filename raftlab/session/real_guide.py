@@ -9,8 +9,8 @@ from collections import Counter
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
-from raftlab.core.commands import Heal, Partition, Propose, Read
-from raftlab.language import listed, tr
+from raftlab.core.commands import Crash, Heal, Partition, Propose, Read, Restart
+from raftlab.language import listed, shown, tr
 from raftlab.scene.reach import config_of, members, reached, runs, sides, weakest
 from raftlab.view.describe import describe
 from raftlab.view.quorum import majority
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 _LISTED: Final = (
     e.CommandGiven, e.BecameCandidate, e.BecameLeader, e.BecameFollower,
-    e.ClientAsked, e.ClientAnswered, e.ReadAnswered,
+    e.ClientAsked, e.ClientAnswered, e.ReadAnswered, e.SourceNoted,
 )  # fmt: skip
 
 
@@ -56,6 +56,11 @@ class RealGuide:
             case e.CommandGiven(command=Heal()):
                 self._hopeless.clear()
                 return tr("You repair the network.")
+            case e.CommandGiven(command=Crash(node) | Restart(node) as command):
+                text = tr("You crash {node}.") if isinstance(command, Crash) else tr("You restart {node}.")
+                return text.format(node=node)
+            case e.SourceNoted():
+                return shown(event.text) if event.text.startswith("Your request") else ""  # not for people
             case e.BecameCandidate() if not _reaches_majority(before, str(event.node)):
                 self._hopeless[event.node] += 1
                 text = tr("{node} can't reach a majority. Its term rises with each failed election.")
@@ -65,6 +70,18 @@ class RealGuide:
             case e.ClientAsked(reads=None):
                 self._has_written, self._commands[event.sequence] = True, event.text
                 return tr("You send `{command}` to {node}.", command=event.text, node=event.node)
+            case e.ClientAsked(reads="serializable"):
+                return tr(
+                    "You ask {node} for its own value of `{key}`, which can be old.", node=event.node, key=event.text
+                )
+            case e.ClientAsked():
+                return tr("You ask {node} for the newest value of `{key}`.", node=event.node, key=event.text)
+            case e.ReadAnswered(value=None):
+                return tr("{node} answers that `{key}` does not exist.", node=event.node, key=event.key)
+            case e.ReadAnswered():
+                return tr(
+                    "{node} answers that `{key}` is `{value}`.", node=event.node, key=event.key, value=event.value
+                )
             case e.ClientAnswered(outcome="ok") if event.sequence in self._commands:
                 text = tr("{node} answers that `{command}` is done: a majority has stored it.")
                 return text.format(node=event.node, command=self._commands[event.sequence])

@@ -78,9 +78,10 @@ class RealPlayer(Player):
 
     def act(self, command: AnyCommand | None, most_events: int = 0) -> None:
         if command is not None:
+            is_behind = not self.shows_now or self._has_news(but="BecameCandidate")
             self.live.do(command)
             commands = self.live.timeline.postings("CommandGiven")
-            if isinstance(command, Propose) and len(commands) > 1:
+            if isinstance(command, Propose) and len(commands) > 1 and is_behind:
                 self.playing = True  # First show the effects of the earlier command, such as an election.
             else:
                 self._action = self._action or commands[-1]

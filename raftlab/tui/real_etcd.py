@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 import re
+import shlex
+import sys
+from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from rich.cells import cell_len
@@ -56,7 +59,11 @@ class Guide(ProsePane):
         room = 7 if is_tall else 4
         history = [f"{at_us / 1e6:.1f} s".rjust(7) + f"  {text}" for at_us, text in self._guide.history[-room:]]
         lines = [marked(text) for text in history] + [()] * (room - len(history))
-        lines.append(marked(self._guide.next_try() or self._etcdctl(), attributes=BOLD))
+        is_ready = self._player.shows_now or not self._player.live.timeline.postings("CommandGiven")
+        advice = self._guide.next_try() or self._etcdctl()
+        lines.append(
+            marked(advice if is_ready else tr("Watch the picture: it shows why this happens."), attributes=BOLD)
+        )
         lines += [marked(text, "muted") for text in self._meanings()[: 1 + is_tall]]
         self.styles.height = len(lines) + 1
         self.show_lines(lines)
@@ -85,7 +92,11 @@ class Guide(ProsePane):
         leader = live.timeline.state(len(live.timeline) - 1).leader()
         if not (leader and (node := live.cluster.nodes.get(leader.name))):
             return ""
-        return tr("In another terminal: `etcdctl --endpoints={url} put x 1`", url=node.endpoint.url)
+        text = tr("In another terminal: `{program} --endpoints={url} put x 1`")
+        ours = Path(sys.executable).with_name("etcdctl")  # The other terminal can have a PATH without this folder.
+        long = text.format(program=shlex.quote(str(ours)), url=node.endpoint.url)
+        fits = ours.exists() and cell_len(long) < self.size.width
+        return long if fits else text.format(program=ours.name, url=node.endpoint.url)
 
 
 class _Growing(Following):

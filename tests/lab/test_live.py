@@ -322,6 +322,22 @@ def test_the_guide_lists_what_happened_and_suggests_one_step_after_the_other() -
     ]
 
 
+def test_the_guide_says_how_each_request_ends() -> None:
+    with LiveEtcd(2, etcd=etcd_of("3.5"), flags=faults.FAST) as live:
+        guide = RealGuide(live.timeline)
+        live.do(c.Crash("n2"))
+        live.do(c.Read("x", "n1", consistency="serializable"))
+        live.do(c.Propose("x=1", "n1"))
+        live.wait_until(lambda _: guide.catch_up() or any("Your request" in text for _, text in guide.history))
+
+    assert {text for _, text in guide.history} >= {
+        "You crash n2.",
+        "You ask n1 for its own value of `x`, which can be old.",
+        "n1 answers that `x` does not exist.",
+        "Your request got no answer in time. It can still take effect later, or be lost.",
+    }
+
+
 def test_the_live_picture_fits_its_sentence_at_once_and_its_clock_runs() -> None:
     with LiveEtcd(1, etcd=etcd_of("3.5"), flags=faults.FAST) as live:
         faults.write(live, "x")

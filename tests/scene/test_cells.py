@@ -45,7 +45,7 @@ def moments(story: Show) -> Iterator[Scene]:
     """The middle of each step, of the flights and of the result, and the rest."""
     for beat in range(len(story.beats)):
         start, end = story.reading_ms(beat), story.result_ms(beat)
-        for at_ms in (start + 250, start + 900, (start + end) // 2, end - 100, end):
+        for at_ms in (250, start + 400, (start + end) // 2, end - 100, end):
             yield story.scene(beat, at_ms)
 
 
@@ -95,7 +95,7 @@ def test_votes_land_one_by_one() -> None:
     beat = next(number for number, it in enumerate(story.beats) if it.kind == "elect.votes")
     start, end = story.reading_ms(beat), story.result_ms(beat)
 
-    labels = [story.scene(beat, at_ms).after.bars[0].label for at_ms in (start + 1_500, end)]
+    labels = [story.scene(beat, at_ms).after.bars[0].label for at_ms in (start + 1_000, end)]
 
     assert labels == ["2 of 5 votes", "3 of 5 votes"]
 

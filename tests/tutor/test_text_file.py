@@ -28,7 +28,7 @@ def test_words_are_read_by_step() -> None:
         ("## hello", "## hallo", 61, "add a section '## hello' for the step in lesson.yaml:5"),
         ("## quorum", "## leader", 20, "'leader' is here twice (first in line 15)"),
         ("### goal\nthere is a leader\n", "", 15, "'leader' needs a section '### goal'"),
-        ("### hint\ntwo\n", "", 20, "'quorum' has 1 hints here, but 2 in lesson.yaml:9"),
+        ("### hint\ntwo\n", "", 20, "'quorum' has 1 hint here, but 2 in lesson.yaml:9"),
         ("### hint\ntwo\n", "### hint\ntwo\n### hint\n2\n", 20, "'quorum' has 3 hints here, but 2 in lesson.yaml:9"),
         ("### wrong 3\n", "### wrong 4\n", 34, "unknown section 'wrong 4'"),
         ("### wrong 3\n", "### wrong 4\n", 20, "'quorum' needs a section '### wrong 3'"),

@@ -107,8 +107,7 @@ class Debug(Page):
                 if not replay.waiting:
                     self._show(Opened(player.lane.timeline, [], []), player.lane.title)
                     assert self._run is not None
-                    now = player.lane.timeline.index_at(player.show.beats[player.beat].at_us)
-                    self._run.ask_what_if(min(now, player.show.last_of(player.beat)))
+                    self._run.ask_what_if(player.show.last_of(player.beat))
             if replay.waiting:
                 self._replay, self._notice = advance, replay_notice()
 
