@@ -9,7 +9,8 @@ words:
   - When a majority has a new entry, the leader **commits** it. Now the entry must never be lost, and each node can **apply** it (run its command).
   - A log is **behind** if another log has newer entries.
   - A **run** is one possible order of events. A **guarantee**, such as Election Safety, is a promise of Raft for every run.
-  - A crown marks a leader. The number beside a node's name is its term. An entry has the colour of the term in which a leader added it.
+  - A crown marks a leader. A grey crown marks an old leader. The number beside a node's name is its term.
+  - An entry has the colour of its term. A filled entry is committed. A dashed entry is not, as far as its node knows.
 
 symptoms:
   Election Safety: One term gets two leaders.
@@ -18,6 +19,18 @@ symptoms:
   State Machine Safety: Two nodes apply different commands at the same index.
   Linearizable Read: A client reads an old value.
   Liveness: The data stays correct, but many commands fail.
+
+# With one of the `rules` off, no run breaks the `guarantees`. Each claim needs an argument: a search has limits.
+safe:
+  - rules: [vote-without-comparing, append-without-comparing, truncate-without-conflict, commit-past-message, acknowledge-past-message, commit-old-term-by-counting]
+    guarantees: [Election Safety]
+    why: Each of the 3 nodes still votes only once in a term. If you see two crowns, these leaders are in different terms.
+  - rules: [read-at-once]
+    guarantees: [Election Safety, Leader Completeness, Log Matching, State Machine Safety]
+    why: A read changes no vote and no log.
+  - rules: [no-pre-vote]
+    guarantees: [Election Safety, Leader Completeness, Log Matching, State Machine Safety, Linearizable Read]
+    why: PreVote only avoids needless elections. Raft is safe without it.
 
 groups:
   - title: Switch off a rule of elections
@@ -92,7 +105,7 @@ rules:
     protects: Leader Completeness
     why: Perhaps the new leader has missed an older change. Then the two lists of voters can have majorities without a common node. After a commit in the new term, no leader can commit that older change.
     on_limits: [commands=1, depth=6]
-    on_note: This search adds one command, so one leader can commit and then change the voters. A run has at most 6 steps.
+    on_note: This search adds one command, so one leader can commit and then change the voters. It tries only short runs.
   read-at-once:
     title: Ask before a read
     sentence: A leader answers a read only if a majority still follows it.

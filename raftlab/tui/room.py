@@ -33,14 +33,14 @@ if TYPE_CHECKING:
 
 _WIDE: Final = 124
 _KEYS: Final = {"left": "←", "escape": "esc"}
-_ACTIONS: Final = ("crash", "restart", "propose", "cut", "heal", "more")
+_ACTIONS: Final = ("crash", "restart", "cut", "heal", "propose", "more")
 _ON, _OFF = tr_as("switch", "on"), tr_as("switch", "off")
-_BLUE, _ORANGE, _GREEN = 1, 2, 3
-"""The numbers of the terms that are drawn in these colours."""
+_GREEN: Final = 3
+"""The number of the term that is drawn in green."""
 
 
 class RoomScreen(Acting):
-    """Shows a text and its keys. Beside or below them is a list of options, a bar chart or the cluster."""
+    """Shows a text and its keys. Beside or below them is a list of options or the cluster."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         hidden("up", "move(-1)", tr("the line above")),
@@ -51,7 +51,8 @@ class RoomScreen(Acting):
         hidden("escape", "press('escape')", tr("go back to the list")),
         *(hidden(key, f"press('{key}')") for key in "1234567ghnuwL"),
         shown("e", "ask_for('timer')", tr_as("key", "election"), tr("start an election on a node")),
-        *(it for it in Acting.BINDINGS if isinstance(it, Binding) and it.action in ("propose", "cut", "heal", "crash")),
+        # A narrow window drops the last keys. In this order, it shows each fault together with its repair.
+        *(it for action in _ACTIONS[:-1] for it in Acting.BINDINGS if isinstance(it, Binding) and it.action == action),
         shown("m", "ask_for('read')", tr_as("key", "read"), tr("read a key")),
         shown("q", "app.go_back", tr_as("key", "quit"), tr("go back, or leave")),
     ]
@@ -104,7 +105,7 @@ class RoomScreen(Acting):
             gap: list[Line] = [()] if is_wide else []
             self._list.show_lines([row for it in prose(panel.page) for row in (*flow(it, width), *gap)])
         else:
-            self._list.show_lines(self._options(panel, width, height) if panel.options else _bars(panel, width, height))
+            self._list.show_lines(self._options(panel, width, height) if panel.options else [])
         self.query_one(TitleLine).show(tr("Break Raft"), panel.title if self.room.name else "")
         self.query_one(KeyLine).redraw()
         self._clock.follow()
@@ -237,13 +238,3 @@ def _words(panel: Panel, *, is_wide: bool) -> list[Line]:
             )
         )
     return [line for line in (*lines, tuple(said for it in others for said in it)) if line]
-
-
-def _bars(panel: Panel, width: int, height: int) -> list[Line]:
-    lines: list[Line] = [(Said(panel.heading, "ink", BOLD),)]
-    most, bars = max([1, *(count for _, count in panel.bars)]), panel.bars[1 - height :]
-    for label, count in bars:
-        bar = Said("·" * (1 + (width - 20) * count // most), term=_ORANGE if label == bars[-1][0] else _BLUE)
-        lines += [()] * (2 * len(bars) < height)
-        lines.append((Said(padded(label, 9), "muted"), bar, Said(f" {count:,}")))
-    return lines

@@ -39,19 +39,22 @@ def test_each_rule_protects_a_guarantee_that_its_variant_breaks() -> None:
         assert rule.protects in content().symptoms
 
 
-@pytest.mark.parametrize(("guess", "verdict"), [("two leaders", "You were right"), ("old value", "another run")])
+@pytest.mark.parametrize(("guess", "verdict"), [("two leaders", "You were right"), ("old value", "another problem")])
 def test_a_reader_predicts_watches_and_checks_the_true_rule(guess: str, verdict: str) -> None:
     reader = Reader("#/break/double-vote")
     reader.use(guess)
     reader.wait()
     reader.use("Watch the run")
-    while "Why the rule exists" not in reader.view.text:
+    while "Why the rule exists" not in (before := reader.view.text):
         reader.use("Next")
-    assert verdict in reader.view.text
+        last_picture = before
+    assert verdict in last_picture
     reader.use("with the rule on")
     reader.wait()
-    assert "No run within the limits breaks" in reader.view.text
-    assert "with 3 nodes" in reader.view.text
+    assert "found no run that goes wrong" in reader.view.text
+    assert all(it in reader.view.text for it in ("lets 3 nodes", "up to term 1", "no proof"))
+    reader.use("Back")
+    assert "Why the rule exists" in reader.view.text
     reader.use("Back")
     assert verdict in reader.view.text
 
@@ -67,7 +70,7 @@ def test_a_search_works_in_slices_and_stops_at_its_limit(monkeypatch: pytest.Mon
     press(room, "enter")
     while room.is_moving():
         room.tick(0)
-    assert "partial" in room.panel().news
+    assert "stopped early" in room.panel().news
 
 
 @pytest.mark.parametrize("secret", suspects())
@@ -92,6 +95,7 @@ def test_the_experiments_show_the_secret_but_never_name_it(secret: str) -> None:
     assert "Not yet" in room.panel().news
     press(room, str(right))
     assert content().rules[secret].why in room.panel().news
+    assert f"This rule was off: **{content().rules[secret].title}**" in room.panel().text
     with pytest.raises(CommandError):
         room.game.give(Propose("x=9", "n1"))
 
@@ -157,10 +161,12 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
     ("secret", "key", "guess", "answer"),
     [
         ("lead-on-in-higher-term", "6", "append-without-comparing", "experiment 6 would go wrong in another way"),
-        ("vote-twice", "2", "forget-vote-at-restart", "can't explain why experiment 2 went wrong"),
+        ("vote-twice", "2", "forget-vote-at-restart", "can't explain why experiment 2 went wrong. No node restarts"),
+        ("vote-twice", "2", "read-at-once", "No client reads"),
+        ("read-at-once", "4", "vote-twice", "the experiment would go well"),
         ("vote-twice", "4", "read-at-once", "experiment 4 would go wrong. But it went well"),
         ("forget-vote-at-restart", "2", "vote-twice", "experiment 2 would go wrong. But it went well"),
-        ("forget-vote-at-restart", "3", "vote-twice", "Try more experiments"),
+        ("forget-vote-at-restart", "3", "vote-twice", "could explain experiment 3, too"),
         ("vote-twice", "1", "read-at-once", "Try more experiments"),
     ],
 )
@@ -188,7 +194,7 @@ async def test_all_words_fit_in_a_small_terminal_and_the_experiment_waits() -> N
         await pilot.press("1", "enter", "w")
         await pilot.pause()
         assert "A node is one computer" in words_on(app)
-        assert "A crown marks" in words_on(app)
+        assert all(it in words_on(app) for it in ("A crown marks", "grey crown", "dashed", "as far as"))
         await pilot.press("escape")
         await pilot.pause()
         assert "n1 starts an election" in words_on(app)
@@ -199,3 +205,69 @@ def test_an_unknown_name_gets_all_names_that_work() -> None:
         Room("nothing")
 
     assert [it for it in ("game", *content().famous, *content().rules) if it not in str(error.value)] == []
+
+
+def at_the_end(variant: str, guess: str) -> Room:
+    room = Room(variant)
+    press(room, guess)
+    while room.is_moving():
+        room.tick(0)
+    assert "stopped the search" in room.panel().news
+    while room.panel().id != "why":
+        press(room, "enter")
+    press(room, "left")
+    return room
+
+
+@pytest.mark.parametrize(
+    ("variant", "guess", "verdict"),
+    [
+        ("vote-without-comparing", "1", "can't happen"),
+        ("vote-without-comparing", "2", "You were right"),
+        ("vote-without-comparing", "4", "can happen, too"),
+        ("vote-without-comparing", "5", "This run shows another problem"),
+        ("read-at-once", "3", "can't happen"),
+    ],
+)
+def test_the_end_of_a_run_repeats_the_prediction_and_judges_it(variant: str, guess: str, verdict: str) -> None:
+    text = at_the_end(variant, guess).panel().text
+
+    assert text.startswith(f"Your prediction: {list(content().symptoms.values())[int(guess) - 1]}")
+    assert verdict in text
+    assert ("can't" in text) == ("can't" in verdict)
+
+
+@pytest.mark.parametrize("variant", content().rules)
+def test_no_run_breaks_a_guarantee_that_the_room_calls_safe(variant: str) -> None:
+    for guarantee in [name for it in content().safe if variant in it.rules for name in it.guarantees]:
+        assert guarantee not in VARIANTS[variant].breaks
+        search = explore((variant,), default_limits((variant,)), guarantee)
+        search.advance(2000)
+        assert not search.result().found
+
+
+async def test_the_longest_verdict_and_its_keys_fit_in_a_small_terminal() -> None:
+    async with showing(lambda: RoomScreen(at_the_end("vote-without-comparing", "1")), SMALL) as (app, pilot):
+        await pilot.pause()
+        assert all(it in words_on(app) for it in ("Your prediction", "missing on a new", "enter Next", "All rules"))
+
+
+def test_a_caption_says_that_the_votes_have_not_arrived_yet() -> None:
+    beats = [after_experiment("vote-twice", key).game.run.player.show.beats for key in "12"]
+
+    assert beats[0][1].reason == "n2 votes for n1. n3 votes for n1. The votes are on their way."
+    assert beats[1][2].reason.endswith("The vote is on its way.")
+    assert "way" not in beats[0][-1].reason  # n2 refuses
+
+
+def test_the_list_of_rules_names_no_guarantee() -> None:
+    text = Reader("#/break").view.text
+
+    assert [it for it in content().symptoms if it in text] == []
+
+
+async def test_a_small_terminal_shows_each_fault_with_its_repair() -> None:
+    async with showing(lambda: RoomScreen(Room("game")), SMALL) as (app, pilot):
+        await pilot.press("1")
+        await pilot.pause()
+        assert all(it in words_on(app) for it in ("c crash", "r restart", "/ cut", "x repair"))

@@ -116,10 +116,18 @@ def _told(steps: list[NodeStep], *, is_on_time: bool = False) -> list[Beat]:
     for step in steps:
         _tell(step, beats, is_on_time=is_on_time)
     for beat in beats:
-        for note in (*beat.facts["notes"], *beat.facts.get("missing", ())):
+        for note in (*beat.facts["notes"], *beat.facts.get("missing", ()), *_votes_on_their_way(beat, steps)):
             if not beat.reason or cells(sentences(beat.reason, note)) <= LONGEST_REASON:
                 beat.reason = tight(sentences(beat.reason, note))
     return beats
+
+
+def _votes_on_their_way(beat: Beat, steps: list[NodeStep]) -> Iterator[str]:
+    """Yield a sentence if all votes of a beat are still in the network. It explains why the bar doesn't count them."""
+    voters = [it for it in steps if it.start in beat.facts["arrivals"] and it.all(e.VoteGranted)]
+    votes = [it for step in voters for it in step.all(e.MessageSent) if isinstance(it.message, m.RequestVoteReply)]
+    if voters and sum(it.fate == "deliver" and (it.due_us or 0) > beat.at_us for it in votes) == len(voters):
+        yield tr("The vote is on its way.") if len(voters) == 1 else tr("The votes are on their way.")
 
 
 class NodeStep:

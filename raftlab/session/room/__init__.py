@@ -7,7 +7,7 @@ from random import sample
 from msgspec.structs import replace
 
 from raftlab.core.errors import RaftlabError
-from raftlab.language import shown, tr
+from raftlab.language import tr
 from raftlab.session.room.content import content
 from raftlab.session.room.game import Game, suspects
 from raftlab.session.room.panel import ABOUT_RAFT, Button, Panel, paragraphs
@@ -82,8 +82,7 @@ def _entrance() -> Panel:
     for group, names in content().groups.items():
         for name in names:
             rule = content().rules[name]
-            badge = tr("protects {guarantee}", guarantee=shown(rule.protects))
-            options.append(Button(rule.title, name, "", rule.sentence, badge, "switch", group))
+            options.append(Button(rule.title, name, note=rule.sentence, look="switch", group=group))
     text = paragraphs(
         ABOUT_RAFT,
         tr("Why does Raft need each of its rules? Switch one off, and raftlab searches for a run that goes wrong."),

@@ -26,6 +26,14 @@ class Switch(Struct, frozen=True):
     on_note: str = ""
 
 
+class Safe(Struct, frozen=True):
+    """Says `why` no run breaks the `guarantees` if one of the `rules` is off."""
+
+    rules: tuple[str, ...]
+    guarantees: tuple[str, ...]
+    why: str
+
+
 class Famous(Struct, frozen=True):
     """Describes a well-known mistake, and names the variant that makes this mistake."""
 
@@ -58,6 +66,7 @@ class Content(Struct, frozen=True):
 
     words: list[str]
     symptoms: dict[str, str]
+    safe: list[Safe]
     groups: dict[str, list[str]]
     rules: dict[str, Switch]
     famous: dict[str, Famous]
@@ -69,7 +78,7 @@ def content() -> Content:
     """Load break-raft.yaml, and translate its texts."""
     found = msgspec.yaml.decode(data_path("lessons", "break-raft.yaml").read_bytes())
     texts = ("title", "sentence", "why", "on_note", "about", "question", "hint", "answer")
-    for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"]):
+    for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"], *found["safe"]):
         item |= {key: tr(item[key]) for key in texts if key in item}
     found["words"] = [tr(text) for text in found["words"]]
     found["symptoms"] = {name: tr(text) for name, text in found["symptoms"].items()}

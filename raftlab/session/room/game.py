@@ -26,6 +26,11 @@ MOVES: Final[dict[str, tuple[str, Callable[[str, str], AnyCommand]]]] = {
     "crash": (tr("Crash {node}"), lambda node, _: Crash(node)),
     "restart": (tr("Restart {node}"), lambda node, _: Restart(node)),
 }
+_NEEDS: Final = {
+    "forget-vote-at-restart": (Restart, tr("No node restarts in this experiment.")),
+    "read-at-once": (Read, tr("No client reads in this experiment.")),
+}
+"""Each of these variants needs one kind of command to do harm. The sentence says that an experiment lacks it."""
 _OWN: Final = Experiment(tr("Your own experiment"), tr("You decide everything. Can you make something go wrong?"))
 _LEAVE: Final = Button(tr("Leave"), "", "L")  # The key isn't `escape`: players could press that by accident.
 
@@ -121,16 +126,23 @@ class Game:
 
     def _evidence_against(self, variant: str) -> str:
         """Name an experiment that the player has finished, and that would end differently with this variant."""
+        fits = ""
         for number, experiment in enumerate(content().experiments, 1):
             seen = self._results.get(experiment)
-            if seen is None or seen == (expected := _whole_run(variant, experiment).broken):
+            if seen is None:
                 continue
-            if not expected:
-                return tr("This rule can't explain why experiment {number} went wrong.", number=number)
-            if seen:
+            expected = _whole_run(variant, experiment).broken
+            if seen == expected:
+                if seen:
+                    fits = tr("This rule could explain experiment {number}, too.", number=number)
+            elif not expected:
+                answer = tr("This rule can't explain why experiment {number} went wrong.", number=number)
+                return sentences(answer, _why_harmless(variant, experiment))
+            elif seen:
                 return tr("If this rule were off, experiment {number} would go wrong in another way.", number=number)
-            return tr("If this rule were off, experiment {number} would go wrong. But it went well.", number=number)
-        return tr("Another rule is off. Try more experiments to find it.")
+            else:
+                return tr("If this rule were off, experiment {number} would go wrong. But it went well.", number=number)
+        return sentences(fits, tr("Another rule is off. Try more experiments to find it."))
 
     # -- what the player sees -----------------------------------------------------------------------------------------
 
@@ -213,10 +225,9 @@ class Game:
         return Panel(
             "won",
             title=tr("You found it!"),
-            text=tr("**That is right.**"),
+            text=sentences(tr("This rule was off: **{title}**.", title=rule.title), rule.sentence),
             news=tr("**Why the rule exists:** {why}", why=rule.why),
             buttons=[Button(tr("Play again"), self._begin, "enter"), _LEAVE],
-            switch=(rule.sentence, False),
             player=self.run.player,
         )
 
@@ -230,6 +241,15 @@ def _explained(guarantee: str) -> str:
         symptom=content().symptoms[guarantee],
         name=shown(guarantee),
     )
+
+
+def _why_harmless(variant: str, experiment: Experiment) -> str:
+    """Return a reason for the player, if `experiment` goes well with `variant`."""
+    if variant in _NEEDS:
+        kind, sentence = _NEEDS[variant]
+        if not any(isinstance(command, kind) for _, command in moves_of(experiment)):
+            return sentence
+    return tr("With only this rule off, the experiment would go well.")
 
 
 def _numbered(experiment: Experiment) -> str:

@@ -31,11 +31,11 @@ class Button(Struct, frozen=True):
 
 
 class Panel(Struct, frozen=True):
-    """A panel has texts and `buttons`. Beside them are `options`, a search's `bars`, a `page` or a `player`.
+    """A panel has texts and `buttons`. Beside them can be `options`, a `page` or a `player`.
 
     When `id` changes, a display resets its cursor. `text`, `news` and `page` are Markdown. `news` has the latest result
-    or hint. `switch` has a rule's sentence, and says whether the rule is on. `heading` is above the options or the
-    bars. With `can_act`, the user can give commands to the cluster.
+    or hint. `switch` has a rule's sentence, and says whether the rule is on. `heading` is above the options.
+    With `can_act`, the user can give commands to the cluster.
     """
 
     id: str
@@ -46,7 +46,6 @@ class Panel(Struct, frozen=True):
     switch: tuple[str, bool] | None = None
     heading: str = ""
     options: Sequence[Button] = ()
-    bars: Sequence[tuple[str, int]] = ()
     page: str = ""
     player: Player | None = None
     can_act: bool = False

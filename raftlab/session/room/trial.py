@@ -7,7 +7,7 @@ from time import monotonic
 from typing import Final
 
 from raftlab.explore import AllRuns, Exploration, Result, default_limits, explore, needs_clocks
-from raftlab.language import sentences, tr, tr_count
+from raftlab.language import sentences, tr
 from raftlab.scene.scene import Show
 from raftlab.session.experiment import VARIANTS
 from raftlab.session.lane import Lane
@@ -31,7 +31,7 @@ class Trial:
         self._search: Exploration | None = None
         self._player: Player | None = None
         self.result: Result | None = None
-        self.is_searching = self._is_on = False
+        self.is_searching = self._is_on = self._shows_why = False
 
     def work(self) -> None:
         """Continue the search for about `SLICE_S` seconds."""
@@ -49,6 +49,9 @@ class Trial:
 
     def _pause(self) -> None:
         self.is_searching = not self.is_searching
+
+    def _toggle_why(self) -> None:
+        self._shows_why = not self._shows_why
 
     def _watch(self) -> None:
         assert self.result is not None
@@ -91,59 +94,66 @@ class Trial:
         result, progress = self.result, search.progress()
         if isinstance(search, AllRuns):
             text = tr(
-                "raftlab tries runs of 1 step, then of 2 steps, and so on. In one step, a node does something, "
-                "such as start an election. Each bar counts the new states that the cluster can reach."
+                "raftlab lets {nodes} nodes act in many different orders. Each order is a **run**. "
+                "raftlab tries the short runs first, and checks whether something goes wrong.",
+                nodes=search.limits.nodes + search.limits.learners,
             )
-            counts = search.search.levels[1:]
-            counts.append(progress.distinct - 1 - sum(counts))
-            bars = [(tr_count("{count} step", "{count} steps", steps), it) for steps, it in enumerate(counts, 1) if it]
+            count = tr("Situations checked so far: {count:,}", count=progress.distinct)
         else:
-            text, bars = (
-                tr("This rule depends on time, so raftlab tries random faults."),
-                [(tr("Runs"), progress.runs or 0)],
-            )
+            text, count = tr("This rule depends on time, so raftlab tries random faults."), progress.words()
+        text = paragraphs(text, self._rule.on_note if self._is_on else "", count if result is None else "")
         if result is None:
             news = tr("**raftlab is searching.**") if self.is_searching else tr("**The search is paused.**")
             buttons = [Button(tr("Pause") if self.is_searching else tr("Go on"), self._pause, "enter"), _LEAVE]
         elif result.found:
-            news = tr("**raftlab has found a run that goes wrong.**")
-            if isinstance(search, AllRuns):
-                news = sentences(news, tr("When you watch it, one step can need several pictures."))
+            news = tr("**raftlab has found a run that goes wrong.** One such run is enough, so it stopped the search.")
             buttons = [Button(tr("Watch the run"), self._watch, "enter"), _LEAVE]
         else:
-            text = self._rule.on_note if self._is_on else ""
-            answer, *notes = result.sentences
-            if isinstance(search, AllRuns):
-                answer, *notes = search.not_found()
-                limits = tr(
-                    "The search tries only simple runs with {nodes} nodes, up to term {term}.",
-                    nodes=search.limits.nodes + search.limits.learners,
-                    term=search.limits.terms,
-                )
-                notes.append(limits)
-            news = paragraphs(f"**{answer}**", sentences(*notes))
+            news = sentences(tr("**raftlab has found no run that goes wrong.**"), _not_tried(search))
             buttons = [Button(tr("Break another rule"), "", "enter"), _LEAVE]
         if self._is_on:
             buttons.insert(1, Button(tr("Back"), self._switch_off, "left"))
         stage = "searching" if result is None else "searched"
-        return Panel(stage, self._title, text, news, buttons, self._switch(), heading=progress.words(), bars=bars)
+        return Panel(stage, self._title, text, news, buttons, self._switch())
 
     def _story(self, player: Player) -> Panel:
-        symptoms = content().symptoms
-        text, news = tr("Your prediction: {symptom}", symptom=symptoms[self._guess]), ""
+        text, news = tr("Your prediction: {symptom}", symptom=content().symptoms[self._guess]), ""
         main = Button(tr("Next"), partial(step_on, player), "enter")
         if is_last(player):
-            found = self._broken
-            if found == self._guess:
-                verdict = tr("**You were right.**")
-            elif self._guess in VARIANTS[self._variant].breaks:
-                verdict = tr("**Your prediction can happen, too.** This run shows another problem.")
-            else:  # `breaks` doesn't list every possible effect, so the prediction can still be right.
-                verdict = tr("**This run shows something else.** Your prediction might still happen in another run.")
-            text = sentences(verdict, symptoms.get(found, ""))
+            # The verdict and the reason for the rule don't fit together in a small terminal.
+            text, main = self._judged(text), Button(tr("Next"), self._toggle_why, "enter")
+        else:
+            self._shows_why = False  # On the site, the reader can click an earlier picture.
+        if self._shows_why:
+            text = ""
             news = tr("**Why the rule exists:** {why}", why=self._rule.why)
             main = Button(tr("Search with the rule on"), self._switch_on, "enter")
             if needs_clocks(self._variant):
                 main = Button(tr("Break another rule"), "", "enter")
-        buttons = [main, Button(tr("Back"), player.back, "left"), _LEAVE]
+        buttons = [main, Button(tr("Back"), self._toggle_why if self._shows_why else player.back, "left"), _LEAVE]
         return Panel("why" if news else "story", self._title, text, news, buttons, self._switch(), player=player)
+
+    def _judged(self, prediction: str) -> str:
+        """Return the prediction, what raftlab knows about it, and what the run shows."""
+        if self._broken == self._guess:
+            return sentences(prediction, tr("**You were right.**"))
+        if self._guess in VARIANTS[self._variant].breaks:
+            prediction = sentences(prediction, tr("**That can happen, too.**"))
+        # `breaks` doesn't list every possible effect. So if neither list has the prediction, we don't judge it.
+        for it in content().safe:
+            if self._variant in it.rules and self._guess in it.guarantees:
+                prediction = sentences(prediction, tr("**That can't happen here.**"), it.why)
+        symptom = content().symptoms.get(self._broken, "")
+        return paragraphs(prediction, sentences(tr("**This run shows another problem.**"), symptom))
+
+
+def _not_tried(search: Exploration) -> str:
+    """Say why a search that has found nothing is no proof."""
+    if not search.done:
+        return tr("But it stopped early, because there are too many runs. So this is no proof.")
+    if isinstance(search, AllRuns):
+        return tr(
+            "But it tried only runs up to term {term}, and it limited the commands and faults. So this is no proof.",
+            term=search.limits.terms,
+        )
+    return ""

@@ -32,7 +32,7 @@ class _GameActing(Acting):
 
 
 class RoomPage(Page):
-    """Shows a text and buttons at the left. At the right is a list of options, a bar chart or a cluster."""
+    """Shows a text and buttons at the left. At the right is a list of options or a cluster."""
 
     title = tr("Break Raft")
 
@@ -89,13 +89,14 @@ class RoomPage(Page):
         )  # fmt: skip
         return tag("div.tiles", tiles)
 
-    def _card(self, panel: Panel) -> Element:
+    def _card(self, panel: Panel) -> Element | None:
         if panel.player:
             return self._story(panel.player, can_act=panel.can_act)
         if panel.page:
             return tag("div.card.words", prose(panel.page), id=f"card-{panel.id}")
-        body = self._options(*panel.options) if panel.options else _bars(panel)
-        return tag("div.card", tag("h2", panel.heading), body, id=f"card-{panel.id}")
+        if panel.options:
+            return tag("div.card", tag("h2", panel.heading), self._options(*panel.options), id=f"card-{panel.id}")
+        return None
 
     def _story(self, player: Player, *, can_act: bool) -> Element:
         scene = player.scene()
@@ -116,12 +117,3 @@ def _switch(sentence: str, is_on: bool) -> Element:
     return tag(
         "div.tile", tag("i"), tag("b", state), " ", tag("span", sentence), data_look="switch", data_off=not is_on
     )
-
-
-def _bars(panel: Panel) -> Element:
-    most = max([1, *(count for _, count in panel.bars)])
-    rows = (
-        tag("li", tag("span.muted", label), " ", tag("i", style=f"--part:{count / most:.3f}"), f"{count:,}")
-        for label, count in panel.bars
-    )
-    return tag("ul.levels", rows)
