@@ -10,8 +10,9 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
 from raftlab.core.commands import Crash, Heal, Partition, Propose, Read, Restart
+from raftlab.core.model import CRASHED
 from raftlab.language import listed, shown, tr
-from raftlab.scene.reach import config_of, members, reached, runs, sides, weakest
+from raftlab.scene.reach import config_of, members, reached, sides, weakest
 from raftlab.view.describe import describe
 from raftlab.view.quorum import majority
 
@@ -20,7 +21,7 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 _LISTED: Final = (
-    e.CommandGiven, e.BecameCandidate, e.BecameLeader, e.BecameFollower,
+    e.CommandGiven, e.BecameCandidate, e.BecamePreCandidate, e.BecameLeader, e.BecameFollower,
     e.ClientAsked, e.ClientAnswered, e.ReadAnswered, e.SourceNoted,
 )  # fmt: skip
 
@@ -34,7 +35,7 @@ class RealGuide:
         self._timeline, self._seen = timeline, 0
         self._commands: dict[int, str] = {}  # The key is the number of a request.
         self._hopeless: Counter[str | None] = Counter()  # This counts the elections that each node can't win.
-        self._has_cut = self._has_written = False
+        self._has_cut = self._has_written = self._has_crashed = False
 
     def catch_up(self) -> None:
         """Add the new events of the timeline to `history`."""
@@ -57,15 +58,21 @@ class RealGuide:
                 self._hopeless.clear()
                 return tr("You repair the network.")
             case e.CommandGiven(command=Crash(node) | Restart(node) as command):
+                self._has_crashed = True
+                self._hopeless.clear()
                 text = tr("You crash {node}.") if isinstance(command, Crash) else tr("You restart {node}.")
                 return text.format(node=node)
             case e.SourceNoted():
                 return shown(event.text) if event.text.startswith("Your request") else ""  # not for people
             case e.BecameCandidate() if not _reaches_majority(before, str(event.node)):
                 self._hopeless[event.node] += 1
-                text = tr("{node} can't reach a majority. Its term rises with each failed election.")
+                text = tr("{node} reaches no majority. Its term rises with each failed election.")
                 return text.format(node=event.node) if self._hopeless[event.node] == 2 else ""
-            case e.BecameCandidate():
+            case e.BecamePreCandidate() if not _reaches_majority(before, str(event.node)):
+                self._hopeless[event.node] += 1
+                text = tr("{node} asks if it could win (pre-candidate), but reaches no majority.")
+                return text.format(node=event.node) if self._hopeless[event.node] == 1 else ""
+            case e.BecameCandidate() | e.BecamePreCandidate():
                 return ""
             case e.ClientAsked(reads=None):
                 self._has_written, self._commands[event.sequence] = True, event.text
@@ -92,16 +99,20 @@ class RealGuide:
         return describe(event)
 
     def next_try(self) -> str:
-        """Suggest the next step: cut the leader off, write a key, or repair the network. Return "" if all are done."""
+        """Return the next step of a first experiment: cut, write, repair, crash, restart. Return "" if none fits."""
         cluster = self._timeline.state(len(self._timeline) - 1)
         leader, names = cluster.leader(), members(cluster)
-        if leader is None or not 3 <= len(names) <= 9 or not all(runs(cluster, name) for name in names):
+        if any(cluster.nodes[name].status is CRASHED for name in names):
+            return tr("Try this: press `r` to restart a crashed node.")
+        if leader is None or not 3 <= len(names) <= 9 or not _reaches_majority(cluster, leader.name):
             return ""
-        if not self._has_cut:
-            text = tr("Try this: cut the leader off. Press `/`, then `{digit}`, then `enter`.")
-            return text.format(digit=names.index(leader.name) + 1)
-        if len(sides(cluster)) < 2 or not _reaches_majority(cluster, leader.name):
-            return ""
+        digit = names.index(leader.name) + 1
+        if len(sides(cluster)) < 2:
+            if not self._has_cut:
+                return tr("Try this: cut the leader off. Press `/`, then `{digit}`, then `enter`.", digit=digit)
+            return (
+                "" if self._has_crashed else tr("Try this: crash the leader. Press `c`, then `{digit}`.", digit=digit)
+            )
         if self._has_written:
             return tr("Try this: press `x` to repair the network.")
         return tr("Try this: write a value. Press `p`, then `enter`.")

@@ -114,8 +114,11 @@ class RealPlayer(Player):
         self.go(len(self.show.beats) - 1)
 
     def next(self) -> bool:
+        """Go to the next beat. A replay that plays goes on playing, because the cluster doesn't wait."""
         self._add_news()
-        return super().next()
+        was_playing, has_next = self.playing, super().next()
+        self.playing = was_playing
+        return has_next
 
     def rewind(self) -> None:
         self.go(0)

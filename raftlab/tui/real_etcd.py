@@ -55,24 +55,30 @@ class Guide(ProsePane):
     def update(self) -> None:
         """Show the newest lines. The picture keeps its size, however long the list is."""
         self._guide.catch_up()
-        is_tall = self.screen.size.height >= 32
-        room = 7 if is_tall else 4
-        history = [f"{at_us / 1e6:.1f} s".rjust(7) + f"  {text}" for at_us, text in self._guide.history[-room:]]
-        lines = [marked(text) for text in history] + [()] * (room - len(history))
-        is_ready = self._player.shows_now or not self._player.live.timeline.postings("CommandGiven")
-        advice = self._guide.next_try() or self._etcdctl()
-        lines.append(
-            marked(advice if is_ready else tr("Watch the picture: it shows why this happens."), attributes=BOLD)
-        )
-        lines += [marked(text, "muted") for text in self._meanings()[: 1 + is_tall]]
+        room = 10 if self.screen.size.height >= 32 else 5
+        meanings = [marked(text, "muted") for text in self._meanings()]
+        history = [marked(f"{at_us / 1e6:5.1f} s  {text}") for at_us, text in self._guide.history]
+        history = history[-(room - 3 if room > 5 else room - 1) :]  # On a low screen, it replaces two meanings.
+        meanings = meanings[: room - len(history)]
+        gap: list[Line] = [()] * (room - len(history) - len(meanings))
+        lines = [*history, *gap, marked(self._advice(), attributes=BOLD), *meanings]
         self.styles.height = len(lines) + 1
         self.show_lines(lines)
 
     def rows(self, line: Line, room: int) -> list[Line]:
         return super().rows(line, room)[:1]
 
+    def _advice(self) -> str:
+        """Return what to do next. After an action, the picture must first show its effects."""
+        player = self._player
+        if player.shows_now or not player.live.timeline.postings("CommandGiven"):
+            return self._guide.next_try() or self._etcdctl()
+        if player.playing:
+            return tr("Watch the picture. `space` stops it, and `←` goes back.")
+        return tr("The picture has stopped. `space` plays it again.")
+
     def _meanings(self) -> list[str]:
-        """Return a line about terms, and a line about the entries that etcd adds by itself."""
+        """Return three lines: about terms, about logs, and about the entries that etcd adds by itself."""
         picture, meanings = self._player.scene().after, dict(_OWN_ENTRIES)
         cells = [cell for row in picture.rows for cell in row.log if cell.index in picture.columns]
         line = ""
@@ -83,8 +89,7 @@ class Guide(ProsePane):
                 longer = sentences(line or tr("etcd adds some entries by itself."), meaning)
                 line = longer if cell_len(longer) < self.size.width - 1 else line
         terms = tr("A number after a node's name is its term. Terms count the election periods.")
-        both = sentences(terms, tr("A number before an entry is its term."))
-        return [both if cell_len(both) < self.size.width - 1 else terms, line]
+        return [terms, tr("Each box is an entry of a node's log. A number in a box is the entry's term."), line]
 
     def _etcdctl(self) -> str:
         """Return a command for the current leader, or "" if there is no leader."""

@@ -10,7 +10,7 @@ import sys
 import termios
 from contextlib import suppress
 from io import BytesIO
-from itertools import islice
+from itertools import groupby, islice
 from pathlib import Path
 
 import pytest
@@ -302,8 +302,9 @@ def test_the_guide_lists_what_happened_and_suggests_one_step_after_the_other() -
     run = _partition()
     timeline = Timeline(run.header)
     guide, tries = RealGuide(timeline), []
-    for event in run:
-        timeline.append(event)
+    for _, events in groupby(run, lambda event: event.at_us):
+        for event in events:
+            timeline.append(event)
         guide.catch_up()
         tries.append(guide.next_try())
 
@@ -319,6 +320,7 @@ def test_the_guide_lists_what_happened_and_suggests_one_step_after_the_other() -
     assert [it for it in dict.fromkeys(tries) if it] == [
         "Try this: cut the leader off. Press `/`, then `3`, then `enter`.",
         "Try this: write a value. Press `p`, then `enter`.",
+        "Try this: crash the leader. Press `c`, then `2`.",
     ]
 
 
@@ -334,8 +336,20 @@ def test_the_guide_says_how_each_request_ends() -> None:
         "You crash n2.",
         "You ask n1 for its own value of `x`, which can be old.",
         "n1 answers that `x` does not exist.",
-        "Your request got no answer in time. It can still take effect later, or be lost.",
+        "Your request got no answer in time. Perhaps it still takes effect.",
     }
+
+
+def test_the_next_key_does_not_stop_a_replay() -> None:
+    with LiveEtcd(1, etcd=etcd_of("3.5"), flags=faults.FAST) as live:
+        faults.write(live, "x")
+        player = RealPlayer(live)
+        player.begin()
+        player.playing = True
+
+        player.next()
+
+    assert player.playing
 
 
 def test_the_live_picture_fits_its_sentence_at_once_and_its_clock_runs() -> None:
