@@ -39,7 +39,7 @@ from raftlab.language import stored
 
 __all__ = [
     "Add", "AnyOperation", "Compact", "Comparison", "Delete", "Get", "Grant", "Malformed", "Opaque", "Put", "Revoke",
-    "Simple", "Transaction", "as_integer", "parse", "plain_put",
+    "Simple", "Transaction", "as_integer", "parse", "plain_put", "wrong_key",
 ]  # fmt: skip
 
 
@@ -178,6 +178,13 @@ def parse(text: str) -> AnyOperation:
     if ";" in text:
         return _several(text)
     return _simple(text) or _OPAQUE
+
+
+def wrong_key(text: str) -> str:
+    """Return why a client can't read this key, or "" if it can. With `read-mode: log`, a read becomes `get KEY`."""
+    if _key.fullmatch(text):
+        return ""
+    return stored("{text!r} is not a key. Write one name with only letters, digits and `_./:#-`", text=text)
 
 
 def as_integer(text: str) -> int | None:

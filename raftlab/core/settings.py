@@ -31,7 +31,7 @@ class Parameters(Struct, frozen=True):
     - With `check_quorum`, a leader steps down if it doesn't hear from a majority (dissertation 6.2). As in etcd, this
       setting also has the effect of both `heeds_leader` settings.
     - With `noop_on_election`, a new leader starts its term with an empty entry (section 8). Without this setting, a
-      leader adds the entry only when a read or an unfinished membership change needs it.
+      leader adds the entry only when a read, a lease or an unfinished membership change needs it.
 
     Replication:
     - A leader sends up to `max_inflight` messages to a node without waiting for an answer. If this is 0, nextIndex

@@ -14,11 +14,12 @@ from msgspec import NODEFAULT, Struct
 from msgspec.structs import fields as fields_of
 
 from raftlab.core import commands as c
+from raftlab.core.operations import wrong_key
 from raftlab.core.scenario import is_alias
 from raftlab.documents import kinds
 from raftlab.documents.settings import DISK, LINK, PARAMETERS, Setting, read_words
 from raftlab.documents.yaml_reader import Reader
-from raftlab.language import tr
+from raftlab.language import shown, tr
 
 CONSISTENCY: Final = kinds.choice("linearizable", "serializable")
 """A linearizable read returns the newest value. A serializable read can return an old value."""
@@ -70,6 +71,11 @@ def _check_link(reader: Reader, given: Mapping[str, Reader], command: c.SetLink)
         )
 
 
+def _check_read(reader: Reader, given: Mapping[str, Reader], command: c.Read) -> None:
+    if wrong := wrong_key(command.key):
+        given["key"].wrong(shown(wrong))
+
+
 def _check_members(reader: Reader, given: Mapping[str, Reader], command: c.ChangeMembers) -> None:
     names = [*command.voters, *command.learners]
     at = given["voters"]
@@ -94,7 +100,9 @@ COMMANDS: Final[dict[str, Wording | None]] = {
         c.Propose, {"text": _one(kinds.TEXT, "text"), **_NODE, **_CLIENT, "retry": _one(kinds.SOME_TIME, "retry_us")}
     ),
     "read": Wording(
-        c.Read, {"key": _one(kinds.TEXT, "key"), **_NODE, "consistency": _one(CONSISTENCY, "consistency"), **_CLIENT}
+        c.Read,
+        {"key": _one(kinds.TEXT, "key"), **_NODE, "consistency": _one(CONSISTENCY, "consistency"), **_CLIENT},
+        check=_check_read,
     ),
     "crash": Wording(
         c.Crash, {**_NODE, "lose": _one(kinds.count(), "lose"), "never-ran": _one(kinds.BOOLEAN, "never_ran")}

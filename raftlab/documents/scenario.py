@@ -31,6 +31,7 @@ from raftlab.core.commands import ChangeMembers, SetParameters
 from raftlab.core.errors import ScenarioError
 from raftlab.core.events import History
 from raftlab.core.model import DiskModel, Entry, LinkModel, Parameters, Scheduled, Workload
+from raftlab.core.operations import wrong_key
 from raftlab.core.scenario import MOST_NODES, TOPICS, Scenario, is_alias, names_in
 from raftlab.documents import settings
 from raftlab.documents.commands import COMMANDS, CONSISTENCY, read_commands
@@ -38,7 +39,7 @@ from raftlab.documents.kinds import CLOCK_RATE, NODE, SOME_TIME, TEXT, TIME
 from raftlab.documents.links import known_node, read_links
 from raftlab.documents.story import read_story
 from raftlab.documents.yaml_reader import Document, Reader
-from raftlab.language import tr
+from raftlab.language import shown, tr
 
 _NAME = re.compile(r"[A-Za-z][A-Za-z0-9_-]*")
 
@@ -181,6 +182,10 @@ def _workload(reader: Reader, number: int, nodes: tuple[str, ...]) -> Workload:
             tr("a number without a unit means microseconds. Write {every}s, {every}ms or {every}us", every=every)
         )
     given: dict[str, Any] = {"every_us": 1_000_000, "client": f"c{number}", **settings.read_words(fields, WORKLOAD)}
+    if "reads" in fields and "text" not in fields:
+        fields["reads"].wrong(tr("a client that reads needs a key. Name it with `text`, as in `text: x`"))
+    elif "reads" in fields and wrong_key(given["text"].replace("{n}", "1")):
+        fields["text"].wrong(shown(wrong_key(given["text"])))
     return Workload(**given)
 
 

@@ -43,10 +43,12 @@ def apply_committed(step: Step) -> None:
             request = node.waiting.get(entry.index)
             if request is not None:
                 client, sequence = request
-                answer = (result.answer, _missing_key(entry, result), _deleted_keys(entry, result))
+                forgotten = _is_forgotten(node, entry, result)
+                missing = None if forgotten else _missing_key(entry, result)
                 answered = ClientAnswered(
-                    *step.stamp, "apply_committed", client, sequence, "ok", entry.index, None, *answer
-                )
+                    *step.stamp, "apply_committed", client, sequence, "ok", entry.index, None,
+                    result.answer, missing, _deleted_keys(entry, result), forgotten,
+                )  # fmt: skip
                 step.emit(answered)
     if node.watches:
         notify_watches(step, results)
@@ -59,9 +61,17 @@ def apply_committed(step: Step) -> None:
         follow_up(step, entries)
 
 
+def _is_forgotten(node: Node, entry: Entry, result: Result) -> bool:
+    """Return whether the entry repeats a request whose answer the session has replaced with a newer one."""
+    if result.outcome != "repeated" or result.answer is not None:
+        return False
+    last = node.machine.last_result(entry.client or "")
+    return last is not None and last.sequence > entry.sequence
+
+
 def _missing_key(entry: Entry, result: Result) -> str | None:
     """Return the key that a `get` command didn't find, or None for every other result."""
-    if result.answer is not None or result.changes or result.outcome != "ok":
+    if result.answer is not None or result.changes or result.outcome not in ("ok", "repeated"):
         return None
     operation = parse(entry.text)
     return operation.key if isinstance(operation, Get) else None

@@ -100,12 +100,12 @@ def time_out(step: Step) -> None:
 def can_start_election(step: Step) -> bool:
     """Return whether this node can start an election (dissertation 4.2.1, 4.2.2).
 
-    A voter can, and a learner can't. A removed voter can too, until its removal is committed. The reason is that its
-    log may be the only one that is new enough to win. The removed voter doesn't count its own vote.
+    A voter can. A voter that is removed or becomes a learner can too, until this change is committed. The reason is
+    that its log may be the only one that is new enough to win. Such a node doesn't count its own vote.
 
-    With `config_on: apply`, there is one more case. A candidate that hasn't applied the removal can still need the
-    removed node's vote. If the removed node has just refused that vote because its own log is newer, it can start an
-    election too. etcd doesn't allow such an election.
+    With `config_on: apply`, there is one more case. A candidate that hasn't applied the change can still need this
+    node's vote. If this node has just refused that vote because its own log is newer, it can start an election too.
+    etcd doesn't allow such an election.
     """
     node = step.node
     config, name = node.config, node.name
@@ -119,8 +119,9 @@ def can_start_election(step: Step) -> bool:
         return False
     if step.clock_us - node.clock(node.blocked_us) > step.cluster.parameters.election_timeout_max_us:
         return False  # A whole timeout has passed since the refusal, so no candidate still needs this node's vote.
-    left = bool(config.voters) and name not in config.learners
-    return left or is_voter(config_at(node, node.config_index - 1)[0], name)
+    # A candidate asks only its voters. So its request proves that this node's vote counts there.
+    # This node's log can't prove that, because a snapshot may have replaced the older configurations.
+    return bool(config.voters)
 
 
 def is_voter(config: Config, name: str) -> bool:
@@ -182,7 +183,7 @@ def compare_logs(step: Step, request: RequestVote | PreVote) -> bool:
 def refuse_older_log(step: Step, candidate: str, *, pre: bool) -> None:
     """Refuse a candidate whose log is behind (§5.4.1).
 
-    This node's election timer can be off, because the node was removed. If the node is now allowed to start an
+    This node's election timer can be off, because the node isn't a voter. If the node is now allowed to start an
     election, start the timer again.
     """
     node = step.node

@@ -26,6 +26,7 @@ from raftlab.core.events import (
 )
 from raftlab.core.messages import PreVote, PreVoteReply, RequestVote, TimeoutNow
 from raftlab.core.model import LEADER, PRE_CANDIDATE, Entry
+from raftlab.core.operations import Grant, Revoke, parse
 from raftlab.engine.election import is_voter, refuse_older_log, voting_peers
 from raftlab.language import stored
 
@@ -45,14 +46,21 @@ def become_leader(step: Step) -> None:
         if peer != node.name:
             step.emit(ProgressChanged(*step.stamp, "become_leader", peer, 0, last + 1, last, "probe"))
     watch_quorum(step)
-    # To finish a membership change, the leader must commit an entry of its own term.
+    # To finish a membership change, or to start or end a lease, the leader must commit an entry of its own term.
     # Perhaps no client sends a command for a long time, so append an empty entry now.
     unfinished = node.config.outgoing and node.config.auto_leave
-    if parameters.noop_on_election or unfinished or step.rules.one_change_pending(step):
+    if parameters.noop_on_election or unfinished or step.rules.one_change_pending(step) or _lease_waits(node):
         step.rules.append_noop(step)
     step.rules.look_after_leases(step)
     step.rules.begin_lead(step)
     step.rules.advance_commit(step)
+
+
+def _lease_waits(node: Node) -> bool:
+    """Return whether an entry after the commit index creates or ends a lease."""
+    entries = node.log.between(node.commit_index + 1, node.log.last_index)
+    # The test for the word is only for speed: after a restart, these entries can be the whole log.
+    return any("lease" in entry.text and isinstance(parse(entry.text), Grant | Revoke) for entry in entries)
 
 
 def append_noop(step: Step) -> None:

@@ -206,11 +206,13 @@ def node_refusal(cluster: Cluster, name: str, node: str) -> str:
         leader = cluster.leader()
         if leader is not None and leader.name == node:
             return tr("is the leader already")
-        if node not in configuration(cluster).voters:
-            return tr("has no vote, so it can't lead")
+        config = configuration(cluster)
+        if node not in config.voters:
+            return tr("is only an old voter") if node in config.outgoing else tr("has no vote, so it can't lead")
     action = ACTIONS[name]
     assert action.command is not None
-    return refusal(cluster, action.command(node, action.field[1] if action.field else ""))
+    text = (action.field[1] or last_key(cluster)) if action.field else ""
+    return refusal(cluster, action.command(node, text))
 
 
 def leases(cluster: Cluster) -> list[str]:

@@ -11,13 +11,13 @@ from typing import TYPE_CHECKING
 
 from raftlab.core.chance import Chance
 from raftlab.sim.drawing import Drawing
-from raftlab.sim.subjects import Disks, FigureEight, Leases, Members, Reads, Snapshots
+from raftlab.sim.subjects import Disks, FigureEight, Leases, Leaving, Members, Reads, Snapshots
 
 if TYPE_CHECKING:
     from raftlab.sim.campaign import Campaign
 
 _SUBJECTS: tuple[type[Drawing], ...] = (
-    *[Drawing] * 10, Members, Members, Leases, Reads, Reads, Disks, Disks, FigureEight, FigureEight, Snapshots,
+    *[Drawing] * 10, Members, Members, Leases, Leaving, Reads, Disks, Disks, FigureEight, FigureEight, Snapshots,
 )  # fmt: skip
 """Each seed picks one of these classes."""
 

@@ -66,6 +66,7 @@ from raftlab.core.model import (
     LinkModel,
     Node,
 )
+from raftlab.core.operations import wrong_key
 from raftlab.core.scenario import MOST_NODES, is_alias
 from raftlab.core.settings import wrong_together
 from raftlab.core.times import format_us
@@ -136,6 +137,8 @@ def check(cluster: Cluster, command: AnyCommand, now_us: int = 0) -> None:
                 flight=command.flight,
             )
         )
+    if isinstance(command, Read) and (wrong := wrong_key(command.key)):
+        raise CommandError(wrong)
     if isinstance(command, SetParameters):
         wrong = wrong_together(cluster.parameters, command.values)
         if wrong:
@@ -262,6 +265,8 @@ def _why_no_transfer(leader: Node, target: str) -> str:
         return "" if leader.transfer_to else stored("{node} is already the leader", node=target)
     if target == leader.transfer_to:
         return stored("the transfer to {node} has already started", node=target)
+    if target in leader.config.outgoing and target not in leader.config.voters:
+        return stored("{node} is only an old voter of the joint configuration. Choose a new voter", node=target)
     if target not in leader.config.voters:
         return stored("the list of voters that the leader uses doesn't include {node}", node=target)
     return ""

@@ -20,6 +20,7 @@ from raftlab.core.commands import (
     SetLink,
     SetTimer,
     StallDisk,
+    TakeSnapshot,
     TransferLeadership,
 )
 from raftlab.core.model import LinkModel, Parameters, Workload
@@ -155,6 +156,44 @@ class Members(Sequences):
         one, both = self.spares
         grown = [[*self.nodes, one], [*self.nodes, one, both]]
         return [[first, one, both]] if self.dice.one_in(3) else grown
+
+
+class Leaving(Sequences):
+    """A campaign in which leaders give up their vote, and the others may miss the commit of this change.
+
+    With `config_on: apply`, the others then still need the old leader's vote, but its log can be newer than theirs.
+    """
+
+    def size(self) -> int:
+        return max(2, self.dice.between(0, 4))  # With two voters, each election needs the old leader's vote.
+
+    def is_about_members(self) -> bool:
+        return True
+
+    def draw_parameters(self) -> Parameters:
+        return replace(super().draw_parameters(), config_on="apply", catch_up_rounds=0)
+
+    def sequence(self, now_us: int) -> int:
+        dice = self.dice
+        first, *others = self.shuffled()
+        now_us = self.whole(now_us)
+        self.give(now_us, ChangeMembers(tuple(self.nodes), (), "joint"))
+        now_us = self.wait(now_us, 4, 8)
+        self.give(now_us, TransferLeadership(first))
+        now_us = self.wait(now_us, 8, 16)
+        joint = dice.one_in(4)
+        learners = () if dice.one_in(3) else (first,)
+        self.give(now_us, ChangeMembers(tuple(others), learners, "joint" if joint else "single"))
+        # Cut the links from the leader at about the time when the last entry of the change has arrived.
+        trip_us = self.link.latency_us + self.link.jitter_us // 2
+        now_us += self.parameters.batch_delay_us + dice.between(trip_us, (5 if joint else 2) * trip_us)
+        self.give(now_us, *[SetLink(first, name, cut=True) for name in others], Propose("last=1", first))
+        now_us = self.wait(now_us, 1, 3)
+        if not dice.one_in(3):
+            self.give(now_us, TakeSnapshot(first))
+        if dice.one_in(3):
+            self.give(now_us, Crash(first), Restart(first))
+        return self.wait(now_us, 0, 4)
 
 
 class Reads(Sequences):

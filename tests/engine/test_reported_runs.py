@@ -45,6 +45,25 @@ def test_a_removed_node_replaces_no_leader_with_the_papers_parameters() -> None:
     assert not played.all(e.BecameFollower, 2)
 
 
+def test_a_voter_that_became_a_learner_and_took_a_snapshot_blocks_no_election_for_ever() -> None:
+    played = run("learner-with-snapshot")
+
+    assert played.all(e.SnapshotTaken, node="n1")
+    assert played.leaders()[-1] == "n2"
+
+
+@pytest.mark.parametrize("revoked", [False, True])
+def test_a_lease_ends_though_no_client_writes_to_the_new_leader(revoked: bool, tmp_path: Path) -> None:
+    text = (FOLDER / "lease-after-election.yaml").read_text(encoding="utf-8")
+    # The first leader adds the entry that ends the lease at 820 ms.
+    (tmp_path / "run.yaml").write_text(text.replace("525ms", "835ms") if revoked else text, encoding="utf-8")
+
+    played = Run(open_scenario(str(tmp_path / "run.yaml")))
+
+    assert [read.value for read in played.all(e.ReadAnswered)] == [None]
+    assert max(it.at_us for it in played.all(e.CommitAdvanced)) < 2_000_000, "the lease ends before the read"
+
+
 def test_a_new_voter_of_etcd_counts_at_once_so_a_silent_second_node_stops_all_writes() -> None:
     played = run("etcd-member-add")
 
@@ -267,6 +286,8 @@ def test_an_installed_snapshot_names_its_voters() -> None:
         ("forwarded-old-term", "`read-mode` is now `read-index`."),
         ("forwarded-old-term", "this command needs a running leader, but leader n3 is paused."),
         ("transfer-ends-lease", "n1 has started a leadership transfer in this term, so it uses no read lease."),
+        ("transfer-to-old-voter", "n3 is only an old voter of the joint configuration"),
+        ("old-copy-of-request", "the session no longer has the answer"),
         ("single-before-write", "Send a command, wait until it is committed, and try again."),
     ],
 )

@@ -16,6 +16,7 @@ from raftlab.core.commands import (
     Partition,
     Pause,
     Propose,
+    Read,
     Remove,
     Restart,
     Resume,
@@ -31,7 +32,7 @@ from raftlab.core.model import Cluster
 from raftlab.core.scenario import Scenario
 from raftlab.documents.scenario import read_scenario
 from raftlab.sim import Simulation
-from raftlab.sim.commands import can, resolve
+from raftlab.sim.commands import can, refusal, resolve
 from tests.scenarios.run import Run
 
 
@@ -428,3 +429,11 @@ def test_a_role_that_no_node_has_is_not_called_an_unknown_node(command: str, rea
     played = play(f"nodes: 3\nuntil: 2ms\nscript: [{{at: 1ms, {command} }}]")
 
     assert [it.refused for it in played.events if isinstance(it, e.CommandGiven)] == [reason]
+
+
+@pytest.mark.parametrize("key", ["my key", "x*", "x; x=5", ""])
+def test_a_read_needs_a_key_that_a_command_can_write(key: str) -> None:
+    cluster = Simulation.begin(Scenario("read", nodes=("n1",)), lambda event: None).cluster
+
+    assert "is not a key" in refusal(cluster, Read(key))
+    assert not refusal(cluster, Read("/shop/a-1"))

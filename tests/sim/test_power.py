@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 
 from raftlab.core.messages import PreVote, RequestVote
-from raftlab.engine import Rules, Step, leadership
-from raftlab.sim.campaign import play
+from raftlab.engine import Rules, Step, election, leadership
+from raftlab.sim.campaign import NO_LEADER, play
 from raftlab.sim.chaos import campaign, subject
 from raftlab.sim.drawing import Drawing
-from raftlab.sim.subjects import Disks, FigureEight, Leases, Members, Reads, Snapshots
+from raftlab.sim.subjects import Disks, FigureEight, Leases, Leaving, Members, Reads, Snapshots
 
 
 @pytest.mark.parametrize(
@@ -54,8 +54,25 @@ def test_leases_catch_a_node_that_forgets_its_promise(seed: int) -> None:
     assert play(what).problems == ()
 
 
+def forget_the_vote_in_a_snapshot(step: Step) -> bool:
+    """Wrong, as it once was: a learner whose snapshot has its configuration never starts an election."""
+    node = step.node
+    forgot = node.snapshot is not None and node.name in node.snapshot.config.learners
+    return election.can_start_election(step) and not (forgot and node.name in node.config.learners)
+
+
+@pytest.mark.parametrize("seed", [50, 54, 232])
+def test_leaving_catches_a_learner_whose_log_blocks_every_election(seed: int) -> None:
+    rules = Rules(("forgets",), {"forgets": {"can_start_election": forget_the_vote_in_a_snapshot}})
+    what = campaign(seed)
+
+    assert subject(seed) is Leaving
+    assert any(text.startswith(NO_LEADER) for text in play(what, rules=rules).problems)
+    assert play(what).problems == ()
+
+
 def test_every_subject_is_drawn_and_half_of_all_are_general() -> None:
     drawn = [subject(seed) for seed in range(1000)]
 
-    assert set(drawn) == {Drawing, Members, Leases, Reads, Disks, FigureEight, Snapshots}
+    assert set(drawn) == {Drawing, Members, Leases, Leaving, Reads, Disks, FigureEight, Snapshots}
     assert 450 < drawn.count(Drawing) < 550

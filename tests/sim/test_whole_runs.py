@@ -26,7 +26,7 @@ from tests.runs import record
 
 FOLDER = Path(__file__).parents[1] / "data" / "runs"
 RUNS = sorted(FOLDER.glob("*.yaml"))
-CAMPAIGNS = (0, 2, 13, 36, 37, 40, 51, 69, 94, 195, 614, 816, 1124, 1219, 1478)
+CAMPAIGNS = (0, 2, 13, 36, 37, 40, 50, 51, 69, 94, 195, 614, 816, 1124, 1219, 1478)
 """Seeds of campaigns: together they draw each subject, and all faults."""
 
 

@@ -85,6 +85,7 @@ class ClientAnswered(Event, frozen=True, gc=False):
     - "transferring": The leader is transferring its leadership.
 
     For `del` and `lease revoke`, the answer is the number of deleted keys. `deleted` then has this number, too.
+    `forgotten` marks the answer to a late copy of an older request. A session keeps only its newest request's answer.
     """
 
     client: str
@@ -95,6 +96,7 @@ class ClientAnswered(Event, frozen=True, gc=False):
     answer: str | None = None
     missing: str | None = None
     deleted: int | None = None
+    forgotten: bool = False
 
     def evolve(self, cluster: Cluster) -> None:
         _settle(cluster, self.client, self.sequence, self.outcome in ("ok", "too large"))  # not for people

@@ -38,8 +38,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "adopt_term",
         "5.1",
         tr(
-            "When a node receives a message with a higher term, it adopts this term. Then the node is a "
-            "follower. But if the node ignores a vote request (rule `keep_to_leader`), it keeps its term."
+            "When a node receives a message with a higher term, it adopts this term. Then the node is a follower. But "
+            "if the node ignores a vote request or a PreVote (rule `keep_to_leader`), it keeps its term."
         ),
         "Election Safety",
         (
@@ -57,7 +57,7 @@ ELECTIONS: tuple[Rule, ...] = (
         "5.1",
         tr(
             "A node refuses entries and vote requests with an old term. Its answer contains its own, higher term. A "
-            "node ignores a forwarded command or read with an old term."
+            "node ignores an answer, a `TimeoutNow`, or a forwarded command or read with an old term."
         ),
         "Election Safety",
     ),
@@ -65,9 +65,9 @@ ELECTIONS: tuple[Rule, ...] = (
         "start_election",
         "5.2",
         tr(
-            "A node raises its term when it starts an election. It votes for itself and asks the other voters "
-            "for their votes. A removed voter can still start an election until it knows that its removal is "
-            "committed. After a restart, the node might no longer know that the removal is committed."
+            "A node raises its term when it starts an election. It votes for itself and asks the other voters for "
+            "their votes. A removed voter can still start an election until it knows that its removal is committed. "
+            "Its own vote doesn't count then. The rule `leave_cluster` names more exceptions."
         ),
         "Candidate Term",
         (
@@ -200,8 +200,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "become_leader",
         "5.2",
         tr(
-            "A candidate becomes the leader when it has the votes of a majority. The new leader immediately "
-            "sends a message to every other node."
+            "A candidate becomes the leader when it has the votes of a majority and its own vote is on disk. The new "
+            "leader immediately sends a message to every other node of its configuration."
         ),
         "Election Safety",
     ),
@@ -218,8 +218,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "ask_first",
         "dissertation 9.6",
         tr(
-            "With PreVote, a node first asks the other voters if they would vote for it. If a majority says "
-            "yes, the node starts an election."
+            "With PreVote, a node first asks the other voters if they would vote for it. If a majority says yes, the "
+            "node starts an election. In a leadership transfer, the next leader doesn't ask first."
         ),
         "Liveness",
         (
@@ -255,12 +255,11 @@ ELECTIONS: tuple[Rule, ...] = (
         "keep_to_leader",
         "dissertation 4.2.3",
         tr(
-            "A node does not vote for a candidate while the node still hears a leader. A leadership transfer "
-            "is an exception. This rule is on if you use `vote-heeds-leader`, CheckQuorum or `read-mode: "
-            "lease`. With `pre-vote-heeds-leader` alone, the rule applies only to PreVote requests. With "
-            "`read-mode: lease`, a restarted node gives no vote until the shortest election timeout has "
-            "passed. The node has forgotten its last answer to a leader, so this leader might still have a "
-            "valid lease."
+            "A node does not vote for a candidate while the node leads or still hears a leader. This rule is on if "
+            "you use `vote-heeds-leader`, CheckQuorum or `read-mode: lease`. With `pre-vote-heeds-leader` alone, the "
+            "rule applies only to PreVote requests. With `read-mode: lease`, a restarted node gives no vote until the "
+            "shortest election timeout has passed. The node has forgotten its last answer to a leader, so this leader "
+            "might still have a valid lease. A leadership transfer is an exception, also for a restarted node."
         ),
         "Liveness",
         (
@@ -302,9 +301,10 @@ ELECTIONS: tuple[Rule, ...] = (
         "transfer_leadership",
         "dissertation 3.10",
         tr(
-            "A leader accepts no new commands during a leadership transfer. It sends all missing entries to "
-            "the next leader. If a follower forwards a command during the transfer, the leader ignores this "
-            "command, and the client gets no answer."
+            "A leader accepts no new commands and no membership changes during a leadership transfer. It sends all "
+            "missing entries to the next leader. If a follower forwards a command during the transfer, the leader "
+            "ignores this command, and the client gets no answer. In a joint configuration, the next leader must be "
+            "one of the new voters."
         ),
         "Liveness",
     ),
@@ -313,8 +313,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "dissertation 3.10",
         tr(
             "A leader sends `TimeoutNow` to the next leader when that node has all entries. This message asks the "
-            "node to start an election. If the leader commits its own removal during the transfer, it sends the "
-            "message before it steps down."
+            "node to start an election. If the leader commits its own removal during the transfer, it steps down. "
+            "Just before that, it sends the message, even if entries are missing."
         ),
         "Liveness",
     ),
@@ -323,7 +323,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "dissertation 3.10",
         tr(
             "A voter starts an election immediately when it receives `TimeoutNow`. It does not send a PreVote first. "
-            "A node ignores `TimeoutNow` if it doesn't know yet that it is a voter."
+            "A node ignores `TimeoutNow` if it doesn't know yet that it is a voter. In a joint configuration, only "
+            "the new voters obey `TimeoutNow`."
         ),
         "Liveness",
     ),
@@ -331,10 +332,10 @@ ELECTIONS: tuple[Rule, ...] = (
         "give_up_transfer",
         "dissertation 3.10",
         tr(
-            "A leader gives up an unfinished transfer after an election timeout. Then it accepts new commands "
-            "again. If the node that should lead next is no longer a voter, the leader gives up at once. A "
-            "`TimeoutNow` message can arrive late. So after the start of a transfer, the leader uses no read "
-            "lease in this term."
+            "A leader gives up an unfinished transfer after an election timeout. Then it accepts new commands again. "
+            "If a membership change takes the vote from the next leader, the leader gives up at once. A transfer to "
+            "the leader itself also ends the transfer. A `TimeoutNow` message can arrive late. So after the start of "
+            "a transfer, the leader uses no read lease in this term."
         ),
         "Liveness",
     ),

@@ -193,8 +193,8 @@ LOGS: tuple[Rule, ...] = (
         tr(
             "A new leader starts its term with an empty entry if `noop-on-election` is on, as in etcd. Section 8 of "
             "the paper asks for this entry. A leader can't answer a read until it knows which entries are committed. "
-            "Without the setting, a leader adds the entry only when a read or an unfinished membership change needs "
-            "it. When this entry is committed, all entries before it are committed, too."
+            "Without the setting, a leader adds the entry only for a read, a lease or an unfinished membership "
+            "change. When this entry is committed, all entries before it are committed, too."
         ),
         "Liveness",
     ),

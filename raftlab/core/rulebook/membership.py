@@ -10,8 +10,9 @@ MEMBERS: tuple[Rule, ...] = (
         "see_config",
         "6",
         tr(
-            "A node uses a new configuration as soon as its log has an entry with this configuration. In etcd, "
-            "the node waits until it has applied this entry."
+            "A node uses a new configuration as soon as its log has an entry with this configuration. If this entry "
+            "is deleted, the node goes back to the previous configuration. With `config-on: apply`, as in etcd, the "
+            "node waits until it has applied the entry."
         ),
         "Election Safety",
         (
@@ -60,8 +61,8 @@ MEMBERS: tuple[Rule, ...] = (
         "one_change_pending",
         "dissertation 4.1",
         tr(
-            "A leader starts a membership change only after the previous change is committed. In etcd, the "
-            "previous change must also be applied."
+            "A leader starts a membership change only after the previous change is committed. In etcd, the previous "
+            "change must also be applied. A joint configuration must end before the next change starts."
         ),
         "Election Safety",
         (
@@ -117,11 +118,11 @@ MEMBERS: tuple[Rule, ...] = (
         tr(
             "If `catch-up-rounds` is above 0, a new voter starts as a learner and copies the log in rounds. Each "
             "round brings the entries that the leader had at the start of this round. When a round takes less than an "
-            "election timeout, the leader makes the node a voter. If the node is too slow or doesn't answer, the "
-            "leader gives up, and the node stays a learner. If another node becomes the leader during the rounds, you "
-            "must ask for the membership change again. In etcd, a plain `member add` adds a voter without these "
-            "rounds. A real etcd refuses to promote a learner that is far behind the leader. raftlab's preset `etcd` "
-            "promotes such a learner anyway."
+            "election timeout, the node is ready. When all new voters are ready and a change is allowed, the leader "
+            "makes them voters. If the node is too slow or doesn't answer, the leader gives up, and the node stays a "
+            "learner. If another node becomes the leader during the rounds, you must ask for the membership change "
+            "again. In etcd, a plain `member add` adds a voter without these rounds. A real etcd refuses to promote a "
+            "learner that is far behind the leader. raftlab's preset `etcd` promotes such a learner anyway."
         ),
         "Liveness",
     ),
@@ -129,8 +130,8 @@ MEMBERS: tuple[Rule, ...] = (
         "leave_joint",
         "6",
         tr(
-            "A leader can end a joint configuration only after this configuration is committed. To end it, "
-            "the leader adds an entry with only the new configuration."
+            "A leader can end a joint configuration only after this configuration is committed. To end it, the leader "
+            "adds an entry with only the new configuration. The leader doesn't do this during a leadership transfer."
         ),
         "Liveness",
     ),
@@ -138,12 +139,13 @@ MEMBERS: tuple[Rule, ...] = (
         "leave_cluster",
         "6",
         tr(
-            "A leader steps down after committing a configuration in which it is not a voter. This node then "
-            "starts no elections. With `config-on: apply`, raftlab makes one exception, which etcd doesn't "
-            "make. A removed node that has entries after its commit index might have to refuse a candidate "
-            "whose log is older. Then the removed node can start an election, because otherwise perhaps "
-            "nobody could win. In etcd's Raft library, a removed leader steps down only if the option "
-            "`StepDownOnRemoval` is on. The etcd program stops a removed node instead."
+            "A leader steps down after committing a configuration in which it is not a voter. The node starts no "
+            "elections while it uses this configuration and knows that it is committed. A restart can make the node "
+            "forget the commit. With `config-on: apply`, raftlab makes one exception, which etcd doesn't make. A "
+            "removed node or a learner might have to refuse a candidate whose log is older. If this node has entries "
+            "after its commit index, it can then start an election. Otherwise perhaps nobody could win. In etcd's "
+            "Raft library, a removed leader steps down only if the option `StepDownOnRemoval` is on. The etcd program "
+            "stops a removed node instead."
         ),
         "Liveness",
     ),

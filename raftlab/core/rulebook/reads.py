@@ -11,9 +11,9 @@ READING: tuple[Rule, ...] = (
         "dissertation 6.4",
         tr(
             "When a read arrives, the leader notes its commit index. Then a majority must confirm that this node "
-            "still leads. The leader applies its log up to the noted index, and answers. With a valid read lease, the "
-            "leader doesn't have to ask the others. With `read-mode: log`, the leader adds the read to its log "
-            "instead."
+            "still leads. The leader applies its log up to the noted index, and answers. If the leader steps down "
+            "before the majority confirms, it refuses the read. With a valid read lease, the leader doesn't have to "
+            "ask the others. With `read-mode: log`, the leader adds the read to its log instead."
         ),
         "Linearizable Read",
         (
@@ -30,8 +30,9 @@ READING: tuple[Rule, ...] = (
         "read_after_own_commit",
         "dissertation 6.4",
         tr(
-            "A new leader answers a linearizable read only after committing an entry of its own term. Before "
-            "this commit, its commit index might be too low."
+            "A new leader answers a linearizable read only after committing an entry of its own term. Before this "
+            "commit, its commit index might be too low. If the leader has no such entry for a waiting read, it adds "
+            "an empty entry."
         ),
         "Linearizable Read",
         (
@@ -63,7 +64,8 @@ READING: tuple[Rule, ...] = (
             "During a read lease, a leader answers a read without asking other nodes. The lease starts when the "
             "leader sends a message that a majority later answers. It does not start when the answers arrive. The "
             "lease lasts for the shortest election timeout, minus a safety margin. The margin is needed because "
-            "clocks run at different speeds."
+            "clocks run at different speeds. After the start of a leadership transfer, the leader uses no read lease "
+            "in this term."
         ),
         "Linearizable Read",
         (
@@ -84,8 +86,9 @@ READING: tuple[Rule, ...] = (
         "dissertation 6.4",
         tr(
             "A follower asks for the leader's commit index before it answers a linearizable read. It answers after "
-            "applying its log up to this index. A node that no longer leads ignores this question. With `read-mode: "
-            "log`, the follower treats the read like a command instead."
+            "applying its log up to this index. A node that no longer leads ignores this question. The follower "
+            "refuses the read if it knows no leader, or if its term changes before the index arrives. With "
+            "`read-mode: log`, the follower treats the read like a command instead."
         ),
         "Linearizable Read",
     ),
@@ -102,9 +105,9 @@ READING: tuple[Rule, ...] = (
         "notify_watches",
         "etcd",
         tr(
-            "A client can watch a key at a node. When the node applies a change to this key, it tells the "
-            "client. The client gets the changes in the order of the log. Unlike etcd, raftlab doesn't report "
-            "changes that arrive in a snapshot."
+            "A client can watch a key at a node. When the node applies a change to this key, it tells the client. The "
+            "client gets the changes in the order of the log. A crash of the node ends the watch. Unlike etcd, "
+            "raftlab doesn't report changes that arrive in a snapshot."
         ),
         "Order",
     ),
@@ -112,8 +115,10 @@ READING: tuple[Rule, ...] = (
         "expire_leases",
         "etcd",
         tr(
-            "Keys can belong to a lease, which has a timer. Only the leader runs this timer. When the timer "
-            "runs out, the leader adds an entry that deletes the lease and its keys."
+            "Keys can belong to a lease, which has a timer. Only the leader runs this timer. When the timer runs out, "
+            "the leader adds an entry that deletes the lease and its keys. During a leadership transfer, this entry "
+            "must wait. A new leader gives each lease its full time again. If an uncommitted entry creates or ends a "
+            "lease, the new leader adds an empty entry to commit it."
         ),
         "Liveness",
     ),

@@ -68,6 +68,8 @@ def _answered(event: e.ClientAnswered) -> str:
         answer = tr_as("answer", "done") if event.answer is None else code(event.answer)
         if event.missing:
             answer = tr("{key} does not exist", key=code(event.missing))
+        if event.forgotten:
+            answer = tr("this request was applied earlier, and the session no longer has the answer")
         if event.deleted is not None:
             answer = tr_count(
                 "the command has deleted {count} key", "the command has deleted {count} keys", event.deleted
