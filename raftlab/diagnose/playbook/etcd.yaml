@@ -271,7 +271,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdctl defrag --endpoints=ONE_NODE
         etcdctl alarm disarm
       reason: >-
-        `etcdctl endpoint status -w json` shows the revision. Run `defrag` for one node after the other, the leader last.
+        `etcdctl endpoint status -w json` shows the number for REVISION. Run `defrag` for one node after the other, the leader last.
         Risk: older revisions are deleted, and a node doesn't answer during its `defrag`.
     - text: Turn on `--auto-compaction-retention`, or raise `--quota-backend-bytes`.
       reason: Give all nodes the same limit. One full node turns on the alarm for the whole cluster.
@@ -469,7 +469,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   heartbeat-late: *load
   too-many-requests: *load
   slow-requests:
-    - {text: "{?reads_wait}Measure the network delay between the nodes.", command: ping ADDRESS}
+    - {text: "{?reads_wait}Measure the network delay between the nodes.", command: ping ADDRESS, reason: "Run this on one node, with another node's ADDRESS."}
     - text: "Compare the keys in these lines. If they are always the same, one client asks for too much."
     - *fsync
     - text: If the disks are fast, measure the bandwidth between the nodes.

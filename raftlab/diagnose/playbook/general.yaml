@@ -74,9 +74,9 @@ advice:
       reason: Look for a migration or a snapshot of the virtual machine, for swapping, and for the signal STOP.
   paused-voter: *paused
   returning-node: [{text: "Read {node}'s log file: why did it hear no leader?"}, {text: "Turn on PreVote, if your system has it."}]
-  one-way-network: [{text: "Test the connection from the leader to {node}.", command: &connect nc -vz ADDRESS PORT, reason: Run this on the leader. Also check its routes and its firewall.}]
+  one-way-network: [{text: "Test the connection from the leader to {node}.", command: &connect nc -vz ADDRESS PORT, reason: "Run this on the leader, with {node}'s ADDRESS and Raft PORT. Also check the leader's routes and firewall."}]
   cut-off:
-    - &network {text: "Test the connections between {node} and the other nodes, in both directions.", command: *connect}
+    - &network {text: "Test the connections between {node} and the other nodes, in both directions.", command: *connect, reason: "Run this on each node, with another node's ADDRESS and Raft PORT."}
     - text: "Look for changes of the firewall or the network at {time}."
   all-cut-off:
     - text: "Check what all nodes share: a switch, a firewall or a proxy. Look for changes at {time}."
@@ -97,7 +97,7 @@ advice:
   connections-hang:
     - text: Test if large packets pass between these nodes.
       command: ping -M do -s 1472 ADDRESS
-      reason: This tests an MTU of 1500 bytes. With a wrong MTU, heartbeats arrive but large entries don't.
+      reason: Use the other node's ADDRESS. This tests an MTU of 1500 bytes. With a wrong MTU, heartbeats arrive but large entries don't.
     - *proxy
   log-behind:
     - text: "If there is no leader, check that {unreached} <unreached:runs|run>. Start each node that is down."

@@ -35,7 +35,7 @@ advice:
   never-joined:
     - text: "Let {node} join the cluster."
       command: consul join ADDRESS
-      reason: "Nomad has `server join`, and Vault has `operator raft join`. Risk: with `bootstrap_expect`, a node that should join can start a second cluster."
+      reason: "Use the ADDRESS of a node in the cluster. Nomad has `server join`, and Vault has `operator raft join`. Risk: with `bootstrap_expect`, a node that should join can start a second cluster."
   snapshot-fails:
     - text: Read the log file of the node that should get the snapshot.
       reason: If the leader logs `no such file`, its snapshot is gone. Then let another node lead.
