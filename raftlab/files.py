@@ -33,6 +33,25 @@ _MANY_UNPACKED: Final = 72 << 20
 _MOST_TIMES: Final = 200
 
 _FULL: Final = (errno.ENOSPC, errno.EDQUOT)
+_NOTES: Final = re.compile(r"\.notes\.yaml(\.(edited|damaged)-\d+)?$")
+_TEMPORARY_MARK: Final = ".raftlab-temporary"
+
+
+def problem_text(error: RaftlabError | OSError) -> str:
+    """Return the message for a user's mistake, or for a file that raftlab can't use."""
+    if isinstance(error, RaftlabError):
+        return str(error)
+    reason = error.strerror or str(error) or type(error).__name__
+    if isinstance(error, FileExistsError) and os.path.isfile(error.filename or ""):
+        reason = tr("raftlab needs a folder here, but this is a file. Choose another name")
+    elif error.errno in _FULL:
+        reason = tr("the disk is full: free some space, or write to another disk")
+    return f"{error.filename}: {reason}" if error.filename else reason
+
+
+def is_notes(path: Path | str) -> bool:
+    """Return whether this is the name of the debugger's notes, or of a backup of them."""
+    return bool(_NOTES.search(str(path)))
 
 
 # -- reading -----------------------------------------------------------------------------------------------------
@@ -231,6 +250,24 @@ def _is_running(process: int) -> bool:
     return True
 
 
+@contextmanager
+def temporary_folder(purpose: str) -> Iterator[Path]:
+    """Yield a folder that is deleted at the end. First delete the folders that killed raftlab processes have left."""
+    import shutil
+    import tempfile
+
+    # A process locks its folder before it marks the folder. The lock ends with the process, even after `kill -9`.
+    for old in Path(tempfile.gettempdir()).glob("raftlab-*"):
+        if os.path.isfile(old / _TEMPORARY_MARK):
+            with locked(old, tries=1) as is_abandoned:
+                if is_abandoned:
+                    shutil.rmtree(old, ignore_errors=True)
+    with tempfile.TemporaryDirectory(prefix=f"raftlab-{purpose}-") as name, locked(Path(name)) as is_locked:
+        if is_locked:
+            Path(name, _TEMPORARY_MARK).touch()
+        yield Path(name)
+
+
 # -- files that several raftlab processes change ---------------------------------------------------------------------
 
 
@@ -279,8 +316,8 @@ def free_name(path: Path, ending: str) -> Path:
 
 
 @contextmanager
-def locked(directory: Path) -> Iterator[None]:
-    """Lock a folder, so that other raftlab processes wait.
+def locked(directory: Path, tries: int = 100) -> Iterator[bool]:
+    """Lock a folder, so that other raftlab processes wait. Yield whether this process has the lock.
 
     If the system has no locks, or the folder is still locked after two seconds, continue without a lock.
     """
@@ -289,17 +326,19 @@ def locked(directory: Path) -> Iterator[None]:
 
         descriptor = os.open(directory, os.O_RDONLY)
     except (ImportError, OSError):
-        yield
+        yield False
         return
+    is_locked = False
     try:
-        for _ in range(100):  # Limit the wait, because a process that was stopped with Ctrl+Z keeps its lock.
+        for _ in range(tries):  # Limit the wait, because a process that was stopped with Ctrl+Z keeps its lock.
             try:
                 fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+                is_locked = True
                 break
             except BlockingIOError:
                 sleep(0.02)
             except OSError:
                 break
-        yield
+        yield is_locked
     finally:
         os.close(descriptor)

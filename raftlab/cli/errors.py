@@ -8,7 +8,6 @@ raftlab still prints its traceback.
 from __future__ import annotations
 
 import codecs
-import errno
 import os
 import re
 import signal
@@ -60,13 +59,10 @@ def in_one_message() -> Iterator[None]:
         )
         raise SystemExit(MISTAKE) from None
     except OSError as error:
+        from raftlab.files import problem_text
+
         _forget_output()
-        reason = error.strerror or str(error) or type(error).__name__
-        if isinstance(error, FileExistsError) and os.path.isfile(error.filename or ""):
-            reason = tr("raftlab needs a folder here, but this is a file. Choose another name")
-        elif error.errno in (errno.ENOSPC, errno.EDQUOT):
-            reason = tr("the disk is full: free some space, or write to another disk")
-        _say(f"{error.filename}: {reason}" if error.filename else reason)
+        _say(problem_text(error))
         raise SystemExit(MISTAKE) from None
 
 

@@ -23,7 +23,7 @@ from raftlab.exports.svg import space_time_svg
 from raftlab.files import EXPORTED_PAGE, refuse_input, refuse_other_kind, whole_file
 from raftlab.language import shown, tr
 from raftlab.session import Opened, open_scenario, open_traces
-from raftlab.session.opening import scenario_names
+from raftlab.session.opening import has_events, scenario_names
 from raftlab.view.modified import modified_label, variants_of
 
 FORMS: Final = {
@@ -99,7 +99,7 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
 def _open(names: tuple[str, ...], kind: str | None) -> tuple[Opened, Scenario | None]:
     """Open a trace, or run a scenario. The second result is the scenario, or None for a trace.
 
-    If a file has the same name as a built-in scenario, use the file.
+    If a trace or log files have the same name as a built-in scenario, use them.
 
     Raises:
         RaftlabError: The file doesn't exist, or raftlab can't read it.
@@ -107,7 +107,7 @@ def _open(names: tuple[str, ...], kind: str | None) -> tuple[Opened, Scenario | 
     from raftlab.session.parts import recorded
 
     path = Path(names[0])
-    is_scenario = path.suffix in (".yaml", ".yml") or (names[0] in scenario_names() and not path.exists())
+    is_scenario = path.suffix in (".yaml", ".yml") or (names[0] in scenario_names() and not has_events(names[0]))
     if len(names) > 1 or not is_scenario:
         return open_traces(names, kind), None
     scenario = open_scenario(names[0])

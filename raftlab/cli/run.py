@@ -72,13 +72,14 @@ def command(
     from raftlab.core.events import CommandGiven, Event
     from raftlab.core.invariants import Checker
     from raftlab.documents.settings import apply_settings
-    from raftlab.session import open_scenario
     from raftlab.session.lane import header_of
+    from raftlab.session.opening import open_scenario, scenario_names
     from raftlab.sim import Simulation
     from raftlab.trace.writer import TraceWriter
 
-    refuse_input(trace, (scenarios[0], data_path("lessons", "scenarios", f"{scenarios[0]}.yaml")))
-    what = apply_settings(open_scenario(scenarios[0]), settings)
+    name = scenarios[0]
+    refuse_input(trace, [data_path("lessons", "scenarios", f"{name}.yaml") if name in scenario_names() else name])
+    what = apply_settings(open_scenario(name), settings)
     if seed is not None:
         what = replace(what, seed=seed)
     what = replace(what, off=tuple(dict.fromkeys((*what.off, *off))))

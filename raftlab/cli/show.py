@@ -120,17 +120,18 @@ def find_parts(what: str | None, kind: str | None, first: str | None, last: str 
         click.UsageError: `first` or `last` is given, but `what` is not a scenario, a trace or logs.
     """
     from raftlab.session import parts
-    from raftlab.session.opening import scenario_names
+    from raftlab.session.opening import has_events, scenario_names
     from raftlab.tutor.library import STRUCTURE, lesson_names, own_course
 
     if what is None:
         _refuse_range(first, last)
         return [parts.scenario_part(name) for name in parts.FAMOUS]
     path = Path(what)
-    if (path / STRUCTURE).is_file() or (own_course() and what in lesson_names()):
+    names = ["lecture", *scenario_names(), *lesson_names()]
+    if os.path.isfile(path / STRUCTURE) or (own_course() and what in lesson_names()):
         _refuse_range(first, last)
         return parts.lesson_parts(what)
-    if path.exists():
+    if has_events(what) if what in names else path.exists():
         if path.suffix not in (".yaml", ".yml"):
             return [parts.trace_part([what], kind, first, last)]
         if not any(line.startswith("scenes:") for line in read_text_file(path, ScenarioError).splitlines()):
@@ -145,9 +146,12 @@ def find_parts(what: str | None, kind: str | None, first: str | None, last: str 
     if what == "lecture":
         _refuse_range(first, last)
         return parts.lecture_parts(data_path("lessons", "lecture", "lecture.yaml"), short=short)
-    names = ", ".join(["lecture", *scenario_names(), *lesson_names()])
     raise RaftlabError(
-        tr("there is no file, scenario or lesson {what!r}. You can choose from {names}", what=what, names=names)
+        tr(
+            "there is no file, scenario or lesson {what!r}. You can choose from {names}",
+            what=what,
+            names=", ".join(names),
+        )
     )
 
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import gzip
 import io
+import os
 import re
 import zlib
 from contextlib import suppress
@@ -17,7 +18,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, NamedTuple, cast
 
 from raftlab.core.errors import TraceError
-from raftlab.files import check_unpacked
+from raftlab.files import check_unpacked, is_notes
 from raftlab.importers.imported import A_COPY
 from raftlab.language import shown, stored, tr
 
@@ -38,6 +39,8 @@ LINE_BYTES: Final = 1 << 20
 
 _PIECE: Final = 1 << 12
 """We unpack only this many bytes of a zstd file at once. In a malicious file, 4 kB can unpack to 128 MB."""
+
+_ZEROS: Final = bytes(4096)
 
 _EVERY: Final = 8192
 """The progress function is called after about this many lines."""
@@ -225,7 +228,8 @@ def _beginning(file: BinaryIO) -> bytes:
     try:
         while len(head) < HEAD_BYTES and (piece := file.read1(HEAD_BYTES - len(head))):  # type: ignore[attr-defined]
             # After logrotate's `copytruncate`, a log file can begin with megabytes of zeros.
-            head = re.sub(rb"\A(\0{4096})\0+", rb"\1", head + piece)
+            if head != _ZEROS or piece != bytes(len(piece)):  # This test is much faster than the pattern.
+                head = re.sub(rb"\A(\0{4096})\0+", rb"\1", head + piece)
     except _DAMAGES:
         if b"\n" not in head:
             raise
@@ -238,7 +242,6 @@ _NO_LOG: Final = {
     ".tmp": stored("a temporary file of etcd"),
     ".broken": stored("a file that etcd has marked as broken"),
     ".snap": stored("a snapshot file: its index and term are also in the WAL"),
-    ".notes.yaml": stored("raftlab's own notes on a trace"),
 }
 
 
@@ -267,7 +270,7 @@ def gather_sources(paths: Sequence[Path | str], copies: Copies | None = None) ->
             places.setdefault(path.parent, (len(sources), found))
             segments.setdefault(path.parent, []).append(path)
         elif found:
-            reason = _reason_not_to(path)
+            reason = reason_to_skip(path)
             if reason:
                 unread.append(Unread(str(path), reason))
             else:
@@ -300,22 +303,29 @@ def _files(paths: Sequence[Path | str], copies: Copies) -> Iterator[tuple[Path, 
     for name in paths:
         path = Path(name)
         copied = {it for it in copies if path in it.parents}
-        if not path.is_dir() and not copied:
+        if not os.path.isdir(path) and not copied:
             yield path, False
             continue
-        for found in sorted({*path.rglob("*"), *copied}):
-            if (found in copied or found.is_file()) and not _hidden(found.relative_to(path)):
-                yield found, True
+        for found in sorted({*files_in(path), *copied}):
+            yield found, True
         if not copied and not any(path.iterdir()):
             raise TraceError(tr("this folder is empty. Name log files, or a folder with log files"), file=str(name))
 
 
-def _hidden(path: Path) -> bool:
-    """Return whether the file or one of its folders is hidden, such as .git."""
-    return any(part.startswith(".") for part in path.parts)
+def files_in(folder: Path) -> Iterator[Path]:
+    """Yield the files in a folder and its subfolders. Leave out hidden files and folders, such as .git.
+
+    A file that raftlab can't look at is yielded too, so that the user learns why it is skipped.
+    """
+    for parent, folders, names in os.walk(folder):
+        folders[:] = [it for it in folders if not it.startswith(".")]
+        for path in (Path(parent, it) for it in names if not it.startswith(".")):
+            if os.path.isfile(path) or not os.path.lexists(path):
+                yield path
 
 
-def _reason_not_to(path: Path) -> str:
+def reason_to_skip(path: Path) -> str:
+    """Return why raftlab doesn't read this file of a folder, or ""."""
     try:
         if not path.stat().st_size:
             return stored("empty")
@@ -323,6 +333,8 @@ def _reason_not_to(path: Path) -> str:
             pass
     except OSError as error:
         return stored("can't be read: {error}", error=error.strerror or error)
+    if is_notes(path):
+        return stored("raftlab's own notes on a trace")
     if path.name == "db":
         return _NO_LOG[".db"]
     return next((reason for ending, reason in _NO_LOG.items() if path.name.endswith(ending)), "")

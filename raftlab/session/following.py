@@ -7,12 +7,14 @@ The module `kept_logs` keeps the lines that log rotation takes away.
 
 from __future__ import annotations
 
+import os
 from pathlib import Path
 from time import monotonic
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import TraceError
 from raftlab.core.origin import OWN_RAFT
+from raftlab.files import is_notes
 from raftlab.language import tr
 from raftlab.session.opening import open_traces
 
@@ -49,9 +51,9 @@ class Following:
         self.ours = not opened.files
         header = opened.timeline.header
         # Only the logs of real systems are rotated. If another file starts again, it has a new run.
-        rotates = header.unit == "clock" and header.source != OWN_RAFT
-        self._kept = KeptLogs(Path(it.file) for it in opened.files if rotates and it.kind != "unknown")
-        self._kept.catch_up()
+        self._rotates = not self.ours and header.unit == "clock" and header.source != OWN_RAFT
+        self._kept = KeptLogs((Path(it.file) for it in opened.files if self._rotates and it.kind != "unknown"), kind)
+        self._catch_up()
         self._sizes = self._look_at_sizes()
         self._rest_until = 0.0
 
@@ -63,7 +65,7 @@ class Following:
         """
         if self.ours:
             return self.opened if self.opened.timeline.refresh() else None
-        self._kept.catch_up()
+        self._catch_up()
         if monotonic() < self._rest_until:
             return None
         sizes = self._look_at_sizes()
@@ -80,18 +82,27 @@ class Following:
 
     def read(self) -> Opened:
         """Read all events now, without a rest. This raises the same errors as `look`."""
-        self._kept.catch_up()
-        return open_traces(self.paths, self.kind, copies=self._kept.copies(self._files()))
+        self._catch_up()
+        copies = self._kept.copies()
+        try:
+            found = open_traces(self.paths, self.kind, copies=copies)
+        except TraceError:
+            self._kept.doubt_others(Path(it.file) for it in self.opened.files)  # A new file can be of another cluster.
+            raise
+        self._kept.doubt_others(copies)
+        return found
 
     def close(self) -> None:
         """Delete the copies of the log files now. Otherwise they are deleted when Python ends normally."""
         self._kept.close()
 
+    def _catch_up(self) -> None:
+        if self._rotates:
+            self._kept.catch_up(self._files())
+
     def _look_at_sizes(self) -> Sizes:
         found: Sizes = {}
-        files = list(self._files())
-        copies = self._kept.copies(files)
-        for path in filter(None, {**{it: it for it in files}, **copies}.values()):
+        for path in filter(None, (*self._files(), *self._kept.copies().values())):
             try:
                 status = path.stat()
             except OSError:
@@ -100,12 +111,10 @@ class Following:
         return found
 
     def _files(self) -> Iterator[Path]:
-        for name in self.paths:
-            path = Path(name)
-            if path.is_dir():
-                yield from (each for each in path.rglob("*") if not each.name.endswith(".notes.yaml"))
-            else:
-                yield path
+        from raftlab.importers.source import files_in
+
+        for path in map(Path, self.paths):
+            yield from (it for it in (files_in(path) if os.path.isdir(path) else [path]) if not is_notes(it))
 
 
 def same_place(position: int, old: Timeline, new: Timeline) -> int:

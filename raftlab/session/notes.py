@@ -329,7 +329,7 @@ def _place_of(note: Note, timeline: Timeline) -> int:
 
 def beside_of(trace: Path) -> Path:
     """Return the path of the notes beside a trace."""
-    whole = trace if trace.name not in ("", "..") else trace.resolve()
+    whole = trace if trace.name not in ("", "..") else Path(os.path.realpath(trace))
     return whole.with_name(whole.name + ENDING)
 
 
@@ -339,7 +339,7 @@ def apart_of(trace: Path) -> Path:
 
     chosen = os.environ.get("RAFTLAB_STATE_DIR")
     directory = Path(chosen) if chosen else Path(user_data_dir("raftlab", appauthor=False))
-    whole = trace.resolve()
+    whole = Path(os.path.realpath(trace))
     digest = hashlib.sha256(os.fsencode(whole)).hexdigest()[:10]
     name = os.fsencode(whole.name)[:230].decode(errors="ignore")  # A file's name can have at most 255 bytes.
     return directory / "notes" / f"{name}-{digest}{ENDING}"

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from contextlib import contextmanager
+import os
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
@@ -10,9 +11,8 @@ from msgspec import Struct
 
 from raftlab.content import data_path
 from raftlab.core.errors import ScenarioError, TraceError
-from raftlab.files import check_readable, read_text_file
+from raftlab.files import check_readable, is_notes, problem_text, read_text_file, temporary_folder
 from raftlab.language import tr
-from raftlab.session.notes import ENDING
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.writer import is_ours
@@ -71,9 +71,25 @@ def open_traces(
         copies: the files to read instead of some log files.
 
     Raises:
-        TraceError: a file isn't there, or can't be understood.
+        TraceError: a file isn't there, can't be read, or can't be understood.
     """
-    paths = [path for path in paths if not path.endswith(ENDING)] or paths  # `logs/*` also matches the notes file.
+    paths = [path for path in paths if not is_notes(path)] or paths  # `logs/*` also matches the notes.
+    try:
+        return _open(paths, kind, progress, whole, skip, copies)
+    except OSError as error:
+        if error.filename is None:
+            raise  # This error is not about one of the files. For example, the pipe of the progress bar is closed.
+        raise TraceError(problem_text(error)) from None
+
+
+def _open(
+    paths: Sequence[str],
+    kind: str | None,
+    progress: Callable[[float], bool | None] | None,
+    whole: bool,
+    skip: float,
+    copies: Copies | None,
+) -> Opened:
     for path in paths:
         check_readable(path, TraceError)
         refuse_scenario(path)
@@ -126,7 +142,7 @@ def _standard_input() -> Iterator[str]:
     import sys
     import tempfile
 
-    with tempfile.TemporaryDirectory() as folder:
+    with temporary_folder("input") as folder:
         copy = Path(folder, "stdin")
         try:
             with copy.open("wb") as file:
@@ -156,7 +172,7 @@ def _standard_input() -> Iterator[str]:
 
 def refuse_scenario(name: str) -> None:
     """Raise a TraceError if `name` is a built-in scenario, and not a file."""
-    if name in scenario_names() and not Path(name).exists():
+    if name in scenario_names() and not os.path.exists(name):
         raise TraceError(
             tr(
                 "{name} is a scenario, not a trace. Record it with `raftlab run {name} -o {name}.trace`. Then "
@@ -164,6 +180,21 @@ def refuse_scenario(name: str) -> None:
                 name=name,
             )
         )
+
+
+def has_events(name: str) -> bool:
+    """Return whether `name` is a trace, a log file or a folder with log files.
+
+    Only such a file comes before a built-in scenario or lesson with the same name.
+    """
+    if not os.path.isfile(name) and not os.path.isdir(name):
+        return False
+    from raftlab.importers.registry import detect
+    from raftlab.importers.source import gather_sources
+
+    with suppress(TraceError, OSError):
+        return is_ours(name) or any(detect(it.head) for it in gather_sources([name])[0])
+    return False
 
 
 def scenario_names() -> list[str]:
@@ -188,7 +219,7 @@ def shipped_scenarios() -> list[Scenario]:
 
 
 def open_scenario(name: str) -> Scenario:
-    """Load a scenario by its name, or from a file.
+    """Load a scenario by its name, or from a file. A built-in name never means a file: for that, write ./NAME.
 
     Raises:
         ScenarioError: there is no such scenario, or its file has mistakes.
@@ -198,18 +229,18 @@ def open_scenario(name: str) -> Scenario:
     from raftlab.documents import read_scenario
 
     path = Path(name)
-    if not path.suffix and not path.exists():
+    names = scenario_names()
+    if name in names:
         path = data_path("lessons", "scenarios", f"{name}.yaml")
-        if not path.exists():
-            names = scenario_names()
-            close = get_close_matches(name, names, 1)
-            hint = (
-                tr("Did you mean {close!r}?", close=close[0])
-                if close
-                else tr("The scenarios are {names}", names=", ".join(names))
-            )
-            raise ScenarioError(tr("there is no scenario or file {name!r}. {hint}", name=name, hint=hint))
         return read_scenario(path.read_text("utf-8"), name, path.name)
+    if not path.suffix and not path.exists():
+        close = get_close_matches(name, names, 1)
+        hint = (
+            tr("Did you mean {close!r}?", close=close[0])
+            if close
+            else tr("The scenarios are {names}", names=", ".join(names))
+        )
+        raise ScenarioError(tr("there is no scenario or file {name!r}. {hint}", name=name, hint=hint))
     try:
         text = read_text_file(path, ScenarioError)
     except FileNotFoundError:

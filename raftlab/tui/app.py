@@ -16,9 +16,11 @@ from textual.filter import LineFilter
 from textual.screen import ModalScreen
 from textual.theme import Theme as TextualTheme
 from textual.widgets import Input, Static
+from textual.worker import WorkerFailed
 
-from raftlab.core.errors import RaftlabError, ScenarioError, TraceError
+from raftlab.core.errors import RaftlabError
 from raftlab.core.screen_text import screen_text
+from raftlab.files import problem_text
 from raftlab.language import tr, tr_as
 from raftlab.tui.chooser import Chooser, Option
 from raftlab.tui.help import KeyHelp
@@ -142,19 +144,25 @@ class RaftlabApp(App[None]):
     def _handle_exception(self, error: Exception) -> None:
         """Exit after an exception.
 
-        Store a TraceError or a ScenarioError in `failure`, and print no traceback for it.
+        Store a user's mistake or a problem with a file in `failure`, and print no traceback for it.
         """
-        if isinstance(error, TraceError | ScenarioError):
-            self.failure = self.failure or error
+        cause = error.error if isinstance(error, WorkerFailed) else error
+        if isinstance(cause, RaftlabError | OSError):
+            self.failure = self.failure or (
+                cause if isinstance(cause, RaftlabError) else RaftlabError(problem_text(cause))
+            )
             self.exit()
         else:
             super()._handle_exception(error)
 
     async def run_action(self, *arguments: Any, **more: Any) -> bool:
-        """Run the action of a key. The debugger stays open, even if its trace file has changed on disk."""
+        """Run the action of a key. If a file can't be used, show a message and stay open."""
         is_done = True
-        with getattr(self.screen, "staying", nullcontext)():
-            is_done = await super().run_action(*arguments, **more)
+        try:
+            with getattr(self.screen, "staying", nullcontext)():
+                is_done = await super().run_action(*arguments, **more)
+        except OSError as error:
+            self.notify(problem_text(error), severity="error", timeout=10)
         return is_done
 
     async def on_event(self, event: events.Event) -> None:

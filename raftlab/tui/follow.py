@@ -42,7 +42,7 @@ class Follow:
 
     def _read(self) -> Opened | None:
         try:
-            return self._following.look()
+            found = self._following.look()
         except TraceError as error:
             self.words = (
                 tr("no longer following: {error}", error=error)
@@ -50,6 +50,9 @@ class Follow:
                 else tr("following; {error}", error=error)
             )
             return None
+        if found is not None:
+            self.words = tr_as("files", "following")  # An earlier problem is over.
+        return found
 
     def _read_beside(self) -> None:
         self._screen.app.call_from_thread(self._take, self._read())

@@ -242,10 +242,10 @@ class HomeScreen(Screen[None]):
             return
         options = [
             Option("", tr("other files …")),
-            *(Option("\n".join(paths), recent_words(paths)) for paths in recent),
+            *(Option(f"{place}", recent_words(paths)) for place, paths in enumerate(recent)),
         ]
         Chooser(tr("Which files do you want to debug?"), options, 1).ask(
-            self, lambda joined: self._debug(joined.split("\n")) if joined else self._ask_for_path()
+            self, lambda place: self._debug(list(recent[int(place)])) if place else self._ask_for_path()
         )
 
     def _ask_for_path(self) -> None:
@@ -266,7 +266,7 @@ class HomeScreen(Screen[None]):
 
 
 def _paths_of(text: str) -> list[str]:
-    """Return the paths that the user typed, with `*` and `~` expanded.
+    """Return the paths that the user typed, with `*` and `~` expanded. A name that exists is no pattern.
 
     Raises:
         RaftlabError: a path matches no file, or a quote is not closed.
@@ -280,8 +280,9 @@ def _paths_of(text: str) -> list[str]:
         raise RaftlabError(tr("{text!r} can't be read: {error}", text=text, error=error)) from None
     found: list[str] = []
     for word in words:
-        paths = sorted(glob.glob(os.path.expanduser(word)))
+        path = os.path.expanduser(word)
+        paths = [it for it in (word, path) if os.path.lexists(it)][:1] or sorted(glob.glob(path))
         if not paths:
             raise RaftlabError(tr("there is no file {word!r}", word=word))
-        found.extend(paths)
+        found.extend("./-" if it == "-" else it for it in paths)  # Standard input has the keys.
     return found

@@ -5,13 +5,13 @@ They are in a small JSON file in the state directory. A missing or broken file c
 
 from __future__ import annotations
 
+import os
 from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
 import msgspec
 from msgspec import Struct
-from msgspec.structs import replace
 
 from raftlab.files import JSON_ERRORS, change_file, read_saved_file
 
@@ -46,15 +46,17 @@ def _decoded(document: bytes) -> Remembered:
         found = msgspec.json.decode(document, type=Remembered)
     except JSON_ERRORS:
         return Remembered()
-    return found if found.theme in THEMES else replace(found, theme="dark")
+    recent = tuple(
+        paths for paths in found.recent if paths and all(os.path.isabs(it) and "\0" not in it for it in paths)
+    )
+    return Remembered(found.theme if found.theme in THEMES else "dark", recent)
 
 
 def remember(*, theme: str | None = None, opened: tuple[str, ...] = ()) -> None:
     """Save a theme, or the opened paths."""
-    paths = tuple(str(Path(path).resolve()) for path in opened)
 
     def change(document: bytes | None) -> bytes:
-        found = _decoded(document or b"")
+        found, paths = _decoded(document or b""), tuple(map(os.path.realpath, opened))
         recent = (paths, *(it for it in found.recent if it != paths))[:_MOST] if paths else found.recent
         return msgspec.json.encode(Remembered(theme or found.theme, recent))
 

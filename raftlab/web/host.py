@@ -10,6 +10,7 @@ from typing import Any, Final
 import msgspec
 
 from raftlab.core.errors import RaftlabError
+from raftlab.files import problem_text
 from raftlab.language import tr
 from raftlab.web.elements import Element
 from raftlab.web.page import Address, Browser, Page, Problem
@@ -43,8 +44,8 @@ class Host:
         message = msgspec.json.decode(text)
         try:
             self._do(message)
-        except RaftlabError as error:
-            self._error = str(error)
+        except (RaftlabError, OSError) as error:
+            self._error = problem_text(error)
         only_pictures = "tick" in message and self._words_age_ms < WORDS_MS and self.page.is_moving()
         return self._answer(with_words=not only_pictures)
 
@@ -73,8 +74,8 @@ class Host:
             return Problem(tr("raftlab has no page with this address."))
         try:
             page: Page = import_module(f"raftlab.web.pages.{PAGES[address.page]}").open_page(self.browser, address)
-        except RaftlabError as error:
-            return Problem(str(error))
+        except (RaftlabError, OSError) as error:
+            return Problem(problem_text(error))
         return page
 
     def _go(self, address: str, paths: Sequence[str]) -> None:

@@ -15,8 +15,8 @@ from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError, SeveralClustersError, TraceError, UnknownFormatError
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose import diagnose_clusters
+from raftlab.files import is_notes
 from raftlab.language import tr, tr_as, tr_count
-from raftlab.session.notes import ENDING
 from raftlab.session.opening import Opened, open_scenario, open_traces, scenario_names
 from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
 from raftlab.web.finding import Findings, command, headline
@@ -141,7 +141,7 @@ class Debug(Page):
         self.take_files(paths if is_new_set else [*self._names, *paths])
 
     def _read(self, skip: float = 0) -> None:
-        kind = next((it for it in self._names if it.endswith((".yaml", ".yml")) and not it.endswith(ENDING)), None)
+        kind = next((it for it in self._names if it.endswith((".yaml", ".yml")) and not is_notes(it)), None)
         logs = [it for it in self._names if it != kind]
         self._files_read, self._shown_s = 0, monotonic()
         try:
