@@ -1,4 +1,4 @@
-"""Join parts of sentences with the punctuation of the reader's language."""
+"""Join whole sentences, or the equal items of a list, with the punctuation of the reader's language."""
 
 from __future__ import annotations
 
@@ -8,16 +8,10 @@ from typing import Any, Final
 from raftlab.core.log import UNKNOWN
 from raftlab.language import tr_as
 
-_COLON: Final = tr_as("clauses", ": ")
 _FULL_STOP: Final = tr_as("clauses", ". ")
 _COMMA: Final = tr_as("clauses", ", ")
 _SEMICOLON: Final = tr_as("clauses", "; ")
 _CHINESE_GAP: Final = re.compile("(`.*?`)|(?<=[一-鿿]) (?=[一-鿿])|(?<=）) ")
-
-
-def with_detail(fact: str, detail: str) -> str:
-    """Return "fact: detail", or only the fact if the detail is empty."""
-    return f"{fact}{_COLON}{detail}" if detail else fact
 
 
 def followed_by(first: str, second: str) -> str:

@@ -12,7 +12,6 @@ from raftlab.language import tr, tr_as, tr_count
 from raftlab.view.clauses import (
     close_gaps,
     with_and,
-    with_detail,
     with_semicolons,
 )
 from raftlab.view.message_words import code
@@ -90,14 +89,25 @@ def clock_text(rate_ppm: int) -> str:
     )
 
 
+_DISKS = (
+    tr("{node}'s disk now needs {write} to write an entry and {fsync} to {most} for an fsync"),
+    tr("{node}'s disk now needs {write} to write an entry and {fsync} for an fsync"),
+    tr("{node}'s disk now needs no time"),
+)
+_DISK_COMMANDS = (
+    tr(
+        "change the speed of a disk: "
+        "{node}'s disk now needs {write} to write an entry and {fsync} to {most} for an fsync"
+    ),
+    tr("change the speed of a disk: {node}'s disk now needs {write} to write an entry and {fsync} for an fsync"),
+    tr("change the speed of a disk: {node}'s disk now needs no time"),
+)
+
+
 def disk_text(node: str, model: DiskModel | c.SetDisk) -> str:
-    """Return how a disk behaves: "n1's disk now needs 10 us to write an entry and 1 ms for an fsync"."""
-    if model.jitter_us:
-        words = tr("{node}'s disk now needs {write} to write an entry and {fsync} to {most} for an fsync")
-    elif model.write_us or model.fsync_us:
-        words = tr("{node}'s disk now needs {write} to write an entry and {fsync} for an fsync")
-    else:
-        words = tr("{node}'s disk now needs no time")
+    """Return how a disk behaves, or how a command changes it: "n1's disk now needs 10 us to write an entry and ..."."""
+    varying, constant, instant = _DISK_COMMANDS if isinstance(model, c.SetDisk) else _DISKS
+    words = varying if model.jitter_us else constant if model.write_us or model.fsync_us else instant
     write, fsync, most = (format_span(it) for it in (model.write_us, model.fsync_us, model.fsync_us + model.jitter_us))
     return words.format(node=node, write=write, fsync=fsync, most=most)
 
@@ -127,19 +137,30 @@ def _set_link(command: c.SetLink) -> str:
             if command.bandwidth
             else tr("there is no speed limit")
         )
+    if command.cut is UNKNOWN and not changes:
+        return tr("change no link")
     if command.cut is UNKNOWN:
         both, one = (
-            tr("change the link between {source} and {target}"),
-            tr("change the link from {source} to {target}"),
+            tr("change the link between {source} and {target}: {changes}"),
+            tr("change the link from {source} to {target}: {changes}"),
+        )
+    elif command.cut and changes:
+        both, one = (
+            tr("cut the link between {source} and {target}: {changes}"),
+            tr("cut the link from {source} to {target}: {changes}"),
         )
     elif command.cut:
         both, one = tr("cut the link between {source} and {target}"), tr("cut the link from {source} to {target}")
+    elif changes:
+        both, one = (
+            tr("repair the link between {source} and {target}: {changes}"),
+            tr("repair the link from {source} to {target}: {changes}"),
+        )
     else:
         both, one = tr("repair the link between {source} and {target}"), tr("repair the link from {source} to {target}")
-    if command.cut is UNKNOWN and not changes:
-        return tr("change no link")
-    fact = (both if command.both else one).format(source=command.source, target=command.target)
-    return with_detail(fact, with_and(*changes))
+    return (both if command.both else one).format(
+        source=command.source, target=command.target, changes=with_and(*changes)
+    )
 
 
 def _set_parameter(name: str, value: Any) -> str:
@@ -233,7 +254,7 @@ _WORDS: dict[type[c.Command], Callable[[Any], str]] = {
     c.SetClock: lambda command: tr(
         "make the clock of {node} run {rate}", node=command.node, rate=clock_text(command.rate_ppm)
     ),
-    c.SetDisk: lambda command: with_detail(tr("change the speed of a disk"), disk_text(command.node, command)),
+    c.SetDisk: lambda command: disk_text(command.node, command),
     c.StallDisk: lambda command: tr(
         "make the disk of {node} hang for {time}", node=command.node, time=format_span(command.for_us)
     ),

@@ -5,8 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.linearizability import Outcome
-from raftlab.language import tr, tr_as, tr_count
+from raftlab.language import tr, tr_count
 from raftlab.view.clauses import (
+    followed_by,
     with_semicolons,
 )
 
@@ -23,29 +24,41 @@ def histories_line(verdicts: Sequence[Verdict], left_out: Mapping[str, str], ser
     """
     violated = [it for it in verdicts if it.outcome is Outcome.VIOLATED]
     unknown = [key for it in verdicts if it.outcome is Outcome.UNKNOWN for key in it.keys]
+    count = sum(it.operations for it in verdicts)
     if not verdicts:
-        said = tr("nothing to check")
+        said = tr("client histories: nothing to check")
     elif violated:
         keys = _keys([key for it in violated for key in it.keys])
-        said = tr("NOT linearizable ({keys})", keys=keys)
-    elif len(unknown) == sum(len(it.keys) for it in verdicts):
-        said, unknown = tr("unknown, because the search gave up"), []
-    else:
-        said = tr_as("verdict", "linearizable")
-    if verdicts:
-        count = sum(it.operations for it in verdicts)
-        said = tr_count("{verdict} ({count:,} operation)", "{verdict} ({count:,} operations)", count, verdict=said)
-    if unknown:
-        said = with_semicolons(said, tr("unknown for {keys}", keys=_keys(unknown)))
-    if left_out:
-        reasons = with_semicolons(*dict.fromkeys(left_out.values()))
-        said = with_semicolons(
-            said, tr("not checked: {left_out} ({reasons})", left_out=_keys(list(left_out)), reasons=reasons)
+        said = tr_count(
+            "client histories: NOT linearizable ({keys}) ({count:,} operation)",
+            "client histories: NOT linearizable ({keys}) ({count:,} operations)",
+            count,
+            keys=keys,
         )
-    if count := serializable:
-        reads = tr_count("not checked: {count} serializable read", "not checked: {count} serializable reads", count)
-        said = with_semicolons(said, reads)
-    return tr("client histories: {verdict}", verdict=said)
+    elif len(unknown) == sum(len(it.keys) for it in verdicts):
+        said = tr_count(
+            "client histories: unknown, because the search gave up ({count:,} operation)",
+            "client histories: unknown, because the search gave up ({count:,} operations)",
+            count,
+        )
+        unknown = []
+    else:
+        said = tr_count(
+            "client histories: linearizable ({count:,} operation)",
+            "client histories: linearizable ({count:,} operations)",
+            count,
+        )
+    if unknown:
+        said = followed_by(said, tr("The result for {keys} is unknown", keys=_keys(unknown)))
+    if left_out:
+        keys, reasons = _keys(list(left_out)), with_semicolons(*dict.fromkeys(left_out.values()))
+        said = followed_by(said, tr("Not checked: {keys} ({reasons})", keys=keys, reasons=reasons))
+    if serializable:
+        reads = tr_count(
+            "Not checked: {count} serializable read", "Not checked: {count} serializable reads", serializable
+        )
+        said = followed_by(said, reads)
+    return said
 
 
 def _keys(keys: Sequence[str]) -> str:

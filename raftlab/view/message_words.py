@@ -179,12 +179,17 @@ def _snapshot_label(message: m.InstallSnapshot) -> str:
 
 
 def _snapshot_parts(message: m.InstallSnapshot) -> tuple[str, str]:
-    upto = tr("the snapshot ends at {last_index}", last_index=_place(message.last_index, message.last_term))
+    end = _place(message.last_index, message.last_term)
     if message.done and not message.offset:
-        return tr("a snapshot"), upto
+        return tr("a snapshot"), tr("the snapshot ends at {last_index}", last_index=end)
     first, last = message.offset + 1, message.offset + len(message.data)
     name = tr("the last piece of a snapshot") if message.done else tr("a piece of a snapshot")
-    return name, tr("{upto}, and this piece has characters {first} to {last}", upto=upto, first=first, last=last)
+    return name, tr(
+        "the snapshot ends at {last_index}, and this piece has characters {first} to {last}",
+        last_index=end,
+        first=first,
+        last=last,
+    )
 
 
 def _snapshot_reply_label(message: m.InstallSnapshotReply) -> str:

@@ -10,7 +10,6 @@ from raftlab.core.times import format_span, format_us
 from raftlab.language import tr, tr_as, tr_count
 from raftlab.view.clauses import (
     with_commas,
-    with_detail,
 )
 from raftlab.view.command_words import clock_text, timer_name
 from raftlab.view.describe import config_text
@@ -196,13 +195,15 @@ def _add_timers(found: Facts, node: Node, now_us: int | None) -> None:
 
 def machine_text(machine: Machine) -> str:
     """Return a state machine's revision and its first keys: "revision 7: x=3, y=4"."""
-    revision, count = tr("revision {revision}", revision=machine.revision), len(machine)
+    revision, count = machine.revision, len(machine)
+    if not count:
+        return tr("revision {revision}: no keys", revision=revision)
     if count > _LARGE:
-        return tr("{revision}, {count:,} keys", revision=revision, count=count)
+        return tr("revision {revision}, {count:,} keys", revision=revision, count=count)
     keys = ", ".join(f"{key}={value}" for key, value in machine.items()[:_MOST_KEYS])
     if count > _MOST_KEYS:
         keys = tr("{keys}, … ({count:,} keys)", keys=keys, count=count)
-    return with_detail(revision, keys or tr("no keys"))
+    return tr("revision {revision}: {keys}", revision=revision, keys=keys)
 
 
 def log_words(node: Node, most: int = 40) -> list[str]:

@@ -173,12 +173,16 @@ def _write_mp4(frames: Iterator[pygame.Surface], file: IO[bytes], path: Path, si
         raise
     words = process.stderr.read().decode(errors="replace").strip()
     if code := process.wait():
-        reason = (
-            words.splitlines()[0]
-            if words
-            else tr("it ended with code {code}. Check the free space on the disk", code=code)
+        if words:
+            reason = words.splitlines()[0]
+            raise RaftlabError(tr("{path}: ffmpeg can't write this film: {reason}", path=path, reason=reason))
+        raise RaftlabError(
+            tr(
+                "{path}: ffmpeg can't write this film: it ended with code {code}. Check the free space on the disk",
+                path=path,
+                code=code,
+            )
         )
-        raise RaftlabError(tr("{path}: ffmpeg can't write this film: {reason}", path=path, reason=reason))
 
 
 def storyboard(shows: Sequence[Show], path: Path, theme: Theme) -> None:

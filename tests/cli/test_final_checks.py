@@ -66,7 +66,7 @@ def test_what_the_search_gave_up_on_is_said_and_is_no_finding(monkeypatch: pytes
 
 
 def test_keys_with_leases_are_not_checked_and_it_is_said() -> None:
-    assert "not checked: key lock (attached to a lease)" in run("kv-leases").stdout
+    assert "Not checked: key lock (attached to a lease)" in run("kv-leases").stdout
 
 
 def test_a_cluster_that_doesnt_live_is_a_finding() -> None:

@@ -64,7 +64,7 @@ def test_settings_are_given_together() -> None:
 def test_the_verdict_names_the_serializable_reads_that_it_leaves_out() -> None:
     said = CliRunner().invoke(main, ["run", "serializable-read"]).output
 
-    assert "linearizable (3 operations); not checked: 2 serializable reads" in said
+    assert "linearizable (3 operations). Not checked: 2 serializable reads" in said
 
 
 def test_a_compressed_trace_has_no_time_in_its_header(tmp_path: Path) -> None:

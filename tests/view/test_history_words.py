@@ -25,7 +25,9 @@ def test_what_isnt_known_is_never_called_linearizable() -> None:
     unknown = verdict("y", Outcome.UNKNOWN)
 
     assert histories_line([unknown], {}) == "client histories: unknown, because the search gave up (3 operations)"
-    assert histories_line([verdict("x"), unknown], {}).endswith("linearizable (6 operations); unknown for key y")
+    assert histories_line([verdict("x"), unknown], {}).endswith(
+        "linearizable (6 operations). The result for key y is unknown"
+    )
     assert "NOT linearizable" in histories_line([verdict("x", Outcome.VIOLATED), unknown], {})
 
 
@@ -33,5 +35,5 @@ def test_keys_that_cant_be_told_of_are_named_the_first_few() -> None:
     said = histories_line([], {f"k{number}": "attached to a lease" for number in range(6)})
 
     assert (
-        said == "client histories: nothing to check; not checked: keys k0, k1, k2, k3 and 2 more (attached to a lease)"
+        said == "client histories: nothing to check. Not checked: keys k0, k1, k2, k3 and 2 more (attached to a lease)"
     )

@@ -11,7 +11,7 @@ from raftlab.core.events import SourceNoted
 from raftlab.core.origin import Origin
 from raftlab.importers.imported import FileReport, Imported
 from raftlab.importers.printable import printable
-from raftlab.language import shown, stored, tr
+from raftlab.language import stored, tr
 
 if TYPE_CHECKING:
     from raftlab.importers.source import Progress, Source
@@ -49,18 +49,20 @@ def read(sources: Sequence[Source], progress: Progress | None = None) -> Importe
     run = run_script(text, file, only_agreeing=True)
     events, lines = list(run.events), list(run.lines[1:])
     nodes = tuple(dict.fromkeys(event.node for event in events if event.node is not None))
-    stop = printable(stored("raftlab can't follow the script at line {line} ({text})", line=run.line, text=run.text))
+    place = {"line": run.line, "text": printable(str(run.text))}
     if not nodes:
         no_nodes = tr("this script creates no nodes. It needs a command such as: add-nodes 3")
-        raise TraceError(no_nodes if run.line is None else shown(stop), file=file, line=run.line)
+        stop = tr("raftlab can't follow the script at line {line} ({text})", **place)
+        raise TraceError(no_nodes if run.line is None else stop, file=file, line=run.line)
     if run.line is not None:
-        events.append(SourceNoted(len(events), None, None, None, stored("The trace ends here: {stop}", stop=stop)))
+        note = stored("The trace ends here: raftlab can't follow the script at line {line} ({text})", **place)
+        events.append(SourceNoted(len(events), None, None, None, note))
         lines.append(run.line)
     report = FileReport(file, KIND, len(texts), len(set(lines)), len(lines))
     for line in sorted(set(range(1, len(texts) + 1)) - set(lines)):
         is_unread = run.line is not None and line > run.line
         report.skip(
-            stored("not read, because {stop}", stop=stop)
+            stored("not read, because raftlab can't follow the script at line {line} ({text})", **place)
             if is_unread
             else stored("output, a comment or a command without events")
         )

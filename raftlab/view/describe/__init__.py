@@ -31,8 +31,8 @@ def describe(event: Event) -> str:
     if not sentence.isascii():
         sentence = close_gaps(sentence)
     if sentence[1:2] == " " and sentence[0] == event.node:
-        # Without the word "Node", a node named "a" would look like an article.
-        sentence = tr("Node {sentence}", sentence=sentence)
+        # Without the word "Node", a node named "a" would look like an article. So replace the name.
+        sentence = tr("Node {node}", node=event.node) + sentence[1:]
     return sentence if sentence[-1] in ".?!。？！" else sentence + _FULL_STOP
 
 

@@ -5,15 +5,13 @@ from __future__ import annotations
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.times import format_span, format_us
-from raftlab.language import tr, tr_as, tr_count
+from raftlab.language import tr, tr_count
 from raftlab.view.clauses import (
     followed_by,
-    with_detail,
 )
 from raftlab.view.command_words import keys_text
 from raftlab.view.describe.phrases import (
     Words,
-    change_text,
     client_name,
     read_name,
     request_of,
@@ -47,34 +45,53 @@ def _accepted(event: e.RequestAccepted) -> str:
     return tr("{node} accepts {request} as entry {index}", node=event.node, request=request, index=event.index)
 
 
-_IGNORED_BECAUSE = {
-    "leader": tr("it is not the leader"),
-    "transferring": tr("it is transferring its leadership"),
-    "term": tr("the message has an old term"),
+_IGNORED_READS = {
+    "leader": tr("{node} ignores a question from {sender} about a read: it is not the leader"),
+    "term": tr("{node} ignores a question from {sender} about a read: the message has an old term"),
+}
+_IGNORED_COMMANDS = {
+    "leader": tr("{node} ignores a command that {sender} has forwarded: it is not the leader"),
+    "transferring": tr("{node} ignores a command that {sender} has forwarded: it is transferring its leadership"),
+    "term": tr("{node} ignores a command that {sender} has forwarded: the message has an old term"),
 }
 
 
 def _ignored(event: e.RequestIgnored) -> str:
     if event.is_read:
-        fact = tr("{node} ignores a question from {sender} about a read", node=event.node, sender=event.sender)
+        words = _IGNORED_READS.get(event.reason) or tr("{node} ignores a question from {sender} about a read")
     else:
-        fact = tr("{node} ignores a command that {sender} has forwarded", node=event.node, sender=event.sender)
-    return with_detail(fact, _IGNORED_BECAUSE.get(event.reason, ""))
+        words = _IGNORED_COMMANDS.get(event.reason) or tr("{node} ignores a command that {sender} has forwarded")
+    return words.format(node=event.node, sender=event.sender)
+
+
+def _succeeded(event: e.ClientAnswered, request: str) -> str:
+    if event.deleted is not None:
+        return tr_count(
+            "{node} answers {request}: the command has deleted {count} key",
+            "{node} answers {request}: the command has deleted {count} keys",
+            event.deleted,
+            node=event.node,
+            request=request,
+        )
+    if event.forgotten:
+        return tr(
+            "{node} answers {request}: this request was applied earlier, and the session no longer has the answer",
+            node=event.node,
+            request=request,
+        )
+    if event.missing:
+        return tr(
+            "{node} answers {request}: {key} does not exist", node=event.node, request=request, key=code(event.missing)
+        )
+    if event.answer is None:
+        return tr("{node} answers {request}: done", node=event.node, request=request)
+    return tr("{node} answers {request}: {answer}", node=event.node, request=request, answer=code(event.answer))
 
 
 def _answered(event: e.ClientAnswered) -> str:
     request = request_of(event.client, event.sequence)
     if event.outcome == "ok":
-        answer = tr_as("answer", "done") if event.answer is None else code(event.answer)
-        if event.missing:
-            answer = tr("{key} does not exist", key=code(event.missing))
-        if event.forgotten:
-            answer = tr("this request was applied earlier, and the session no longer has the answer")
-        if event.deleted is not None:
-            answer = tr_count(
-                "the command has deleted {count} key", "the command has deleted {count} keys", event.deleted
-            )
-        return tr("{node} answers {request}: {answer}", node=event.node, request=request, answer=answer)
+        return _succeeded(event, request)
     if event.outcome == "refused" and event.rule not in (None, "accept_proposal", "read_index"):
         return tr(
             "{node} refuses {request}, because the answer to this read could be old", node=event.node, request=request
@@ -102,15 +119,15 @@ def _answered(event: e.ClientAnswered) -> str:
         return tr(
             "{node} refuses {request}, because {node} is transferring its leadership", node=event.node, request=request
         )
-    why = tr("there is no leader") if event.node is None else tr("{node} does not run", node=event.node)
-    if event.client == "you":
-        return tr("You get no answer to request {sequence}: {why}", sequence=event.sequence, why=why)
-    return tr(
-        "Client {client} gets no answer to request {sequence}: {why}",
-        client=event.client,
-        sequence=event.sequence,
-        why=why,
-    )
+    if event.client == "you" and event.node is None:
+        words = tr("You get no answer to request {sequence}: there is no leader")
+    elif event.client == "you":
+        words = tr("You get no answer to request {sequence}: {node} does not run")
+    elif event.node is None:
+        words = tr("Client {client} gets no answer to request {sequence}: there is no leader")
+    else:
+        words = tr("Client {client} gets no answer to request {sequence}: {node} does not run")
+    return words.format(client=event.client, sequence=event.sequence, node=event.node)
 
 
 def _retry(event: e.RetryScheduled) -> str:
@@ -137,13 +154,13 @@ def _watch(event: e.WatchStarted) -> str:
 
 
 def _notified(event: e.WatchNotified) -> str:
-    change = change_text(event.key, event.value)
-    return tr(
-        "{node} tells {client} about a change: {change} (revision {revision})",
-        node=event.node,
-        client=client_name(event.client),
-        change=change,
-        revision=event.revision,
+    if event.value is None:
+        words = tr("{node} tells {client} about a change: {key} is deleted (revision {revision})")
+    else:
+        words = tr("{node} tells {client} about a change: {key} becomes {value} (revision {revision})")
+    key, value = code(event.key), code(event.value or "")
+    return words.format(
+        node=event.node, client=client_name(event.client), key=key, value=value, revision=event.revision
     )
 
 
@@ -223,23 +240,37 @@ def _read_abandoned(event: e.ReadAbandoned) -> str:
     return tr("{node} gives up {name}, because the answer could be old", node=event.node, name=name)
 
 
+_SERIALIZABLE_ANSWERS = (
+    tr("{node} answers {client} without asking other nodes"),
+    tr("{node} answers {client} without asking other nodes: {key} does not exist"),
+    tr("{node} answers {client} without asking other nodes: {key} is {value}"),
+)
+_ANSWERS = (
+    tr("{node} answers {read}"),
+    tr("{node} answers {read}: {key} does not exist"),
+    tr("{node} answers {read}: {key} is {value}"),
+)
+_ANSWERS_WITH_REVISION = (
+    tr("{node} answers {read} (revision {revision})"),
+    tr("{node} answers {read}: {key} does not exist (revision {revision})"),
+    tr("{node} answers {read}: {key} is {value} (revision {revision})"),
+)
+
+
 def _read_answered(event: e.ReadAnswered) -> str:
-    found = ""
-    if event.key:
-        key = code(event.key)
-        found = (
-            tr("{key} does not exist", key=key)
-            if event.value is None
-            else tr("{key} is {value}", key=key, value=code(event.value))
-        )
     if event.consistency == "serializable":
-        client = client_name(event.client) if event.client else tr("a client")
-        return with_detail(
-            tr("{node} answers {client} without asking other nodes", node=event.node, client=client), found
-        )
-    read = read_name(event.context, event.node)
-    fact = with_detail(tr("{node} answers {read}", node=event.node, read=read), found)
-    return tr("{fact} (revision {revision})", fact=fact, revision=event.revision) if event.revision else fact
+        no_key, missing, found = _SERIALIZABLE_ANSWERS
+    else:
+        no_key, missing, found = _ANSWERS_WITH_REVISION if event.revision else _ANSWERS
+    words = no_key if not event.key else missing if event.value is None else found
+    return words.format(
+        node=event.node,
+        client=client_name(event.client) if event.client else tr("a client"),
+        read=read_name(event.context, event.node),
+        key=code(event.key or ""),
+        value=code(event.value or ""),
+        revision=event.revision,
+    )
 
 
 WORDS: Words = {

@@ -9,10 +9,9 @@ from raftlab.core.log import UNKNOWN
 from raftlab.language import listed, shown, tr, tr_count
 from raftlab.view.clauses import (
     followed_by,
-    with_detail,
 )
 from raftlab.view.command_words import clock_text, describe_command, parameter_name, parameter_value
-from raftlab.view.describe.phrases import Words, capital, short
+from raftlab.view.describe.phrases import Words, capital, recorded_reason, short
 from raftlab.view.message_words import config_text
 
 
@@ -27,13 +26,8 @@ def _created(event: e.ClusterCreated) -> str:
         nodes=", ".join(event.nodes),
     )
     if learners := event.learners:
-        fact = tr_count(
-            "{fact} ({nodes} is a learner)",
-            "{fact} ({nodes} are learners)",
-            len(learners),
-            fact=fact,
-            nodes=listed(learners),
-        )
+        second = tr_count("The learner is {nodes}", "The learners are {nodes}", len(learners), nodes=listed(learners))
+        fact = followed_by(fact, second)
     return followed_by(fact, tr("The nodes run modified Raft: {off}", off=", ".join(event.off)) if event.off else "")
 
 
@@ -80,47 +74,54 @@ def _config(event: e.ConfigChanged) -> str:
     if event.starting and not event.config.members():
         return tr("{node} is starting and doesn't know the voters yet", node=event.node)
     if event.starting:
-        fact = tr("{node} is starting and has read this configuration so far", node=event.node)
+        words = tr("{node} is starting and has read this configuration so far: {config}")
     elif event.config.outgoing and event.index:
-        fact = tr("{node} now uses the joint configuration of entry {index}", node=event.node, index=event.index)
+        words = tr("{node} now uses the joint configuration of entry {index}: {config}")
     elif event.config.outgoing:
-        fact = tr("{node} now uses the joint configuration", node=event.node)
+        words = tr("{node} now uses the joint configuration: {config}")
     elif event.index:
-        fact = tr("{node} now uses the configuration of entry {index}", node=event.node, index=event.index)
+        words = tr("{node} now uses the configuration of entry {index}: {config}")
     else:
-        fact = tr("{node} now uses the configuration", node=event.node)
-    return with_detail(fact, config_text(event.config))
+        words = tr("{node} now uses the configuration: {config}")
+    return words.format(node=event.node, index=event.index, config=config_text(event.config))
 
 
 _REFUSALS: Final = {
-    "pending": tr("the previous change is not finished yet"),
-    "transferring": tr("it is transferring its leadership"),
-    "leader": tr("it is not the leader"),
-    "own term": tr("it has not committed an entry of its own term yet"),  # not for people (the key)
-    "several": tr("only one voter can change at a time"),
-    "joint": tr("the cluster must leave the joint configuration first"),
-    "same": tr("nothing would change"),
-    "empty": tr("no voter would be left"),
+    "pending": tr("{node} refuses a membership change ({config}): the previous change is not finished yet"),
+    "transferring": tr("{node} refuses a membership change ({config}): it is transferring its leadership"),
+    "leader": tr("{node} refuses a membership change ({config}): it is not the leader"),
+    "own term": tr(  # not for people (the key)
+        "{node} refuses a membership change ({config}): it has not committed an entry of its own term yet"
+    ),
+    "several": tr("{node} refuses a membership change ({config}): only one voter can change at a time"),
+    "joint": tr("{node} refuses a membership change ({config}): the cluster must leave the joint configuration first"),
+    "same": tr("{node} refuses a membership change ({config}): nothing would change"),
+    "empty": tr("{node} refuses a membership change ({config}): no voter would be left"),
+}
+_REFUSALS_TO_LEAVE: Final = {
+    "pending": tr(
+        "{node} refuses to leave the joint configuration: the newest configuration in its log is not committed yet"
+    ),
+    "transferring": tr("{node} refuses to leave the joint configuration: it is transferring its leadership"),
+    "leader": tr("{node} refuses to leave the joint configuration: it is not the leader"),
+    "same": tr("{node} refuses to leave the joint configuration: there is no such configuration"),
 }
 
 
 def _change_refused(event: e.ConfigRefused) -> str:
-    why = _REFUSALS.get(event.reason, event.reason)
     if event.rule == "leave_joint":
-        reasons = {
-            "same": tr("there is no such configuration"),
-            "pending": tr("the newest configuration in its log is not committed yet"),
-        }
-        why = reasons.get(event.reason, why)
-        fact = tr("{node} refuses to leave the joint configuration", node=event.node)
+        refusals, plain = _REFUSALS_TO_LEAVE, tr("{node} refuses to leave the joint configuration")
     else:
-        fact = tr("{node} refuses a membership change ({config})", node=event.node, config=config_text(event.config))
+        refusals, plain = _REFUSALS, tr("{node} refuses a membership change ({config})")
+    fact = refusals.get(event.reason, plain).format(node=event.node, config=config_text(event.config))
+    if event.reason not in refusals:
+        return followed_by(fact, recorded_reason(event.reason))
     hint = (
         tr("It names {leader} as the leader", leader=event.leader) if event.leader and event.reason == "leader" else ""
     )
     if event.reason == "own term":  # not for people
         hint = tr("Send a command, wait until it is committed, and try again")
-    return followed_by(with_detail(fact, why), hint)
+    return followed_by(fact, hint)
 
 
 def _catch_up(event: e.CatchUpStarted) -> str:

@@ -7,12 +7,12 @@ from typing import Final
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
-from raftlab.language import shown, tr
+from raftlab.language import tr
 from raftlab.view.clauses import (
     by_term,
-    with_detail,
+    followed_by,
 )
-from raftlab.view.describe.phrases import Words, short
+from raftlab.view.describe.phrases import Words, recorded_reason, short
 
 _NEW_TERMS: Final = {
     "take_over": tr("{node} is now in term {term}, because the leader asked it to start an election"),
@@ -27,34 +27,48 @@ def _term(event: e.TermAdvanced) -> str:
 
 
 def _follower(event: e.BecameFollower) -> str:
-    if event.leader and event.leader is not UNKNOWN:
-        fact = by_term(
-            event.term,
+    leader = None if event.leader is UNKNOWN else event.leader
+    values = {"node": event.node, "leader": leader}
+    if event.term is not UNKNOWN and event.term is not None:
+        for pattern, without_leader, with_leader in _REASONS:
+            if (found := pattern.fullmatch(event.reason)) and (words := with_leader if leader else without_leader):
+                return words.format(term=event.term, **values, **found.groupdict())
+        if not leader and event.rule in _STEPS_DOWN:
+            return _STEPS_DOWN[event.rule].format(term=event.term, **values)
+    if leader:
+        known, unknown = (
             tr("{node} becomes a follower of {leader} in term {term}"),
             tr("{node} becomes a follower of {leader}"),
-            node=event.node,
-            leader=event.leader,
         )
     else:
-        fact = by_term(
-            event.term, tr("{node} becomes a follower in term {term}"), tr("{node} becomes a follower"), node=event.node
-        )
-    reason = _STEPS_DOWN.get(event.rule or "") or shown(event.reason)
-    if found := _HIGHER.fullmatch(event.reason):
-        reason = tr("{sender} sent {message} with a higher term", sender=found[2], message=found[1])
-    elif found := _ADOPTED.fullmatch(event.reason):
-        reason = tr("it got this higher term from {sender}", sender=found[1])
-    return with_detail(fact, reason)
+        known, unknown = tr("{node} becomes a follower in term {term}"), tr("{node} becomes a follower")
+    return followed_by(by_term(event.term, known, unknown, **values), recorded_reason(event.reason))
 
 
-_HIGHER: Final = re.compile(r"(\w+) of a higher term from (\S+)")
-"""This pattern matches a reason to step down, as the etcd importer writes it."""
-_ADOPTED: Final = re.compile(r"(\S+) is in term \d+")
-"""This pattern matches a reason to step down, as raftlab's engine writes it."""
+_REASONS: Final = (
+    (
+        re.compile(r"(?P<message>\w+) of a higher term from (?P<sender>\S+)"),
+        tr("{node} becomes a follower in term {term}: {sender} sent {message} with a higher term"),
+        tr("{node} becomes a follower of {leader} in term {term}: {sender} sent {message} with a higher term"),
+    ),
+    (
+        re.compile(r"(?P<sender>\S+) is in term \d+"),
+        tr("{node} becomes a follower in term {term}: it got this higher term from {sender}"),
+        tr("{node} becomes a follower of {leader} in term {term}: it got this higher term from {sender}"),
+    ),
+    (
+        re.compile(r"\S+ leads term \d+"),
+        "",
+        tr("{node} becomes a follower of {leader} in term {term}: {leader} leads term {term}"),
+    ),
+)
+"""Each row has a reason as the engine or the etcd importer stores it, and its sentences without and with a leader."""
 _STEPS_DOWN: Final = {
-    "check_quorum": tr("too few voters have answered it during the last election timeout"),
-    "leave_cluster": tr("it is no longer a voter"),
-    "count_vote": tr("a majority refused to vote for it"),
+    "check_quorum": tr(
+        "{node} becomes a follower in term {term}: too few voters have answered it during the last election timeout"
+    ),
+    "leave_cluster": tr("{node} becomes a follower in term {term}: it is no longer a voter"),
+    "count_vote": tr("{node} becomes a follower in term {term}: a majority refused to vote for it"),
 }
 """For each rule, this table says why a leader or a candidate becomes a follower."""
 
@@ -102,32 +116,67 @@ def _granted(event: e.VoteGranted) -> str:
     )
 
 
-_REFUSALS: Final = {
-    "voted": tr("it has already voted in this term"),
-    "log": tr("according to the request, the log of {candidate} is behind the log of {node}"),
-    "term": tr("the request has an old term"),
-    "lease": tr("it sees no need for a new leader yet"),
-    "learner": tr("it believes that it is a learner"),
+_PRE_VOTE_REFUSALS: Final = {
+    "voted": tr("{node} would not vote for {candidate} in an election: it has already voted in this term"),
+    "log": tr(
+        "{node} would not vote for {candidate} in an election: "
+        "according to the request, the log of {candidate} is behind the log of {node}"
+    ),
+    "term": tr("{node} would not vote for {candidate} in an election: the request has an old term"),
+    "learner": tr("{node} would not vote for {candidate} in an election: it believes that it is a learner"),
+    "lease": tr("{node} would not vote for {candidate} in an election: it sees no need for a new leader yet"),
+    "restarted": tr(
+        "{node} would not vote for {candidate} in an election: "
+        "it has just restarted, and it can't know if a leader still has a read lease"
+    ),
 }
 """Each text must be true in every run. For example, the reason "lease" also occurs when a node knows no leader."""
+_IGNORED: Final = {
+    "lease": tr("{node} ignores a vote request from {candidate}: it sees no need for a new leader yet"),
+    "restarted": tr(
+        "{node} ignores a vote request from {candidate}: "
+        "it has just restarted, and it can't know if a leader still has a read lease"
+    ),
+}
+_REFUSALS: Final = {
+    "voted": (
+        tr("{node} refuses a vote request from {candidate} for term {term}: it has already voted in this term"),
+        tr("{node} refuses a vote request from {candidate}: it has already voted in this term"),
+    ),
+    "log": (
+        tr(
+            "{node} refuses a vote request from {candidate} for term {term}: "
+            "according to the request, the log of {candidate} is behind the log of {node}"
+        ),
+        tr(
+            "{node} refuses a vote request from {candidate}: "
+            "according to the request, the log of {candidate} is behind the log of {node}"
+        ),
+    ),
+    "term": (
+        tr("{node} refuses a vote request from {candidate} for term {term}: the request has an old term"),
+        tr("{node} refuses a vote request from {candidate}: the request has an old term"),
+    ),
+    "learner": (
+        tr("{node} refuses a vote request from {candidate} for term {term}: it believes that it is a learner"),
+        tr("{node} refuses a vote request from {candidate}: it believes that it is a learner"),
+    ),
+}
+"""Each reason has two sentences. The second one is used if the term is unknown."""
 
 
 def _refused(event: e.VoteRefused) -> str:
+    reason = "restarted" if event.restarted else event.reason
     if event.pre:
-        fact = tr("{node} would not vote for {candidate} in an election", node=event.node, candidate=event.candidate)
-    elif event.reason == "lease":
-        fact = tr("{node} ignores a vote request from {candidate}", node=event.node, candidate=event.candidate)
-    else:
-        fact = by_term(
-            event.term,
-            tr("{node} refuses a vote request from {candidate} for term {term}"),
-            tr("{node} refuses a vote request from {candidate}"),
-            node=event.node,
-            candidate=event.candidate,
-        )
-    if event.restarted:
-        return with_detail(fact, tr("it has just restarted, and it can't know if a leader still has a read lease"))
-    return with_detail(fact, _REFUSALS.get(event.reason, "").format(node=event.node, candidate=event.candidate))
+        words = _PRE_VOTE_REFUSALS.get(reason) or tr("{node} would not vote for {candidate} in an election")
+        return words.format(node=event.node, candidate=event.candidate)
+    if reason in _IGNORED:
+        return _IGNORED[reason].format(node=event.node, candidate=event.candidate)
+    known, unknown = _REFUSALS.get(reason) or (
+        tr("{node} refuses a vote request from {candidate} for term {term}"),
+        tr("{node} refuses a vote request from {candidate}"),
+    )
+    return by_term(event.term, known, unknown, node=event.node, candidate=event.candidate)
 
 
 def _counted(event: e.VoteCounted) -> str:

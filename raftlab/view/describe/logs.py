@@ -15,7 +15,6 @@ from raftlab.language import listed, tr, tr_count
 from raftlab.view.clauses import (
     followed_by,
     with_commas,
-    with_detail,
     with_semicolons,
 )
 from raftlab.view.describe.phrases import Words, result_text, short
@@ -39,24 +38,36 @@ def _batch_appended(event: e.EntriesAppended) -> str:
 
 
 def _stores(node: str | None, entries: tuple[Entry, ...]) -> str:
-    sentence, numbers, terms, contents = _stored_parts(entries)
-    fact = sentence.format(node=node, entries=numbers, terms=terms)
-    if len(contents) > _MOST:
-        return followed_by(fact, tr("These entries include {contents}", contents=listed(contents[:_MOST])))
-    return with_detail(fact, with_commas(*contents))
+    sentence, numbers, terms, contents, second = _stored_parts(entries)
+    return followed_by(sentence.format(node=node, entries=numbers, terms=terms, contents=contents), second)
 
 
 @lru_cache  # All nodes store the same entries, so the cache saves work.
-def _stored_parts(entries: tuple[Entry, ...]) -> tuple[str, str, str, tuple[str, ...]]:
+def _stored_parts(entries: tuple[Entry, ...]) -> tuple[str, str, str, str, str]:
+    """Return a sentence with placeholders, the values for three of them, and a second sentence or ""."""
     terms = sorted({entry.term for entry in entries if entry.term is not UNKNOWN})
-    if len(terms) > 4:
+    contents = list(filter(None, map(entry_words, entries)))
+    second = ""
+    if contents and max(len(contents), len(terms)) > _MOST:
+        second, contents = tr("These entries include {contents}", contents=listed(contents[:_MOST])), []
+    if len(terms) > _MOST:
         sentence, terms = tr("{node} stores {entries} from {terms} different terms"), [len(terms)]
     elif len(terms) > 1:
-        sentence = tr("{node} stores {entries} of terms {terms}")
+        sentence = (
+            tr("{node} stores {entries} of terms {terms}: {contents}")
+            if contents
+            else tr("{node} stores {entries} of terms {terms}")
+        )
+    elif terms:
+        sentence = (
+            tr("{node} stores {entries} of term {terms}: {contents}")
+            if contents
+            else tr("{node} stores {entries} of term {terms}")
+        )
     else:
-        sentence = tr("{node} stores {entries} of term {terms}") if terms else tr("{node} stores {entries}")
-    contents = tuple(filter(None, map(entry_words, entries)))
-    return sentence, indices(entries[0].index, entries[-1].index), listed(map(str, terms)), contents
+        sentence = tr("{node} stores {entries}: {contents}") if contents else tr("{node} stores {entries}")
+    numbers = indices(entries[0].index, entries[-1].index)
+    return sentence, numbers, listed(map(str, terms)), with_commas(*contents), second
 
 
 def _truncated(event: e.LogTruncated) -> str:
@@ -103,25 +114,35 @@ def _commit(event: e.CommitAdvanced) -> str:
 
 
 def _applied(event: e.EntryApplied) -> str:
-    outcome = "" if event.result is UNKNOWN else _outcome((event.result,))
-    return with_detail(tr("{node} applies entry {index}", node=event.node, index=event.index), outcome)
+    results = "" if event.result is UNKNOWN else _outcome((event.result,))[0]
+    if results:
+        return tr("{node} applies entry {index}: {results}", node=event.node, index=event.index, results=results)
+    if results is None:
+        return tr("{node} applies entry {index}: all keys keep their values", node=event.node, index=event.index)
+    return tr("{node} applies entry {index}", node=event.node, index=event.index)
 
 
 def _batch_applied(event: e.EntriesApplied) -> str:
     if not event.results:
         return tr("{node} applies nothing", node=event.node)
     entries = indices(event.first, event.first + len(event.results) - 1)
-    return with_detail(tr("{node} applies {entries}", node=event.node, entries=entries), _outcome(event.results))
+    results, rest = _outcome(event.results)
+    if results is None:
+        words = tr("{node} applies {entries}: all keys keep their values")
+    else:
+        words = tr("{node} applies {entries}: {results}") if results else tr("{node} applies {entries}")
+    return followed_by(words.format(node=event.node, entries=entries, results=results), rest)
 
 
 @lru_cache
-def _outcome(results: tuple[Result, ...]) -> str:
+def _outcome(results: tuple[Result, ...]) -> tuple[str | None, str]:
+    """Return a list of the first results, and a sentence about the rest. The list is None if no entry does anything."""
     if all(result.outcome == "nothing" for result in results):
-        return tr("all keys keep their values")
+        return None, ""
     told = list(filter(None, map(result_text, results)))
     more = len(told) - _MOST
     rest = tr_count("There is {count} more result", "There are {count} more results", more) if more > 0 else ""
-    return followed_by(with_semicolons(*told[:_MOST]), rest)
+    return with_semicolons(*told[:_MOST]), rest
 
 
 def _progress(event: e.ProgressChanged) -> str:
@@ -148,14 +169,13 @@ def _progress(event: e.ProgressChanged) -> str:
             peer=event.peer,
         )
     # The sentence says "believes", because a leader with a broken rule can be wrong about the match index.
-    has = tr(
-        "{node} believes that {peer} has all entries up to entry {match_index}",
+    return tr(
+        "{node} believes that {peer} has all entries up to entry {match_index}. "
+        "The next entry for {peer} is entry {next_index}",
         node=event.node,
         peer=event.peer,
         match_index=event.match_index,
-    )
-    return followed_by(
-        has, tr("The next entry for {peer} is entry {next_index}", peer=event.peer, next_index=event.next_index)
+        next_index=event.next_index,
     )
 
 

@@ -10,8 +10,8 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.times import format_span
 from raftlab.language import listed, tr
 from raftlab.view.clauses import (
+    followed_by,
     with_and,
-    with_detail,
 )
 from raftlab.view.command_words import disk_text, timer_name
 from raftlab.view.describe.phrases import Words, short
@@ -22,8 +22,8 @@ if TYPE_CHECKING:
 
 
 _FATES: Final = {
-    "lose": tr("{fact}. This message will be lost"),
-    "cut": tr("{fact}. The link is cut, so this message will be lost"),
+    "lose": tr("This message will be lost"),
+    "cut": tr("The link is cut, so this message will be lost"),
 }
 
 
@@ -34,22 +34,19 @@ def _sent(event: e.MessageSent) -> str:
 @lru_cache  # A search describes a million events, and most of them repeat a recent sentence.
 def _sent_text(node: str, to: str, fate: str, message: str, said: str) -> str:
     if message == AN_ANSWER:
-        fact = tr("{node} answers {to}", node=node, to=to)
+        words = tr("{node} answers {to}: {quotation}") if said else tr("{node} answers {to}")
     else:
-        fact = tr("{node} sends {message} to {to}", node=node, message=message, to=to)
-    fact = with_detail(fact, said)
-    return _FATES[fate].format(fact=fact) if fate in _FATES else fact
+        words = tr("{node} sends {message} to {to}: {quotation}") if said else tr("{node} sends {message} to {to}")
+    return followed_by(words.format(node=node, message=message, to=to, quotation=said), _FATES.get(fate, ""))
 
 
 def _doubled(event: e.MessageDuplicated) -> str:
     message, said = message_parts(event.message)
-    fact = tr(
-        "The network sends another copy of {message} from {node} to {to}",
-        message=message,
-        node=event.node,
-        to=event.to,
-    )
-    return with_detail(fact, said)
+    if said:
+        words = tr("The network sends another copy of {message} from {node} to {to}: {quotation}")
+    else:
+        words = tr("The network sends another copy of {message} from {node} to {to}")
+    return words.format(message=message, node=event.node, to=event.to, quotation=said)
 
 
 def _received(event: e.MessageReceived) -> str:
@@ -58,25 +55,24 @@ def _received(event: e.MessageReceived) -> str:
 
 @lru_cache
 def _received_text(node: str, sender: str, message: str, said: str) -> str:
-    return with_detail(tr("{node} receives {message} from {sender}", node=node, message=message, sender=sender), said)
+    if said:
+        words = tr("{node} receives {message} from {sender}: {quotation}")
+    else:
+        words = tr("{node} receives {message} from {sender}")
+    return words.format(node=node, message=message, sender=sender, quotation=said)
 
 
 _LOSSES: Final = {
-    "cut": tr("the link was cut"),
-    "down": tr("{node} is not running"),
-    "command": tr("a command drops it"),
+    "cut": tr("A message from {sender} to {node} is lost: the link was cut"),
+    "down": tr("A message from {sender} to {node} is lost: {node} is not running"),
+    "command": tr("A message from {sender} to {node} is lost: a command drops it"),
+    "unseen": tr("The log files don't show whether a message from {sender} to {node} has arrived"),
 }
 
 
 def _dropped(event: e.MessageDropped) -> str:
-    if event.reason == "unseen":
-        return tr(
-            "The log files don't show whether a message from {sender} to {node} has arrived",
-            sender=event.sender,
-            node=event.node,
-        )
-    why = _LOSSES.get(event.reason, "").format(node=event.node)
-    return with_detail(tr("A message from {sender} to {node} is lost", sender=event.sender, node=event.node), why)
+    words = _LOSSES.get(event.reason) or tr("A message from {sender} to {node} is lost")
+    return words.format(sender=event.sender, node=event.node)
 
 
 def _link(event: e.LinkChanged) -> str:
@@ -84,8 +80,12 @@ def _link(event: e.LinkChanged) -> str:
         return tr("The link from {source} to {target} is cut", source=event.source, target=event.target)
     if event.model is None:
         return tr("The link from {source} to {target} works", source=event.source, target=event.target)
-    fact = tr("The link from {source} to {target} changes", source=event.source, target=event.target)
-    return with_detail(fact, link_text(event.model))
+    return tr(
+        "The link from {source} to {target} changes: {properties}",
+        source=event.source,
+        target=event.target,
+        properties=link_text(event.model),
+    )
 
 
 def link_text(model: LinkModel) -> str:
@@ -135,12 +135,15 @@ def _written(event: e.FsyncStarted | e.FsyncDone) -> str:
 
 def _held(event: e.MessageHeld) -> str:
     message, _ = message_parts(event.message)
-    if is_reply(event.message):
-        fact = tr("{node} can't answer {to} yet", node=event.node, to=event.to)
+    if is_reply(event.message) and event.next:
+        words = tr("{node} can't answer {to} yet: {node} waits for the next fsync")
+    elif is_reply(event.message):
+        words = tr("{node} can't answer {to} yet: {node} waits for its disk")
+    elif event.next:
+        words = tr("{node} can't send {message} to {to} yet: {node} waits for the next fsync")
     else:
-        fact = tr("{node} can't send {message} to {to} yet", node=event.node, message=message, to=event.to)
-    why = tr("{node} waits for the next fsync") if event.next else tr("{node} waits for its disk")
-    return with_detail(fact, why.format(node=event.node))
+        words = tr("{node} can't send {message} to {to} yet: {node} waits for its disk")
+    return words.format(node=event.node, message=message, to=event.to)
 
 
 def _disk_changed(event: e.DiskChanged) -> str:

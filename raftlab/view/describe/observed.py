@@ -7,7 +7,6 @@ from raftlab.core.log import UNKNOWN
 from raftlab.language import shown, tr, tr_as
 from raftlab.view.clauses import (
     with_commas,
-    with_detail,
 )
 from raftlab.view.describe.phrases import Words
 from raftlab.view.looks import state_word
@@ -44,15 +43,15 @@ def _observed(event: e.NodeObserved) -> str:
     if event.unknown:
         fields = ", ".join(_NAMES.get(name, name) for name in event.unknown)
         said.append(tr("some values may have changed, but the new ones are not recorded ({fields})", fields=fields))
-    return with_detail(tr("Recorded state of {node}", node=event.node), with_commas(*said))
+    if not (values := with_commas(*said)):
+        return tr("Recorded state of {node}", node=event.node)
+    return tr("Recorded state of {node}: {values}", node=event.node, values=values)
 
 
 def _noted(event: e.SourceNoted) -> str:
-    return (
-        with_detail(event.node, shown(event.text))
-        if event.node
-        else shown(event.text) or tr("The recording has an empty note")
-    )
+    if event.node and event.text:
+        return tr("{node}: {quotation}", node=event.node, quotation=shown(event.text))
+    return event.node or shown(event.text) or tr("The recording has an empty note")
 
 
 def _broken(event: e.InvariantBroken) -> str:

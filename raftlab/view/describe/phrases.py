@@ -34,6 +34,11 @@ def capital(sentence: str) -> str:
     return sentence[:1].upper() + sentence[1:]
 
 
+def recorded_reason(reason: str) -> str:
+    """Return a sentence that quotes the reason in an event, or "" if the event has none."""
+    return tr('The recorded reason is "{reason}"', reason=shown(reason)) if reason else ""
+
+
 def client_name(client: str) -> str:
     """Return "client c1", or "you" for the person at the keyboard."""
     return tr("you") if client == "you" else tr("client {client}", client=client)
