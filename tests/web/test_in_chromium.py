@@ -215,3 +215,29 @@ def test_the_debug_page_has_room_for_events_and_their_log_line_and_shows_code_in
     page.fill("#panel-breaks input", "new leader")
     page.keyboard.press("Enter")
     assert page.inner_text("#error code") == "no leader"
+
+
+def test_on_a_low_screen_a_lesson_keeps_its_steps_in_view_and_the_legend_covers_its_text(visit):
+    page = visit("#/learn/odd-node-sizing", 1366, 768, reduced_motion="reduce")
+    page.keyboard.press("n")
+    page.wait_for_selector(".verdict")
+    page.keyboard.press("n")
+    page.locator(".option").first.click()
+    page.get_by_text("Check my answer").click()
+    page.wait_for_selector("#key-space")
+    page.keyboard.press("n")  # This skips the animation, but it also leaves the step.
+    page.get_by_text("step 3 of").wait_for()
+    page.keyboard.press("b")
+    page.wait_for_selector(".verdict")
+    page.evaluate("scrollTo(0, document.body.scrollHeight)")
+
+    steps, card = (page.locator(it).bounding_box() for it in (".steps", ".card"))
+    assert page.evaluate("scrollY") > 0
+    assert 0 <= steps["y"] <= card["y"] - steps["height"]
+    assert card["y"] + card["height"] <= 768
+
+    page.keyboard.press("n")
+    page.get_by_text("step 3 of").wait_for()
+    page.get_by_text("Legend").click()
+    legend, text = (page.locator(it).bounding_box() for it in ("#legend", ".lesson .text"))
+    assert legend["x"] + legend["width"] >= text["x"] + text["width"]
