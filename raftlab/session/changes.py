@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Parameters
 
 OFFERED: Final = {
-    "election-timeout": tr("shortest-longest. Each timeout is random in this range"),
+    "election-timeout": tr("each timeout is a random time between these two values"),
     "heartbeat-interval": tr("the time between two heartbeats, such as 100ms"),
     "pre-vote": tr("before an election, a node asks if it could win"),
     "check-quorum": tr("a leader without a majority steps down"),

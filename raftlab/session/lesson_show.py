@@ -22,7 +22,7 @@ from raftlab.tutor.course import number_if_later
 from raftlab.tutor.goals import WatchedGoal
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterator, Sequence
 
     from raftlab.core.commands import AnyCommand
     from raftlab.scene.sheet import Rows
@@ -293,8 +293,7 @@ class LessonShow:
                 continue
             self._name_later_lesson(show)
             self.players[number] = Player(lane, show)
-            quiet = "stays" if self._in_step else ""  # During a task, skip the beats in which nothing happens.
-            self._queue += [_Turn(it.at_us, number, place) for place, it in enumerate(show.beats) if it.kind != quiet]
+            self._queue += [_Turn(show.beats[place].at_us, number, place) for place in self._worth_telling(show)]
         self._queue.sort()
         in_time = [beat for beat in self._queue if lost_us is None or beat.at_us < lost_us]
         self.stands_still = lost_us is not None and bool(in_time)
@@ -302,6 +301,21 @@ class LessonShow:
             self._queue, self._later = in_time, self._queue[len(in_time) :]
         self.paused = False
         self._next()
+
+    def _worth_telling(self, show: Show) -> Iterator[int]:
+        """Yield the numbers of the beats to play.
+
+        During a task, skip the beats in which nothing happens. Before the lesson on elections, a task also skips
+        the lost elections that follow the first result of an action, because they only repeat this result.
+        """
+        is_brief = bool(self.play.allowed and number_if_later("elections", self.play.lesson.name))
+        won = {(it.facts["node"], it.facts["term"]) for it in show.beats if it.kind == "elect.win"}
+        has_result = False
+        for place, beat in enumerate(show.beats):
+            is_lost = beat.is_about("elect.") and (beat.facts.get("node"), beat.facts.get("term")) not in won
+            if not (is_brief and has_result and is_lost) and not (self._in_step and beat.kind == "stays"):
+                yield place
+            has_result |= beat.is_about("elect.lost", "elect.split", "entry.wait", "entry.commit")
 
     def _name_later_lesson(self, show: Show) -> None:
         """Explain the exception of Figure 8 to a learner who knows only that a majority commits an entry."""

@@ -279,7 +279,7 @@ class Menus:
         else:
             self._display.ask(
                 Field(
-                    word,
+                    tr("new value for {parameter}", parameter=word),
                     value=value,
                     hint=OFFERED.get(word, tr("the new value")),
                     check=change,

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
+
 import pytest
 
-from raftlab.core.commands import Crash, Propose, Restart
+from raftlab.core.commands import Crash, Partition, Propose, Restart
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
 from raftlab.tutor import Progress
@@ -318,3 +320,54 @@ def test_before_lesson_11_an_uncommitted_entry_on_a_majority_names_this_lesson(l
 
     old = next(beat for beat in show.players[0].show.beats if beat.kind == "entry.old")
     assert ("lesson 11" in old.reason) == names_lesson
+
+
+@pytest.mark.parametrize(
+    "name", [name for name in lesson_names() if any(it.beats for it in open_lesson(name)[0].steps)]
+)
+def test_a_lesson_does_not_tell_a_commit_or_a_restart_again_in_its_own_words(name: str) -> None:
+    """If this test fails, give the lesson's beat a `see`. Then its sentence replaces the automatic sentence."""
+    play = LessonPlay(*open_lesson(name), Progress())
+    for step in play.lesson.steps:
+        show = LessonShow(play)
+        show.solve()
+        for player in show.players:
+            for one, other in pairwise(player.show.beats):
+                for verb in ("commits", "restart"):
+                    is_twice = verb in one.sentence and verb in other.sentence
+                    assert not (is_twice and (one.kind == "own") != (other.kind == "own")), (step.id, other.sentence)
+        play.next()
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "crashes", "side"),
+    [("quorum-math", "stop-it", ["n5"], ("n3", "n4", "n5")), ("odd-node-sizing", "one-cut", [], ("n3", "n4"))],
+)
+def test_before_the_lesson_on_elections_a_task_tells_only_one_lost_election(
+    lesson: str, step: str, crashes: list[str], side: tuple[str, ...]
+) -> None:
+    show = course_step(lesson, step)
+    for node in crashes:
+        show.do(Crash(node))
+        show.finish()
+
+    show.do(Partition((("n1", "n2"), side)))
+    assert len(told(show)) == 3, "the cut, the start of an election, and its result"
+    show.do(Propose("x=2"))
+    assert told(show) == ["n1 sends `x=2`, but only n2 can answer."]
+    assert show.play.passed
+
+
+def test_a_cluster_that_commits_after_the_crash_and_the_cut_gets_a_reason() -> None:
+    show = course_step("quorum-math", "stop-it")
+    show.do(Crash("n5"))
+    show.finish()
+    show.do(Partition((("n1",), ("n2", "n3", "n4", "n5"))))
+    assert told(show)[-2:] == ["n3 asks the others for their votes.", "n3 becomes the leader of term 3."]
+    show.do(Propose("x=2"))
+    show.finish()
+    show.wait()
+
+    assert told(show)[-1] == "n3 commits `x=2`."
+    assert show.play.verdict is not None
+    assert show.play.verdict.name == "still-commits"
