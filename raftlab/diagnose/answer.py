@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from datetime import UTC, datetime, timedelta
+from pathlib import PurePath
 from typing import TYPE_CHECKING, Any, Final
 
 from msgspec import Struct
@@ -40,7 +41,7 @@ _ABOUT_REMOVALS: Final = (
 )
 _NO_FAILED_STARTS: Final = ("down", "started", "leads")
 """Trouble that begins with one of these events is about a stop or a restore. New flags are normal in both cases."""
-_NEED_NO_FLAG: Final = ("rolling-restart", "forced-new-cluster")
+_NEED_NO_FLAG: Final = ("rolling-restart", "forced-new-cluster", "plain-http")
 """These kinds of trouble already have an explanation, so the advice doesn't suspect a new flag."""
 _RIGHT_AFTER: Final = 60 * SECOND
 _COMMAND_SIGNS: Final = ("voters", "removed", "address-updated")
@@ -134,7 +135,7 @@ def diagnose(
         alike.setdefault((headline, "back" in cases[-1].marks) if headline else key, []).append(cases)
     findings = tuple(writer.with_changes(writer.joined(groups)) for groups in alike.values())
     if findings:
-        remarks = writer.last_state(findings), writer.remarks(), writer.zone(findings)
+        remarks = writer.last_state(findings), writer.remarks(), writer.owners(), writer.zone(findings)
         return Diagnosis(False, findings[0].headline, findings, sentences(*remarks), writer.surely_missing())
     return writer.without_findings()
 
@@ -271,7 +272,7 @@ class _Writer:
         # Users copy commands into a shell. So we put a word from a log file into a command only if it is harmless.
         words = {key: it if re.fullmatch(r"[\w./:@-]+", str(it)) else key.upper() for key, it in values.items()}
         actions = tuple(
-            Action(text, fill(it.command, words), fill(it.reason, values))
+            Action(text, fill(it.command, words), fill(it.reason, values), it.is_fallback)
             for it in self.system.advice.get(case.kind, self.system.advice["other"])
             if (text := fill(it.text, values))
         )
@@ -302,8 +303,8 @@ class _Writer:
         changes.sort(key=lambda it: it.values.get("node", it.sign.peer) not in finding.nodes)
         steps = [self.step(fill(it.text, it.values), it.sign, it.sign.at_us) for it in changes[:MOST_STEPS]]
         if suspects := [fill(it.text, it.values) for it in self._suspects(finding, changes)]:
-            text = tr("Ask if this change was a mistake. {change}", change=sentences(*suspects))
-            reason = tr("The files don't prove that it is the cause.")
+            text = tr("Ask if this change was a mistake. {change}", change=suspects[0])
+            reason = sentences(*suspects[1:], tr("The files don't prove that it is the cause."))
             finding = replace(finding, do_first=(Action(text, "", reason), *finding.do_first))
         # Every node logs a membership change, so the finding can already have this step from another file.
         events = {it.event for it in finding.steps}
@@ -414,6 +415,14 @@ class _Writer:
         """Return the sentences about missing files and corrected clocks."""
         missing = fill(tr("raftlab found no log lines from {nodes}."), {"nodes": list(self.surely_missing())})
         return sentences(missing, *clock_sentences(self.timeline.header.clocks))
+
+    def owners(self) -> str:
+        """Return sentences that say which file belongs to which node, for the nodes that have only an ID."""
+        lines = (self.history.first("line", it) for it in self.history.files if re.fullmatch("[0-9a-f]{12,16}", it))
+        files = {it.node: PurePath(at.file).name for it in lines if it and (at := self.timeline.origin(it.position))}
+        if self.is_live or len(self.history.files) < 2 or len({*files.values()}) < len(files):
+            return ""
+        return sentences(*(fill(tr("{node} wrote {file}."), {"node": it, "file": files[it]}) for it in files))
 
     def zone(self, findings: Sequence[Finding]) -> str:
         """Return a sentence about the time zone, if the lines of the steps don't use UTC."""

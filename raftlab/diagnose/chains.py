@@ -251,7 +251,7 @@ def _as_one(row: list[Case]) -> Case:
         case.start_us = min(case.start_us, case.marks["alone"].at_us)
     if case.kind == "rolling-restart":
         case.values |= version_change(case.history, case.start_us, row[-1].end_us)
-    case.mark("second", case.signs[1])
+    case.marks |= zip(("second", "third"), case.signs[1:], strict=False)
     case.mark("flags", row[0].marks.get("flags"))
     case.mark("back", row[-1].marks.get("back"))
     case.values["longest_us"] = max(it.end_us - it.start_us for it in row)

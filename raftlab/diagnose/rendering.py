@@ -13,6 +13,7 @@ from raftlab.language import tr
 
 if TYPE_CHECKING:
     from raftlab.diagnose.answer import Diagnosis, Finding
+    from raftlab.diagnose.playbook import Action
 
 _IN_FULL: Final = 3
 """The terminal shows the steps and the advice for at most this many findings."""
@@ -42,7 +43,7 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
             add(f"{step.text}  ({place})", f"  {count}  {step.when}  ")
         lines.append("")
         for count, action in enumerate(finding.do_first):
-            add(tr("Then: {text}", text=action.text) if count else tr("Do this first: {text}", text=action.text), "  ")
+            add(labelled(action, count), "  ")
             lines += indent(action.command, " " * 6).splitlines()
             add(action.reason, "    ")
     return "\n".join(lines) or diagnosis.headline
@@ -58,10 +59,17 @@ def as_markdown(diagnosis: Diagnosis) -> str:
         steps = enumerate(zip(finding.steps, _places(finding), strict=True), 1)
         parts.append("\n".join(f"{count}. {it.when} {_escaped(it.text)} (`{place}`)" for count, (it, place) in steps))
         for count, action in enumerate(finding.do_first):
-            form = tr("**Then:** {text}") if count else tr("**Do this first:** {text}")
+            later = tr("**Otherwise:** {text}") if action.is_fallback else tr("**Then:** {text}")
+            form = later if count else tr("**Do this first:** {text}")
             parts.append(form.format(text=_escaped(action.text)))
             parts += [indent(action.command, " " * 4), _escaped(action.reason)]
     return "\n\n".join(filter(None, parts)) or _escaped(diagnosis.headline)
+
+
+def labelled(action: Action, count: int) -> str:
+    """Return the action's text after a label such as "Then:". `count` is the number of actions before this one."""
+    later = tr("Otherwise: {text}") if action.is_fallback else tr("Then: {text}")
+    return (later if count else tr("Do this first: {text}")).format(text=action.text)
 
 
 def _places(finding: Finding) -> list[str]:

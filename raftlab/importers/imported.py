@@ -80,6 +80,7 @@ class Imported(Struct):
     `at_us` counts: microseconds since 1970 ("clock"), microseconds since the start ("us"), or steps ("step"). `clocks`
     says by how many microseconds each corrected clock was ahead. `origins` keep the original time stamps. `cut_short`
     is a warning about incomplete input, or "". If `checked` is true, the events already include the broken rules.
+    `ids` has etcd's ids of all nodes that the files mention.
     """
 
     events: list[Event]
@@ -92,6 +93,7 @@ class Imported(Struct):
     cut_short: str = ""
     checked: bool = False
     group: str = ""
+    ids: tuple[str, ...] = ()
 
 
 UNSEEN_AFTER_US: Final = 1_000_000

@@ -243,7 +243,9 @@ def _read_cluster(parts: Sequence[tuple[Source, Part]], progress: Progress | Non
     _check_one_cluster(names)
     for stream in streams:
         names.separate(stream)
-    return build_trace(join_rotated(streams, reports), names, reports)
+    imported = build_trace(join_rotated(streams, reports), names, reports)
+    imported.ids = names.unique_ids()
+    return imported
 
 
 def _check_one_cluster(names: Names) -> None:

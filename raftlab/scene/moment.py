@@ -60,9 +60,11 @@ class Moments:
         self._known = Known()
         self._first = first_proven(timeline) if timeline.header.source == OWN_RAFT else None
         ends = (timeline.index_at(timeline.time_of(position)) for position in partitions[:PARTITIONS])
-        names = list(timeline.state(len(timeline) - 1).nodes) or list(timeline.header.nodes)
-        if timeline.header.unit == "clock":  # In log files, the nodes appear in any order.
-            names.sort()
+        last = timeline.state(len(timeline) - 1).nodes
+        names = list(last) or list(timeline.header.nodes)
+        if timeline.header.unit == "clock":  # In log files, nodes appear in any order. A voter can lack a file.
+            configs = (node.config for node in last.values() if node.config is not UNKNOWN)
+            names = sorted({*names, *(name for config in configs for name in config.voters)})
         order = side_by_side(names, [sides(timeline.state(position)) for position in ends])
         self._stage = Stage(timeline, self._known, order)
 

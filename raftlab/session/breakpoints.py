@@ -53,7 +53,8 @@ class Condition:
         self.text = text.strip()
         self._timeline, self._broken = timeline, broken
         known = tuple(dict.fromkeys(nodes))
-        criteria, predicate = _parts(_spelled_out(self.text, known), known)
+        self._meant = _spelled_out(self.text, known)
+        criteria, predicate = _parts(self._meant, known)
         self._criteria = parse_criteria(criteria, known) if criteria else None
         self._query = _query(predicate, known) if predicate else None
         self.needs_state = self._query is not None and self._query.needs_state
@@ -74,7 +75,9 @@ class Condition:
 
     @property
     def words(self) -> str:
-        """Return the parsed condition as text."""
+        """Return the parsed condition as text. Plain words, such as "no leader", stay as the user typed them."""
+        if self._meant != self.text:
+            return self.text
         parts = [self._criteria.words if self._criteria else "", self._query.text if self._query else ""]
         return " if ".join(part for part in parts if part)
 

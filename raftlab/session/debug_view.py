@@ -7,9 +7,10 @@ from itertools import islice
 from typing import TYPE_CHECKING, Any, Final
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from raftlab.core.errors import TraceError
-from raftlab.core.events import NodeObserved
+from raftlab.core.events import MessageDropped, NodeCrashed, NodeObserved
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import UP
 from raftlab.language import tr
@@ -64,7 +65,16 @@ class View(Struct, frozen=True):
     @property
     def sentence(self) -> str:
         """Return the sentence that describes the event."""
-        return tr("Nothing has happened yet.") if self.event is None else words_of(self.event)
+        return tr("Nothing has happened yet.") if self.event is None else self.words_at(self.position)
+
+    def words_at(self, position: int) -> str:
+        """Return the sentence for an event. A message counts as lost if its receiver was down all the time."""
+        event = self.timeline.event(position)
+        if isinstance(event, MessageDropped) and event.reason == "unseen" and event.cause is not None:
+            ends = (where for it, where in self.down if isinstance(it, NodeCrashed) and it.node == event.node)
+            if any(event.cause in where and position in where for where in ends):
+                event = replace(event, reason="down")
+        return words_of(event)
 
     @property
     def listed(self) -> Sequence[int]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
@@ -28,6 +29,8 @@ if TYPE_CHECKING:
 _FIRST_STEPS: Final = ("healthy-cluster", "leader-crash", "split-vote", "symmetric-partition", "lagging-follower")
 """These scenarios come first, in this order. The others are sorted by title within their topic."""
 
+_SAME_TIME_US: Final = 60_000_000
+
 MOST_INPUT_BYTES: Final = 4 << 30
 """raftlab reads at most this many bytes from standard input. An endless input would fill the disk."""
 
@@ -40,6 +43,25 @@ class Opened(Struct):
     broken: list[Broken]
     input_copy: str = ""
     """This is the path of the temporary copy of standard input. The copy is gone, but events still refer to it."""
+    ids: tuple[str, ...] = ()
+
+    def is_same_cluster(self, other: Opened) -> bool:
+        """Return whether both sets of log files mention the same node at about the same time.
+
+        The time matters, because a new cluster at the same addresses gets the same IDs.
+        """
+        both = self.timeline, other.timeline
+        if any(it.header.unit != "clock" or not len(it) for it in both) or not (self.files and other.files):
+            return False
+        gap_us = max(it.time_of(0) for it in both) - min(it.end_us for it in both)
+        return gap_us <= _SAME_TIME_US and not self._unique_names().isdisjoint(other._unique_names())
+
+    def _unique_names(self) -> set[str]:
+        """Return the long IDs and the addresses of the nodes. A name such as "n1" or "3" occurs in many clusters."""
+        names: set[object] = {*self.ids}
+        for event in () if "etcd" in self.timeline.header.source else self.timeline.events(0, len(self.timeline)):
+            names.update(getattr(event, it, None) for it in ("node", "to", "sender", "leader", "candidate"))
+        return {it for it in names if isinstance(it, str) and re.search(r"[0-9a-f]{8}|.:\d|.@.", it)}
 
     def broken_until(self, position: int) -> list[Broken]:
         """Return the invariants that were broken at or before `position`, according to the trace or the import."""
@@ -133,7 +155,7 @@ def _open(
         timeline.append(event, origin)
         if not imported.checked:
             checker.observe(position, event)
-    return Opened(timeline, imported.files, checker.broken)
+    return Opened(timeline, imported.files, checker.broken, ids=imported.ids)
 
 
 @contextmanager

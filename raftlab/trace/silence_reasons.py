@@ -12,7 +12,7 @@ from typing import Final
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
-from raftlab.language import tr
+from raftlab.language import listed, tr
 from raftlab.trace.looking_back import Past
 from raftlab.trace.why import Reason
 
@@ -125,11 +125,15 @@ def quorum_lost(past: Past, event: e.Event) -> list[Reason]:
     """Find out, for each other voter, why the leader doesn't hear it."""
     name = str(event.node)
     nodes = past.timeline.state(past.position - 1).nodes
-    config = next((it.config for _, it in past.back(e.ConfigChanged, node=name)), None)
+    changed, config = next(((at, it.config) for at, it in past.back(e.ConfigChanged, node=name)), (0, None))
     voters = (*config.voters, *config.outgoing) if config else ()
     others = [other for other in nodes if other != name and other in (voters or nodes)]
     elected = past.last(e.BecameLeader, node=name) or 0
-    return [reason for other in others for reason in _silent_peer(past, name, other, elected)]
+    found = [reason for other in others for reason in _silent_peer(past, name, other, elected)]
+    if unseen := sorted({*voters} - {*nodes}):
+        words = tr("{nodes} also counted for the majority, but had no events until then", nodes=listed(unseen))
+        found.append(Reason(changed, words, True))
+    return found
 
 
 def _silent_peer(past: Past, name: str, other: str, elected: int) -> list[Reason]:

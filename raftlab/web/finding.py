@@ -5,12 +5,16 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 from functools import partial
+from typing import Final
 
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import Diagnosis, Finding, Step
 from raftlab.diagnose.playbook import Action
 from raftlab.language import tr
 from raftlab.web.elements import Child, Element, marked, tag
+
+_MOST_OTHERS: Final = 2
+"""A long list of other findings shows this many headlines. A click shows the rest."""
 
 
 class Findings:
@@ -36,6 +40,10 @@ class Findings:
             for it in diagnosis.findings
             if it is not finding
         ]
+        if len(others) > _MOST_OTHERS + 1:
+            rest = others[_MOST_OTHERS:]
+            more = tag("details", tag("summary", tr("and {more} more", more=len(rest))), tag("ul", rest))
+            others = [*others[:_MOST_OTHERS], tag("li", more)]
         story = (
             headline(finding.headline),
             tag("p.effect", _words(finding.effect)),
@@ -72,7 +80,7 @@ def command(text: str) -> Element:
 
 def _advice(first: Action, *later: Action) -> Element:
     def then(action: Action) -> Element:
-        words = tag("b", tr("Then:")), " ", _words(action.text)
+        words = tag("b", tr("Otherwise:") if action.is_fallback else tr("Then:")), " ", _words(action.text)
         # The reason is always visible, because it can warn of a risk.
         said = words, " ", tag("span.muted", _words(action.reason))
         return tag("details", tag("summary", said), command(action.command)) if action.command else tag("p", said)

@@ -8,10 +8,13 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.core import events as e
+from raftlab.core.commands import Crash
+from raftlab.core.origin import LIVE_ETCD
 from raftlab.diagnose import as_markdown, as_text, diagnose, diagnose_clusters
 from raftlab.diagnose.answer import fill
 from raftlab.session import open_traces
-from raftlab.trace import Timeline
+from raftlab.trace import Timeline, TraceHeader
+from raftlab.trace.codec import VERSION
 from tests.diagnose.test_outages import diagnosed
 from tests.diagnose.test_short_outages import answer, write_logs
 from tests.expected import check_expected, check_table
@@ -120,3 +123,28 @@ def test_a_flag_is_blamed_only_if_it_explains_the_trouble(
     write_files(f"b follower 1; {start}; {steps}", tmp_path)
 
     assert (kind in [it.kind for it in diagnosed(tmp_path).findings]) == is_found
+
+
+def test_crashes_by_a_command_need_no_search_for_their_cause() -> None:
+    timeline = Timeline(TraceHeader(VERSION, source=LIVE_ETCD, unit="clock"))
+    timeline.append(e.ClusterCreated(0, None, None, None, nodes=tuple("abc")))
+    steps = "1 a leads 2; 1 bc follows a 2; 10 a crashes; 11 b leads 3; 11 c follows b 3; 20 b crashes; 50 b restarts"
+    for second, nodes, verb, *words in map(str.split, f"{steps}; 52 b leads 4; 52 c follows b 4".split("; ")):
+        for head in ((int(second) * 1_000_000, node, None, None) for node in nodes):
+            if verb == "crashes":
+                timeline.append(e.CommandGiven(*head, command=Crash(head[1])))
+            timeline.append(EVENTS[verb](head, *words))
+
+    found = diagnose(timeline)
+
+    assert [it.kind for it in found.findings] == ["majority-lost"]
+    assert "A command in `raftlab etcd up` stopped a and b." in as_text(found)
+    assert "journalctl" not in as_text(found)
+
+
+def test_the_answer_says_which_file_belongs_to_an_id(tmp_path: Path) -> None:
+    for file, node in (("x.log", "a" * 16), ("y.log", "b" * 16)):
+        lines = f"I | raft: {node} became candidate at term 3", "C | etcdmain: boom"
+        (tmp_path / file).write_text("".join(f"2026-03-09 02:14:00.000000 {it}\n" for it in lines))
+
+    assert f"{'a' * 16} wrote x.log. {'b' * 16} wrote y.log." in diagnosed(tmp_path).remarks

@@ -422,7 +422,10 @@ def test_the_examples_of_the_page_are_understood() -> None:
 @pytest.mark.parametrize("text", ["n2.down", "n2 down", "n2 is down", "n2 crashes", "no leader"])
 def test_plain_words_are_a_condition(text: str) -> None:
     meant = "leader is None" if text == "no leader" else "kind NodeCrashed node n2"
-    assert breakpoints().add(text).words == meant
+    added, spelled_out = breakpoints().add(text), breakpoints().add(meant)
+
+    assert added.words == text
+    assert (added.condition.required, added.condition.rises) == (spelled_out.condition.required, text == "no leader")
 
 
 @pytest.mark.parametrize(

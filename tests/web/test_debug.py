@@ -31,6 +31,7 @@ from tests.web.reader import Reader
 
 LOGS = sorted(data_path("lessons", "22-a-real-outage", "outage").glob("*.gz"))
 OUTAGES = Path(__file__).parents[1] / "data" / "outages"
+DROP = "Drop your log files here"
 HEADLINE = "n1 came back and made the leader step down."
 
 
@@ -165,7 +166,7 @@ def test_a_whole_new_set_of_files_replaces_the_open_ones():
     outages = Path(__file__).parents[1] / "data" / "outages"
     reader = dropped(*sorted((outages / "wipenew-35").iterdir())[:2])
 
-    reader.use("Add a log file", "files", [str(it) for it in (outages / "wipe-34").iterdir()])
+    reader.use(DROP, "files", [str(it) for it in (outages / "wipe-34").iterdir()])
 
     assert texts(reader, "h1") == ["n3 lost its data and can't start."]
 
@@ -375,7 +376,7 @@ def test_your_own_command_needs_no_cause():
 def test_a_whole_new_set_of_files_replaces_a_single_open_file():
     reader = dropped(OUTAGES / "disc-35" / "n1.log.gz")
 
-    reader.use("Add a log file", "files", [str(it) for it in LOGS])
+    reader.use(DROP, "files", [str(it) for it in LOGS])
 
     assert "(2)" not in reader.view.text
 
@@ -428,9 +429,10 @@ def test_files_that_repeat_several_open_names_replace_the_open_files(tmp_path):
         (tmp_path / name).write_bytes(gzip.decompress((OUTAGES / "wipenew-35" / f"{name}.gz").read_bytes()))
     reader = dropped(*tmp_path.glob("*.log"))
 
-    reader.use("Add a log file", "files", [str(it) for it in LOGS])
+    reader.use(DROP, "files", [str(it) for it in LOGS])
 
-    assert reader.view.text == dropped(*LOGS).view.text
+    for part in ("header", "main"):
+        assert texts(reader, part) == texts(dropped(*LOGS), part)
 
 
 def test_the_search_takes_an_impossible_time_as_a_text():
@@ -538,9 +540,9 @@ def test_the_list_of_events_shows_the_hour():
 def test_a_crash_that_another_node_logs_gives_the_picture_its_sentence():
     reader = dropped(*sorted((OUTAGES / "killeach-34").iterdir()))
 
-    reader.use("The next leader, n5, ends.")
+    reader.use("Leader n5 ends (case 2 of 4).")
 
-    assert texts(reader, "sentence")[0].startswith("The next leader, n5, ends.")
+    assert texts(reader, "sentence")[0].startswith("Leader n5 ends (case 2 of 4).")
     assert "unexpected EOF" in texts(reader, "raw")[0]
 
 
@@ -598,3 +600,49 @@ def test_why_says_that_a_fatal_error_ends_a_running_node():
     reader = dropped(*sorted((OUTAGES / "waltwo-35").glob("*.gz")))
 
     assert "This error ends the process" in reader.view.text
+
+
+@pytest.mark.parametrize("new", [LOGS[2:], LOGS])
+def test_a_drop_adds_files_of_the_open_cluster_and_offers_to_open_them_alone(new):
+    reader = dropped(*LOGS[:2])
+
+    reader.use(DROP, "files", [str(it) for it in new])
+
+    assert texts(reader, "file-names") == texts(dropped(*LOGS), "file-names")
+    assert "added them" in texts(reader, "dropped")[0]
+    reader.use("Open only the new files")
+    assert reader.view.text == dropped(*new).view.text
+
+
+@pytest.mark.parametrize("old", ["wipe-34", "wipenew-35"])
+def test_a_drop_replaces_files_of_another_cluster_and_offers_to_open_all(old):
+    reader = dropped(OUTAGES / old / "n1.log.gz")
+
+    reader.use(DROP, "files", [str(LOGS[2])])
+
+    assert texts(reader, "main") == texts(dropped(LOGS[2]), "main")
+    assert "closed the earlier files" in texts(reader, "dropped")[0]
+    reader.use("Open all files together")
+    assert reader.view.text == dropped(OUTAGES / old / "n1.log.gz", LOGS[2]).view.text
+
+
+def test_a_voter_that_never_started_is_in_the_picture_the_table_and_the_reasons():
+    reader = dropped(*sorted((OUTAGES / "addstop-35").iterdir()))
+    new = re.search("Somebody added (\\w+)", texts(reader, "h1")[0])[1]
+
+    reader.use("hears no majority and steps down")
+
+    assert new in texts(reader, "picture")[0]
+    assert f"{new} also counted for the majority" in texts(reader, "panel")[0]
+    assert texts(reader, "aside")[0].count("Otherwise:") == 2
+    reader.use("Nodes")
+    assert new in texts(reader, "tr")[0]
+
+
+def test_a_message_to_a_node_that_is_down_is_lost():
+    reader = dropped(*sorted((OUTAGES / "addstop-35").iterdir()))
+    reader.use("hears no majority and steps down")
+
+    reader.use("All events")
+
+    assert any("is lost" in it and "is not running" in it for it in texts(reader, "event"))

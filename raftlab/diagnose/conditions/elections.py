@@ -254,7 +254,7 @@ def no_leader_follows(case: Case) -> bool:
 
 
 def was_not_planned(case: Case) -> bool:
-    """Check that the old leader didn't transfer its leadership, had no fatal error, and wasn't removed."""
+    """Check that the old leader didn't transfer its leadership, wasn't seen to end, and wasn't removed."""
     history, new = case.history, case.first
     voters = history.voters(new.node, new.at_us)
     is_gone = (voters and case.node not in voters) or history.first(
@@ -262,6 +262,6 @@ def was_not_planned(case: Case) -> bool:
     )
     case.mark("election", history.last("election", new.node, end_us=new.at_us))
     case.values["absent"] = case.node not in history.files
-    if (down := history.period("down", case.node, new.at_us)) and down.values["how"] == "fatal":
+    if (down := history.period("down", case.node, new.at_us)) and down.values["how"] != "unknown":
         return False
     return bool(case.node) and not is_gone and not is_handover(history, new)

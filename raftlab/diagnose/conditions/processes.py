@@ -207,8 +207,10 @@ def too_few_run(case: Case) -> bool:
     case.mark("alone", next((it for it in searches if "back" not in it.marks or it.end_us >= needed.end_us), None))
     config = history.last("voters", case.node, end_us=case.start_us)
     case.values["learners"] = config and config.values.get("learners")
-    case.values["signalled"] = sorted({it.node for it in downs + later if it.values["how"] == "signal"})
-    case.values["ended"] = sorted({it.node for it in downs + later if it.values["how"] != "signal"})
+    unexplained = [it for it in downs + later if it.position not in history.commanded]
+    case.values["commanded"] = sorted({it.node for it in downs + later if it not in unexplained})
+    case.values["signalled"] = sorted({it.node for it in unexplained if it.values["how"] == "signal"})
+    case.values["ended"] = sorted({it.node for it in unexplained if it.values["how"] != "signal"})
     case.mark("removed", _recent_removal(case))
     case.nodes, case.end_us = sorted({it.node for it in downs + later}), needed.end_us
     return case.end_us - case.start_us > (0 if history.simulated else SECOND // 2)

@@ -183,12 +183,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         command: *restore
         reason: *from-copy
       - text: "{?too_few}{?several}If the old cluster has a majority again, remove {node}. Add it again with an empty directory."
-      - text: "{?enough}{?several}Remove {node}, then add it again with an empty directory."
+      - text: "{?enough}{?several}Check that all other nodes are healthy, and save a snapshot. Then remove {node}, and add it again with an empty directory."
         command: |-
           etcdctl member remove {id}
           etcdctl member add {name} --peer-urls={peer_url}
         reason: >-
-          First check that all other nodes are healthy, and save a snapshot. Move `{directory}` away, and start {node} with
+          Move `{directory}` away, and start {node} with
           `--initial-cluster-state=existing`. Risk: until then, one of the cluster's nodes is missing.
     - text: "Find out why the data was gone: a new machine, a wrong volume, or an old backup."
   old-data: *lost-data
@@ -439,8 +439,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   new-voter-missing:
     - text: "Get {also} back. Then there is a majority, and you can remove {new} and skip the other steps."
     - text: "If {new} doesn't run, start it with `--initial-cluster-state=existing`, at the address that you added."
+      is_fallback: true
       reason: Without a majority, you can't remove it or change its address.
-    - text: "If that is impossible, stop all nodes and copy {node}'s data. Start {node} once with `--force-new-cluster`."
+    - text: Wait up to 20 s. If there is a leader then, skip the last step.
+    - text: "Stop all nodes and copy {node}'s data. Start {node} once with `--force-new-cluster`."
+      is_fallback: true
       reason: "Risk: this removes all other nodes. Next time, add the node with `--learner`."
   many-elections:
     - text: Measure the network between the nodes.

@@ -42,6 +42,8 @@ advice:
       reason: "A restart of {node} doesn't help. If the old data is lost for ever, restore a backup."
     - text: "If you still need {node}, wait for a leader. Then add {node} again with an empty directory."
   majority-lost:
+    - text: "{?commanded}Open this run with `raftlab debug`, and press `f` to go to the next fault."
+      reason: "A command in `raftlab etcd up` stopped {commanded}."
     - text: "{?back}Find out who sent the signal to stop {signalled}: a person, an automatic update, or a liveness probe."
       reason: Stop a node only while all other nodes are healthy.
     - text: "{?back}Find out why {ended} stopped."

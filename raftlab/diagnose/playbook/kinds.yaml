@@ -706,7 +706,12 @@ killed:
 leaders-killed:  # chains.py makes this kind from several cases of `killed`.
   headline: "{count} times in a row, the leader ended suddenly."
   effect: "This happened to {nodes}, from {time} to {last.time}. A common cause is likely."
-  steps: {first: "Leader {first} ends.", second: "The next leader, {second}, ends.", last: "Leader {last} ends.", back: "{back} restarts."}
+  steps:
+    first: "Leader {first} ends (case 1 of {count})."
+    second: "Leader {second} ends (case 2 of {count})."
+    last: "Leader {last} ends (case {count} of {count})."
+    third: "Leader {third} ends (case 3 of {count})."
+    back: "{back} restarts."
 stopped:
   sign: down
   each: sign
@@ -775,7 +780,7 @@ returning-node:
   effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role at {first.time}."]
   steps:
     first: ["{?away}{node} is back. Its term is higher, so {first} steps down.", "{first} sees the higher term of {node} and steps down."]
-    asks: "{node} starts elections. Its term later reaches {term}."
+    asks: "{node} starts elections. Its term reaches {term} before {first} steps down."
     heard: "{heard} gets {node}'s request. So {node} can still send."
     gave_up: &gives-up "{node} hears no majority and steps down."
     new_leader: *leads
@@ -785,9 +790,9 @@ cut:
   when: [until_resumed]
   headline: ["The network was cut between {near} and {far}.", "The network was cut at {links}."]
   effect:
-    - "This lasted from {time} to {back.time}. After the first {until_leader}, {new_leader} became the new leader."
+    - "This lasted from {time} to {back.time}. {new_leader} became the leader {until_leader} after the cut."
     - "This lasted from {time} to {back.time}."
-    - "This lasts from {time} to the end. After the first {until_leader}, {new_leader} became the new leader."
+    - "This lasts from {time} to the end. {new_leader} became the leader {until_leader} after the cut."
     - "This lasts from {time} to the end."
   steps: {first: "The network is cut.", new_leader: *leads, back: "Messages pass again."}
 one-way-network:

@@ -98,6 +98,10 @@ class Names:
         """Return all ids with a name or a URL."""
         return [*self._said, *(each for each in self._urls if each not in self._said)]
 
+    def unique_ids(self) -> tuple[str, ...]:
+        """Return all ids that the files mention, without the default id: many clusters have it."""
+        return tuple(sorted(it for it in {*self._keys, *self.identifiers()} if DEFAULT_ID not in it))
+
     def identifier(self, word: str) -> str:
         """Return the id of the node with this name. If there is no such node, return `word`."""
         if word in self._said:

@@ -13,6 +13,7 @@ from rich.cells import cell_len
 from raftlab.core.events import CommandGiven
 from raftlab.core.log import UNKNOWN
 from raftlab.core.widths import padded
+from raftlab.diagnose.rendering import labelled
 from raftlab.language import sentences, tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.session.clock import full_time, row_time
@@ -64,8 +65,7 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
             lines.append((Said(text, "ink", BOLD if step.event == view.position else 0),))
         lines.append(())
         for number, action in enumerate(finding.do_first):
-            text = tr("Then: {text}", text=action.text) if number else tr("Do this first: {text}", text=action.text)
-            advice: list[Line] = [(Said(text, "gold_text", BOLD),)]
+            advice: list[Line] = [(Said(labelled(action, number), "gold_text", BOLD),)]
             advice += [(Said(row, "ink", BOLD),) for row in action.command.splitlines()]
             advice += _muted(action.reason) if action.reason else []
             place = 1 if advice_first and not number else len(lines)

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import filecmp
 import shlex
 from collections import Counter
 from collections.abc import Callable, Sequence
 from functools import partial
 from pathlib import Path
 from time import monotonic
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 from urllib.parse import urlencode
 
 from raftlab.content import data_path
@@ -38,6 +39,15 @@ _OWN_RAFT: Final = tr(
 )
 
 
+class _Drop(NamedTuple):
+    """The reader dropped the files `new` while the files `old` were open. `opened` has the trace of the old files."""
+
+    old: Sequence[str]
+    opened: Opened
+    new: Sequence[str]
+    is_added: bool = False
+
+
 class Debug(Page):
     """Shows a run. While no run is open, it shows a request for files, the progress, or an error."""
 
@@ -48,17 +58,19 @@ class Debug(Page):
         self._names: dict[str, str] = {}
         self._run: RunView | None = None
         self._replay: Callable[[], None] | None = None  # This function replays the next action from a shared link.
+        self._dropped: _Drop | None = None
         self._notice = self._empty()
         self._files_read, self._shown_s = 0, 0.0
 
     def view(self) -> Element:
         if self._run is None:
-            return tag("div.debug", header(menu("debug")), tag("main", self._notice, id="notice"))
-        # Dropped files go to the first file field on the page, so "Add a log file" comes first.
+            return tag("div.debug", header(menu("debug")), self._drop_note(), tag("main", self._notice, id="notice"))
+        # Dropped files go to the first file field on the page.
+        drop = tag("input", type="file", hidden=True, on_files=self._drop, aria_label=tr("Drop your log files here"))
         add = self._run.lacks_files and chooser("label", tr("Add a log file"), self._add)
-        actions = tag("nav", add, chooser("label", tr("Open other files"), self.take_files))
+        actions = tag("nav", drop, add, chooser("label", tr("Open other files"), self.take_files))
         top = header(chips(*self._names.values()), tag("span.muted", self._run.about), actions)
-        return tag("div.debug", top, tag("main", self._run.view(), id="run"))
+        return tag("div.debug", top, self._drop_note(), tag("main", self._run.view(), id="run"))
 
     def address(self) -> str:
         return f"#/debug/{self._name}".rstrip("/")
@@ -114,6 +126,9 @@ class Debug(Page):
         advance()
 
     def take_files(self, paths: Sequence[str]) -> None:
+        self._take(paths, None)
+
+    def _take(self, paths: Sequence[str], drop: _Drop | None) -> None:
         if not paths:
             return
         # Recordings go to the page "Your own Raft", unless they come with an HTML file from the checker Porcupine.
@@ -121,6 +136,7 @@ class Debug(Page):
             self._browser.go("#/check", paths)
             return
         self._name, self._names, self._run, self._replay = "", _names(paths), None, None
+        self._dropped = drop
         # Compression shrinks a log file to about a tenth of its size.
         size = sum(Path(it).stat().st_size * (10 if it.endswith((".gz", ".zst")) else 1) for it in paths)
         if size < LARGE_BYTES:
@@ -128,17 +144,30 @@ class Debug(Page):
         else:
             self._notice = self._large(round(size / _BYTES_A_MINUTE))
 
-    def _add(self, paths: Sequence[str]) -> None:
-        """Add files to the open files.
+    def _drop(self, paths: Sequence[str]) -> None:
+        """Add dropped files to the open files if they belong to the same cluster. Otherwise open only the new files."""
+        if self._run is None or not self._names:
+            self.take_files(paths)
+        else:
+            self._take(paths, _Drop([*self._names], self._run.opened, paths))
 
-        If at least two new files have the names of open files, the new files replace all open files. The same happens
-        if only one file is open, and one of several new files has its name.
-        """
-        old, new = (
-            {Path(it).name.removesuffix(".gz").removesuffix(".zst") for it in files} for files in (self._names, paths)
-        )
-        is_new_set = len(new) > 1 and (old <= new or len(old & new) > 1)
-        self.take_files(paths if is_new_set else [*self._names, *paths])
+    def _add(self, paths: Sequence[str]) -> None:
+        self.take_files(_joined([*self._names], paths))
+
+    def _drop_note(self) -> Child:
+        """Say what the last drop did, and offer the other choice."""
+        drop = self._dropped
+        if drop is None or (self._run is None and self._notice.attributes.get("id") == "loading"):
+            return None
+        if drop.is_added:
+            said = tr("The new files are from the same cluster, so raftlab added them.")
+            offer = tag("button", tr("Open only the new files"), on_click=lambda: self.take_files(drop.new))
+        else:
+            said = tr("raftlab closed the earlier files. It found no proof that they belong with the new ones.")
+            offer = tag(
+                "button", tr("Open all files together"), on_click=lambda: self.take_files(_joined(drop.old, drop.new))
+            )
+        return tag("p.dropped", said, " ", offer, role="status")
 
     def _read(self, skip: float = 0) -> None:
         kind = next((it for it in self._names if it.endswith((".yaml", ".yml")) and not is_notes(it)), None)
@@ -147,7 +176,10 @@ class Debug(Page):
         try:
             try:
                 opened = open_traces(logs or [*self._names], kind if logs else None, self._progress, skip=skip)
-                self._show(opened)
+                if (drop := self._dropped) and not drop.is_added and opened.is_same_cluster(drop.opened):
+                    self._take(_joined(drop.old, drop.new), drop._replace(is_added=True))
+                else:
+                    self._show(opened)
             except SeveralClustersError as error:
                 self._notice = self._clusters(error.clusters, skip)
         except TraceError as error:
@@ -265,6 +297,11 @@ class Debug(Page):
         )
         choices = tag("div.row", each, chooser("label.button", tr("Choose other files"), self.take_files))
         return tag("div", Findings(found, lambda it: self._place(it.file, it.line), None).view(), choices)
+
+
+def _joined(old: Sequence[str], new: Sequence[str]) -> list[str]:
+    """Return all paths, but leave out an old file if a new file has the same bytes."""
+    return [*(it for it in old if not any(filecmp.cmp(it, path, shallow=False) for path in new)), *new]
 
 
 def _is_log(path: str) -> bool:

@@ -37,7 +37,7 @@ class RunView:
     """
 
     def __init__(self, browser: Browser, opened: Opened, place: Callable[[str, int], str], title: str) -> None:
-        self._browser, self._opened, self._place = browser, opened, place
+        self._browser, self.opened, self._place = browser, opened, place
         self._real = Lane(opened.timeline)
         self._other: Lane | None = None
         self._table: list[tuple[str, str, str]] = []
@@ -59,14 +59,14 @@ class RunView:
 
     def _diagnose(self) -> None:
         timeline = self.stepper.lane.timeline
-        history = history_of(timeline, self._opened.broken)
+        history = history_of(timeline, self.opened.broken)
         found = diagnose(timeline, history=history)
-        self.lacks_files = bool(self._opened.files) and (bool(found.missing) or len(history.files) == 1)
+        self.lacks_files = bool(self.opened.files) and (bool(found.missing) or len(history.files) == 1)
         lanes = dict.fromkeys(history.files, True) | dict.fromkeys(found.missing, False)
         if history.simulated:
             lanes = dict.fromkeys(self.stepper.nodes, True)
             found = replace(found, findings=tuple(map(_simulated, found.findings)))
-        self.stepper.proofs = {}
+        self.stepper.proofs, self.stepper.missing = {}, found.missing
         found = replace(found, findings=tuple(self._as_shown(it, history) for it in found.findings))
         self._findings = Findings(found, self._proof, self._go)
         self.stepper.findings = lambda: sorted(found.findings, key=lambda it: it is not self._findings.chosen)

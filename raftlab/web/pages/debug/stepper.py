@@ -11,7 +11,7 @@ from typing import Final
 from msgspec.structs import replace
 
 from raftlab.core.events import ALARM, TURN, CommandGiven, Event, NodeCrashed, NodeObserved, SourceNoted
-from raftlab.core.model import Status
+from raftlab.core.model import UNKNOWN, Cluster, Status
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import Finding, Step
 from raftlab.language import tr
@@ -21,7 +21,7 @@ from raftlab.scene.scene import Scene
 from raftlab.session import Lane, Opened
 from raftlab.session.breakpoints import Breakpoint
 from raftlab.session.clock import position_at, row_time, short_time
-from raftlab.session.debug_view import FILTERS, line_of, look, with_ends, words_of
+from raftlab.session.debug_view import FILTERS, line_of, look, with_ends
 from raftlab.session.hunt import Hunt
 from raftlab.session.scan import Scan
 from raftlab.session.search import Search
@@ -64,6 +64,7 @@ class Stepper:
         self._typed = {"find": "", "break": ""}
         self.down: list[tuple[Event, range]] = []
         self.findings: Callable[[], list[Finding]] = list
+        self.missing: tuple[str, ...] = ()  # These voters have no lines in the files.
         self.proofs: dict[Step, int] = {}
         self.front = "why"
         self.panels: dict[str, tuple[str, Callable[[], Child]]] = {
@@ -121,9 +122,19 @@ class Stepper:
         self._is_named_by_step = False
         self._found_line: Child = None
         self._now = look(self.lane, self._scan, self._workbench, self.down, level=self._level)
+        self._now = replace(self._now, cluster=self._with_missing(self._now.cluster))
         when = short_time(self._now.now_us, timeline.header.unit)
         reason = tr("{when} · event {position:,} of {count:,}", when=when, position=position, count=len(timeline))
         self._scene = self._moments.scene(position, screen_text(self._now.sentence), reason, self._now.cluster)
+
+    def _with_missing(self, cluster: Cluster) -> Cluster:
+        """Return the cluster with the voters that have no log file. They count for the majority, too."""
+        configs = [it.config for it in cluster.nodes.values() if it.config is not UNKNOWN]
+        for name in self.missing:
+            if name not in cluster.nodes and any(name in it.voters for it in configs):
+                cluster = cluster.copy()
+                NodeObserved(0, name, None, None).evolve(cluster)
+        return cluster
 
     def _step(self, way: int) -> None:
         here, there = self.lane.position, self._now.step(way)
@@ -271,7 +282,7 @@ class Stepper:
         return tag(
             ".".join(["button.event", *(name for name, is_so in looks.items() if is_so)]),
             tag("time", (short_time if unit == "clock" else row_time)(event.at_us, unit)), " ",
-            tag("span", screen_text(words_of(event)), " ", tag("small", marked(screen_text(note)))), " ",
+            tag("span", screen_text(self._now.words_at(position)), " ", tag("small", marked(screen_text(note)))), " ",
             tag("cite", self.place(position)),
             on_click=partial(go, position), aria_current=is_here and "true", data_centre=is_here and str(position),
             **attributes,
