@@ -41,8 +41,8 @@ class Findings:
             if it is not finding
         ]
         if len(others) > _MOST_OTHERS + 1:
-            rest = others[_MOST_OTHERS:]
-            more = tag("details", tag("summary", tr("and {more} more", more=len(rest))), tag("ul", rest))
+            hidden = others[_MOST_OTHERS:]
+            more = tag("details", tag("summary", tr("and {more} more", more=len(hidden))), tag("ul", hidden))
             others = [*others[:_MOST_OTHERS], tag("li", more)]
         story = (
             headline(finding.headline),
