@@ -541,7 +541,7 @@ class Director:
             tuple(facts["voters"]),
             (facts["node"],) if facts["node"] in facts["voters"] else (),
             term,
-            tr("{need} of {n} are a majority", need=facts["need"], n=facts["n"]),
+            tr("needs {need} of {n}", need=facts["need"], n=facts["n"]),
         )
         start = self.show(self.before(beat.position), facts["index"])
         return Act(start, self.show(position, facts["index"], about=(facts["node"], *facts["voters"]), bars=(bar,)))

@@ -67,6 +67,11 @@ class Course:
         following = next((it for it in map(_origin, self._beats[number + 1 :]) if it is not beat), None)
         start = self._moved(act.start, earlier.shown) if act.start.position < earlier.shown else act.start
         last = max(earlier.last, director.after(max(beat.position, beat.facts.get("last", 0))))
+        if beat.kind == "down.term" and following and following.kind == "log.drop" and following.facts["start"] <= last:
+            # One message makes the leader step down and delete entries. The next beat shows the deletion.
+            rows = tuple(replace(row, log=(start.row(row.name) or row).log) for row in self._moved(act.end, last).rows)
+            shown = max(earlier.shown, director.before(beat.position))
+            return Stop(Act(start, replace(act.end, rows=rows), act.flights), last, shown)
         if beat.is_about(*_SENDING):
             last = max(last, self._arrival(beat, following))
         elif following is not None and following.position <= last:
@@ -86,7 +91,9 @@ class Course:
         limit = timeline.index_at(beat.at_us + ARRIVED_US)
         if following is not None:
             begin = following.facts["start"] if following.kind == "log.drop" else following.position
-            limit = min(limit, director.before(begin))
+            # A refusal shows only in the answer. So all requests of that moment can arrive before its beat.
+            is_refusal = following.kind == "elect.no"
+            limit = min(limit, timeline.index_at(following.at_us) if is_refusal else director.before(begin))
         flights = [it for it in director.act(beat).flights if not it.is_late]
         answers = {(it.source, it.target) for it in flights if it.after_ms}
         unsent = {(it.source, it.target) for it in flights if not it.after_ms}

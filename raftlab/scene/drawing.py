@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from raftlab.scene.story import Question
 
 DIM: Final = 0.42
-FAINT: Final = 0.25
+FAINT: Final = 0.6
 _CROWN: Final = (-30, 0, -36, -34, -16, -18, 0, -42, 16, -18, 36, -34, 30, 0, -30, 0)
 OPTION: Final = 660
 """The options of a question have this width, so a flying entry doesn't touch them."""
@@ -318,7 +318,7 @@ class Painting:
             found += self._snapshot(row, y)
         elif self.columns and self.columns[0] > 1 and (row.log or row.snapshot):
             found += self._older(row, y)
-        if self.picture.faint_logs:
+        if self.picture.faint_logs and not row.is_dim:
             found = self._faded(found, FAINT)
         if row.last or row.never_ran:
             last = row.last if row.last in (UNTOLD, EMPTY_LOG) else tr("last entry {last}", last=row.last)

@@ -115,6 +115,16 @@ def reached(cluster: Cluster, name: str) -> list[str]:
     ]
 
 
+def longer_logs(cluster: Cluster) -> list[str]:
+    """Return the followers whose extra entries stay only because their leader has no new entry to send them."""
+    leader = cluster.leader()
+    if leader is None or cluster.off or not runs(cluster, leader.name) or leader.log.last_index is UNKNOWN:
+        return []
+    near = [cluster.nodes[name] for name in reached(cluster, leader.name)]
+    known = [it for it in near if it.log.last_index is not UNKNOWN and it.current_term == leader.current_term]
+    return [it.name for it in known if it.log.last_index > leader.log.last_index]
+
+
 def sides(cluster: Cluster, *, only_running: bool = False) -> list[list[str]]:
     """Return the parts of the network, the smallest first. Two nodes share a part if a chain of links joins them.
 

@@ -17,13 +17,12 @@ from raftlab.scene.acts import SOON_US, Act, Director, Flight, landed
 from raftlab.scene.course import ARRIVED_US, Course
 from raftlab.scene.picture import Picture, Stage
 from raftlab.scene.story import recite, tell
-from raftlab.scene.story.beat import LETTERS, Question
+from raftlab.scene.story.beat import LETTERS, Beat, Question
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
     from raftlab.core.scenario import StoryLine
-    from raftlab.scene.story.beat import Beat
     from raftlab.trace import Timeline
 
 WORD_MS: Final = 150
@@ -76,6 +75,7 @@ class Show:
     """Plays the beats of a run, or of a part of a run. It returns the scene for any time in a beat."""
 
     _course: Course | None = None  # Only a simulated run has a course. Log files don't show every state.
+    _asks_first = False
 
     def __init__(
         self,
@@ -112,6 +112,13 @@ class Show:
         last = self.beats[-1]
         self.beats.append(replace(asked, position=last.position, at_us=last.at_us, facts={"of": last}))
         self.terms += self.terms[-1:]
+
+    def ask_first(self, asked: Beat, position: int) -> None:
+        """Put the question of `asked` before all beats. Its picture shows the cluster at `position`."""
+        still = Beat("own", position, self.timeline.time_of(position), {})
+        self.beats.insert(0, replace(asked, position=position, at_us=still.at_us, facts={"of": still}))
+        self.terms = (self._term(still), *self.terms)
+        self._asks_first = True
 
     def _term(self, beat: Beat) -> int:
         nodes = self.timeline.state(beat.position).nodes.values()
@@ -188,6 +195,8 @@ class Show:
 
     def is_inside_step(self, number: int) -> bool:
         """Return whether a beat shows only the first part of a node's step, such as the last vote without the win."""
+        if self._asks_first and number == 0:
+            return True  # The command is already given, so the next command must come after it.
         return self._course is not None and self._course.stop(number).shown < self.last_of(number)
 
     def clock_us(self, number: int) -> int:

@@ -9,6 +9,7 @@ from __future__ import annotations
 from threading import Thread
 from typing import TYPE_CHECKING, Final
 
+from raftlab.core.commands import Crash
 from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED
 from raftlab.core.scenario import StoryLine
@@ -50,11 +51,12 @@ class Player:
 
     With `is_live`, a question from the lecture can also appear after the user's own action, but only once. The question
     appears when the number of crashed nodes is the same as in its picture. All other nodes must be running and
-    connected.
+    connected. If the user crashes one more node before the question has appeared, it comes before this crash.
     """
 
     def __init__(self, lane: Lane, show: Show, *, is_live: bool = False) -> None:
         self._questions = [(it, _down(show, it)) for it in show.beats if it.question] if is_live else []
+        self._is_live = is_live
         self.lane = lane
         self.show = show
         self.beat = 0
@@ -284,9 +286,13 @@ class Player:
         self._before.append((self.lane, self.show, self.beat, command))
         self.lane = lane
         self.show = Show(lane.timeline, start=position + 1)
+        if self._is_live and not lane.timeline.postings("InvariantBroken"):
+            self.show.beats[-1].reason = self.show.beats[-1].reason or tr("No committed entry is missing.")
         for beat, down in self._open_questions():
             if down == _down(self.show, self.show.beats[-1]):
                 self.show.ask_at_end(beat)
+            elif isinstance(command, Crash) and down + 1 == _down(self.show, self.show.beats[0]):
+                self.show.ask_first(beat, position)  # This crash would give the answer away.
         self._begin(0, by_key=True)
 
     def undo(self) -> bool:

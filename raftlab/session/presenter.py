@@ -19,7 +19,7 @@ from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED, PAUSED
 from raftlab.language import tr, tr_as
 from raftlab.scene.hall import PLACES, Key, View
-from raftlab.scene.reach import sides
+from raftlab.scene.reach import longer_logs, sides
 from raftlab.session.player import Player
 from raftlab.session.real_player import RealPlayer
 
@@ -172,6 +172,8 @@ class Presenter:
             self._message = tr(
                 "Nothing more happens. Change something, or press the same key again to go on with the lecture."
             )
+            if longer_logs(self.player.state()):
+                self._message = tr("Press w to give the leader a new entry, or PageDown to go on with the lecture.")
             if count := self.player.question_waits_for:
                 self._message = tr(
                     "A question appears when {count} nodes are down. Crash a node, or press the same key again to "

@@ -30,7 +30,8 @@ def nodes_with(shape: str, show: Show, step: int) -> list[str]:
 
 @pytest.mark.parametrize(("number", "nodes"), [(1, ["n1", "n2"]), (10, ["n1", "n2", "n3", "n4", "n5"])])
 def test_the_entries_of_two_owners_are_marked(number: int, nodes: list[str]) -> None:
-    assert nodes_with("mark", scene(number), 5) == nodes
+    step = next(step for step, beat in enumerate(scene(number).beats) if beat.marked)
+    assert nodes_with("mark", scene(number), step) == nodes
 
 
 @pytest.mark.parametrize("number", [4, 9])
@@ -66,3 +67,31 @@ def test_both_lists_land_only_on_the_side_of_the_leader() -> None:
     act = scene(11).act(0)
     assert [it.target for it in act.flights] == ["n4", "n5"]
     assert [row.name for row in act.end.rows if row.log[-1].text == "old+new"] == ["n3", "n4", "n5"]
+
+
+@pytest.mark.parametrize("number", range(1, 13))
+def test_an_entry_disappears_only_in_a_beat_that_says_so(number: int) -> None:
+    show = scene(number)
+    for step, beat in enumerate(show.beats):
+        before, end, words = show.shown_before(step), show.act(step).end, f"{beat.sentence} {beat.reason}"
+        gone = {
+            (row.name, cell.text)
+            for row in before.rows
+            if (after := end.row(row.name))
+            for cell in row.log
+            if cell.index in end.columns and (cell.index, cell.term) not in {(it.index, it.term) for it in after.log}
+        }
+        assert all("delete" in words and node in words and text in words for node, text in gone), words
+        if beat.kind == "log.drop" and number != 12:  # The log files of scene 12 show no entries.
+            assert {node for node, _ in gone} == set(beat.facts["nodes"]), words
+
+
+@pytest.mark.parametrize("number", [4, 9])
+def test_all_running_nodes_hear_a_request_for_votes_in_the_same_picture(number: int) -> None:
+    end = scene(number).act(steps(scene(number), "elect.start")[0]).end
+    assert len({row.term for row in end.rows if row.name != "n1"}) == 1
+
+
+def test_each_of_the_two_owners_gets_the_seat_from_a_majority_that_the_hall_can_count() -> None:
+    bars = [scene(10).act(step).end.bars for step in (5, 6)]
+    assert [bar.counted for (bar,) in bars] == [("n1", "n2"), ("n3", "n4")]

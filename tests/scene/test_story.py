@@ -242,7 +242,7 @@ def test_a_joint_change_shows_that_one_majority_is_not_enough() -> None:
 
     assert first.reason == "3 of 3 old voters and 1 of 3 new voters have confirmed it. That isn't enough."
     assert (last.sentence, last.reason) == (
-        "n5 confirms the new list, too.",
+        'n5 confirms "old+new", too.',
         "Now a majority of the old voters and of the new voters have confirmed it.",
     )
 

@@ -160,3 +160,37 @@ def test_entries_from_before_an_action_get_their_commit_and_repeated_ones_are_ex
 
     said = [beat.sentence for beat in it.player.show.beats]
     assert said.index("n1 commits `t=3`.") < said.index("The log repeats `t=3`, but it runs only once.")
+
+
+def test_logs_that_stay_different_get_their_reason_and_the_key_that_helps() -> None:
+    it = at_first("two-leaders", "own")
+    press(it, "x", "pagedown", "pagedown")
+    assert scene_of(it).reason == "n4 has no entry 2 yet. Its next entry will replace the extra entries of n1 and n2."
+
+    press(it, "pagedown")
+    assert "Press w" in it.view().message
+
+    press(it, "w")
+    assert "n1 and n2 delete `y=Bob`." in [beat.sentence for beat in it.player.show.beats]
+
+
+def test_a_client_that_asks_a_follower_is_sent_on_to_the_leader() -> None:
+    it = at_first("crash-any-node", "own")
+    assert "Office" in scene_of(it).sentence
+    press(it, *"2c3c4c")
+
+    (again,) = (beat for beat in it.player.show.beats if beat.kind == "client.again")
+    assert again.sentence == "Office sends `t=3` again. n5 says: ask n1."
+
+
+def test_after_three_quick_crashes_the_question_comes_before_the_third_one() -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, *"2c3c4c")
+    assert scene_of(it).question
+    assert [row.name for row in scene_of(it).after.rows if row.status == "crashed"] == ["n2", "n3"]
+    assert it.player.show.beats[1].sentence == "n4 crashes."
+    assert it.player.show.beats[-1].reason == "No committed entry is missing."
+
+    press(it, *"5c")
+    assert [name for name, node in it.player.state().nodes.items() if node.status.value != "crashed"] == ["n1"]
+    assert not any(beat.question for beat in it.player.show.beats)

@@ -14,7 +14,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.language import LANGUAGE, sentences, shown, tr, tr_count
 from raftlab.scene.evidence import first_proven
-from raftlab.scene.reach import config_of, loses_all, members, reached, runs, weakest
+from raftlab.scene.reach import config_of, longer_logs, loses_all, members, reached, runs, weakest
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.elections import Elections
 from raftlab.scene.story.entries import Entries
@@ -120,6 +120,8 @@ def tell(
     text = text if text.endswith((".", "。")) else tr("{sentence}.", sentence=text)
     if timeline.header.source == LIVE_ETCD:
         rest = [_why_it_leads(cluster)]
+    elif not teaches and timeline.header.source == "raftlab":
+        rest = [_why_logs_differ(cluster)]
     found.append(Beat("stays", end, timeline.time_of(end), {"text": text, "because": "".join(rest)}, 99))
     if lines:
         found = add_lines(found, lines, timeline)
@@ -127,6 +129,15 @@ def tell(
     if timeline.header.source == LIVE_ETCD:
         return Story(_explain_terms(_written(_whole_elections(found, beats), cluster), timeline), walk.commits)
     return Story(_written(beats, cluster), walk.commits)
+
+
+def _why_logs_differ(cluster: Cluster) -> str:
+    """Return a text that explains why some followers keep entries that their leader doesn't have, or ""."""
+    leader, longer = cluster.leader(), longer_logs(cluster)
+    if leader is None or not longer:
+        return ""
+    text = tr("{leader} has no entry {index} yet. Its next entry will replace the extra entries of {nodes}.")
+    return text.format(leader=leader.name, index=leader.log.last_index + 1, nodes=listed(longer))
 
 
 def _why_it_leads(cluster: Cluster) -> str:

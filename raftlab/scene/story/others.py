@@ -223,10 +223,10 @@ def _has_two_lists(config: Config) -> bool:
 
 def _confirming(who: list[str], *, too: bool = False) -> dict[str, Any]:
     """Return the facts of a beat in which nodes confirm a joint configuration."""
-    text = tr_count("{nodes} confirms the new list.", "{nodes} confirm the new list.", len(who), nodes=listed(who))
+    text = tr_count('{nodes} confirms "old+new".', '{nodes} confirm "old+new".', len(who), nodes=listed(who))
     if too:
         text = tr_count(
-            "{nodes} confirms the new list, too.", "{nodes} confirm the new list, too.", len(who), nodes=listed(who)
+            '{nodes} confirms "old+new", too.', '{nodes} confirm "old+new", too.', len(who), nodes=listed(who)
         )
     return {"nodes": who, "text": text}
 
@@ -281,8 +281,21 @@ class Clients:
                 because = tr(
                     "{client} got no answer and can't know if {what} is done.", client=_title(event.client), what=what
                 )
-            self.walk.once("client.again", client=_title(event.client), node=event.node, what=what, because=because)
+            client, leader = _title(event.client), self._sent_on_to(event)
+            text = tr("{client} sends {what} again.", client=client, what=what)
+            if leader:
+                text = tr("{client} sends {what} again. {node} says: ask {leader}.")
+                text = text.format(client=client, what=what, node=event.node, leader=leader)
+            self.walk.once("client.again", client=client, node=event.node, what=what, text=text, because=because)
         self._asked[event.client, event.sequence] = event
+
+    def _sent_on_to(self, asked: e.ClientAsked) -> str | None:
+        """Return the node to which the asked node sends the client at once, or None."""
+        timeline, position = self.walk.timeline, self.walk.position
+        for event in timeline.events(position + 1, min(position + 3, len(timeline))):
+            if isinstance(event, e.ClientAsked) and event.cause == position and event.sent_by == asked.node:
+                return event.node
+        return None
 
     def start_read(self, event: e.ReadStarted) -> None:
         """Add a beat if a read begins: a leader checks that it still leads, or a follower asks for the commit index."""

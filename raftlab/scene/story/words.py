@@ -162,7 +162,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "read.answer": (7, "{text}", "{because}"),
     "read.no": (9, "{text}", "{because}"),
     "client.ask": (8, "{text}", ""),
-    "client.again": (7, tr("{client} sends {what} again."), "{because}"),
+    "client.again": (7, "{text}", "{because}"),
     "client.told": (4, "{text}", ""),
     "client.hint": (5, tr("{node} isn't the leader. It says that {leader} leads."), ""),
     "client.wrong": (
