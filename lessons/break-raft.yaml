@@ -7,7 +7,7 @@ words:
   - A **majority** is more than half of the nodes, such as 2 of 3 nodes.
   - A **term** is a counter on each node. A candidate adds 1 to its term. A node that sees a higher term takes this term, and becomes a follower.
   - When a majority has a new entry, the leader **commits** it. Now the entry must never be lost, and each node can **apply** it (run its command).
-  - A log is **behind** if another log has newer entries.
+  - A log is **behind** if its last term is lower or, in a tie, it is shorter.
   - A **run** is one possible order of events. A **guarantee**, such as Election Safety, is a promise of Raft for every run.
   - A crown marks a leader. A grey crown marks an old leader. The number beside a node's name is its term.
   - An entry has the colour of its term. A filled entry is committed. A dashed entry is not, as far as its node knows.

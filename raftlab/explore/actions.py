@@ -196,8 +196,8 @@ def _actions(step: Step, limits: Limits, used: Mapping[str, int]) -> Iterator[Ac
             for voters in combinations(step.cluster.nodes, size):
                 learners = tuple(it for it in node.config.learners if it not in voters)
                 yield Change(name, commands.ChangeMembers(voters, learners))
-    elif node.current_term < limits.terms:
-        yield TimeOut(name, "election")
+    elif node.current_term < limits.terms or "stand-without-raising-term" in step.cluster.off:
+        yield TimeOut(name, "election")  # With this variant, an election never leads to a term above the limit.
     yield Compact(name)
     for keep in range(node.log.last_index - node.durable_index + 1):
         yield Restart(name, keep)

@@ -67,7 +67,7 @@ class ClusterModel(Model):
     ) -> None:
         self.limits, self.scenario, self._reach = limits, limits.scenario(off), reach
         checked = {name for name in guarantees if limits.reads or name != "Linearizable Read"}
-        entries = limits.commands + limits.retries + limits.terms * (1 + limits.changes) + limits.changes
+        entries = limits.commands + limits.retries + max(1, limits.terms) * (1 + limits.changes) + limits.changes
         sends_on = bool(reach or limits.messages or limits.window or limits.snapshots)
         self.nodes = NodeStates(
             self.scenario, checked, with_leader=reach is not None, with_flow=sends_on, longest_log=2 * entries

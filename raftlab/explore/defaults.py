@@ -1,6 +1,7 @@
 """For each way to break a rule (a "variant"), define limits within which the search finds a broken guarantee.
 
-The limit `terms` is as low as possible: with a lower one, no run breaks this guarantee.
+The limit `terms` is as low as possible: with a lower one, no run breaks this guarantee. The exception is
+`stand-without-raising-term`: it stays in term 0, but the true rules need term 1 for a fair comparison.
 """
 
 from __future__ import annotations

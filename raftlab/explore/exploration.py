@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from itertools import pairwise
+from itertools import islice, pairwise
 from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import asdict
@@ -27,6 +27,20 @@ if TYPE_CHECKING:
 
 EXAMPLES: Final = {"two leaders at once": "len(leaders) >= 2"}  # not for people
 """A user can give one of these names to `--reach`, instead of the condition itself."""
+_NEEDED: Final = {
+    "reads": ("reads=1",),
+    "snapshot_index": ("snapshots=1",),
+    "disk_index": ("disk=slow",),
+    "config": ("changes=1",),
+    "config_index": ("changes=1",),
+    "outgoing": ("changes=1", "membership=joint"),
+    "learners": ("learners=1",),
+}
+"""A field of a node needs these limits. With the defaults of `Limits`, the field shows nothing of interest."""
+_LEFT_OUT: Final = frozenset({"transfer_to", "catch_up", "id"})
+"""No search gives a value to these fields of a node."""
+_SAMPLE: Final = 10_000
+"""To stay fast, we check only this many states for a condition that is sometimes impossible to calculate."""
 
 
 def explore(
@@ -116,6 +130,7 @@ class AllRuns(SearchedRuns):
             yield tr("The search has checked all runs up to step {count}.", count=len(self.search.levels) - 1)
         elif self.reach:
             yield tr("No run within the limits reaches `{text}` at the end of a step.", text=self.reach.text)
+            yield from self._doubts(self.reach)
             yield tr("The search leaves out some parts of Raft, such as PreVote and leases.")
             if self.limits.restarts:
                 yield tr("A crash and its restart are one step.")
@@ -140,6 +155,22 @@ class AllRuns(SearchedRuns):
                     variant=variant,
                     needed=needed,
                 )
+
+    def _doubts(self, reach: Query) -> Iterator[str]:
+        """Yield warnings if the condition had no fair chance to become true."""
+        states, cluster = self.search.parents, self.model.cluster
+        if not any(reach.has_answer(cluster(it)) for it in states):
+            yield tr("But raftlab couldn't calculate this condition in any state. Check each part of the condition.")
+        elif not all(reach.has_answer(cluster(it)) for it in islice(states, _SAMPLE)):
+            yield tr(
+                "In some states, a part of the condition can't be calculated, like `leader.term` without a leader. "
+                "There the whole condition counts as false."
+            )
+        for field in sorted(reach.fields & _NEEDED.keys()):
+            for limit in _NEEDED[field]:
+                name = limit.partition("=")[0]
+                if getattr(self.limits, name) == getattr(Limits(), name):
+                    yield tr("Your condition uses `{field}`, so add `--limit {limit}`.", field=field, limit=limit)
 
     def _never_happened(self) -> Iterator[str]:
         """Yield warnings if the limits were too small to test much, for example if no node became the leader."""
@@ -176,7 +207,8 @@ def _guarantee(text: str) -> str:
 
 def _condition(text: str, limits: Limits) -> Query:
     query = Query(EXAMPLES.get(text, text))
-    unknown = query.unknown_names(limits.scenario(()).nodes) + query.unknown_fields()
+    nodes = limits.scenario(()).nodes
+    unknown = query.unknown_names(nodes) + query.unknown_quoted_nodes(nodes) + query.unknown_fields()
     if unknown:
         raise RaftlabError(
             tr(
@@ -184,6 +216,8 @@ def _condition(text: str, limits: Limits) -> Query:
                 unknown=unknown[0],
             )
         )
-    if not query.about_state_alone or "cut" in query.asks_for:
+    if not query.about_state_alone or "cut" in query.asks_for or query.fields & {"hears", "reaches"}:
         raise RaftlabError(tr("a search can't check events, times or links. Ask about the nodes, as in `n1.term > 1`"))
+    if left_out := query.fields & _LEFT_OUT:
+        raise RaftlabError(tr("a search leaves out `{field}`. Remove it from your condition", field=min(left_out)))
     return query

@@ -110,6 +110,10 @@ class Limits(Struct, frozen=True, kw_only=True):
             values = {"messages": self.messages + 1, "depth": 0, **values}
         limits = replace(self, **values)
         if limits.step == "message" or limits.disk == "slow":
+            if values.get("elections") == "won":
+                raise RaftlabError(
+                    tr("with `disk=slow` or `step=message`, an election needs several steps. Use `elections=any`")
+                )
             limits = replace(limits, elections="any")  # With these limits, no node can win an election in one step.
         if limits.step == "message" and not limits.messages:
             raise RaftlabError(

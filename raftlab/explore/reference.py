@@ -220,5 +220,6 @@ class ReferenceRuns(SearchedRuns):
             distinct=search.distinct,
             depth=depth,
         )
-        sentences = answer, tr("The limits are `{limits}`.", limits=limits), counts
+        why = tr("TLC's depth counts the first state, too. So it is one more than the number of steps.")
+        sentences = answer, tr("The limits are `{limits}`.", limits=limits), counts, why
         return Result(bool(name), self.done, name, None, self.progress(), self._limits, sentences)

@@ -15,7 +15,8 @@ event.term and so on.
 
 These names describe the cluster: nodes, up (the running nodes), leader (of the highest term, or None), leaders, term
 and commit (the highest of all nodes), quorum (the size of a majority), seconds, cut (whether any link is cut) and
-logs_equal. Each node is available by its name.
+logs_equal. Each node is available by its name. A node and its name are interchangeable: `leader == n1`,
+`leader == "n1"` and `leader.term` all work.
 
 A node has name, status, role, up, leads, term, vote, leader, commit, applied and reads (the number of open reads).
 - Its log gives last_index, last_term, snapshot_index, disk_index (the last index on disk), log_has(text),
@@ -41,7 +42,8 @@ from typing import TYPE_CHECKING, Protocol
 from raftlab.core.errors import QueryError
 from raftlab.language import tr
 from raftlab.trace.query_keys import required_keys
-from raftlab.trace.scope import CLUSTER_NAMES, EVENT_NAMES, FUNCTIONS, METHODS, NODE_NAMES, Scope
+from raftlab.trace.query_values import check_values, quoted_nodes
+from raftlab.trace.scope import AS_NODE, CLUSTER_NAMES, EVENT_NAMES, FUNCTIONS, METHODS, NODE_NAMES, Scope
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping
@@ -75,6 +77,11 @@ _MOST_BITS = 10_000
 FAILURES = (ArithmeticError, ValueError, LookupError, RecursionError, MemoryError)
 """A query with valid syntax can still raise these errors, as `300 in b"a"` does."""
 
+_NODES_IN_EVENTS = frozenset(
+    {"node", *(f"event.{it}" for it in ("node", "to", "sender", "candidate", "voter", "leader", "peer", "target"))}
+)
+"""These parts of an event name a node. To read a field of this node, a query needs the state."""
+
 
 class Query:
     """A query is a compiled condition about an event, or about the state after the event.
@@ -95,7 +102,8 @@ class Query:
         try:
             tree = ast.parse(self.text, mode="eval")
             _check(tree, self.text)
-            self._code = compile(tree, "<query>", "eval")
+            check_values(tree)
+            self._code = compile(_with_nodes_for_names(self.text), "<query>", "eval")
         except (RecursionError, MemoryError):
             raise QueryError(tr("this search has too many parts: make it shorter")) from None
         except SyntaxError as error:
@@ -111,12 +119,17 @@ class Query:
         except ValueError as error:  # For example, the text isn't valid Unicode.
             raise self._failed(error) from None
         self._names = {found.id for found in ast.walk(tree) if isinstance(found, ast.Name)}
-        self.needs_state = bool(self._names - EVENT_NAMES - set(FUNCTIONS) - {"at"})
         bound = {
             found.id for found in ast.walk(tree) if isinstance(found, ast.Name) and isinstance(found.ctx, ast.Store)
         }
         self.asks_for = self._names - bound - set(FUNCTIONS)
         """The query needs the values of these names."""
+        reads = [it for it in ast.walk(tree) if isinstance(it, ast.Attribute)]
+        self.fields = {it.attr for it in reads}
+        """The query reads these fields and methods."""
+        self.needs_state = bool(self._names - EVENT_NAMES - set(FUNCTIONS) - {"at"}) or any(
+            ast.unparse(it.value) in _NODES_IN_EVENTS for it in reads
+        )
         self.about_event = bool(self._names & EVENT_NAMES)
         """This is True if the query reads the event. Such a query is true at single events, not over a span of time."""
         self.about_state_alone = self.needs_state and not self._names & (EVENT_NAMES | {"seconds", "at"})
@@ -131,6 +144,10 @@ class Query:
     def unknown_names(self, nodes: Collection[str]) -> list[str]:
         """Return the names in the query that are neither part of the language nor one of these nodes."""
         return sorted(self.asks_for.difference(nodes, EVENT_NAMES, CLUSTER_NAMES))
+
+    def unknown_quoted_nodes(self, nodes: Collection[str]) -> list[str]:
+        """Return the names in quotes that should be one of these nodes but aren't, as in `leader == "n9"`."""
+        return [it for it in quoted_nodes(self._tree) if it not in nodes]
 
     def unknown_fields(self) -> list[str]:
         """Return the unknown node fields in the query, such as `trem` in `n1.trem`. Fields of events aren't checked."""
@@ -154,10 +171,20 @@ class Query:
         """
         return self.asker()(event, cluster)
 
+    def has_answer(self, cluster: Cluster) -> bool:
+        """Return False if the query is false only because it can't be calculated, like `leader.up` with no leader."""
+        scope = Scope(self._describe)
+        scope.cluster = cluster
+        try:
+            eval(self._code, scope)
+        except (TypeError, AttributeError):
+            return False
+        return True
+
     def holds_with(self, facts: Mapping[str, object]) -> bool:
         """Return whether the query is true when its names have the values in `facts`."""
         try:
-            return bool(eval(self._code, {"__builtins__": {}, **FUNCTIONS, **facts}))
+            return bool(eval(self._code, {"__builtins__": {}, AS_NODE: lambda it: it, **FUNCTIONS, **facts}))
         except (TypeError, AttributeError):
             return False
         except FAILURES as error:
@@ -187,6 +214,21 @@ class Query:
                 raise self._failed(error) from None
 
         return ask
+
+
+def _with_nodes_for_names(text: str) -> ast.Expression:
+    """Parse a query, and make it look up the node wherever it may read a field of a name, as in `leader.term`.
+
+    `n1.term`, `event.term` and loops over `nodes` need no look-up, so they stay fast.
+    """
+    tree = ast.parse(text, mode="eval")
+    parts = list(ast.walk(tree))
+    loops = [it for it in parts if isinstance(it, ast.comprehension) and ast.unparse(it.iter) not in ("nodes", "up")]
+    names = {"leader", "node", *(ast.unparse(it.target) for it in loops)}
+    for it in parts:
+        if isinstance(it, ast.Attribute) and (not isinstance(it.value, ast.Name) or it.value.id in names):
+            it.value = ast.Call(ast.Name(AS_NODE, ast.Load()), [it.value], [])
+    return ast.fix_missing_locations(tree)
 
 
 def _check(tree: ast.AST, text: str) -> None:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection
 from dataclasses import dataclass
+from functools import total_ordering
 from typing import Any, Final
 
 from raftlab.core import events as e
@@ -35,6 +36,8 @@ EVENT_NAMES = frozenset({"kind", "node", "rule", "text", "event", "message", "ev
 CLUSTER_NAMES = frozenset(
     {"nodes", "up", "leader", "leaders", "term", "commit", "quorum", "seconds", "at", "cut", "logs_equal"}
 )
+AS_NODE: Final = "_as_node"
+"""A compiled query calls `Scope.as_node` by this name. A user can't type a name that begins with `_`."""
 
 UNASKED_KINDS: Final = frozenset(
     {
@@ -64,6 +67,13 @@ class Scope(dict[str, Any]):
         found = self[name] = self._find(name)
         return found
 
+    def as_node(self, value: Any) -> Any:
+        """Return the node if `value` is the name of a node. Otherwise return `value`."""
+        cluster = self.cluster
+        if isinstance(value, str) and cluster is not None and value in cluster.nodes:
+            return NodeView(cluster.nodes[value], cluster)
+        return value
+
     def _find(self, name: str) -> Any:
         if name in FUNCTIONS:
             return FUNCTIONS[name]
@@ -73,11 +83,15 @@ class Scope(dict[str, Any]):
         if cluster is None:
             if name == "at" and self.event is not None:
                 return self.event.at_us / 1e6
+            if name == AS_NODE:
+                return self.as_node
             raise KeyError(name)
         if name in CLUSTER_NAMES:
             return _of_cluster(name, cluster)
         if name in cluster.nodes:
             return NodeView(cluster.nodes[name], cluster)
+        if name == AS_NODE:
+            return self.as_node
         raise KeyError(name)
 
     def _of_event(self, name: str) -> Any:
@@ -149,13 +163,26 @@ class StoreView:
         return self._values.get(key)
 
 
+@total_ordering
 class NodeView:
-    """A query sees a node through this class. The fields are plain texts and numbers, and can't be changed."""
+    """A query sees a node through this class. The fields are plain texts and numbers, and can't be changed.
+
+    A node is equal to its name. So `leader == n1` and `n1.match_index(n2)` work without quotes.
+    """
 
     __slots__ = ("_cluster", "_node")
 
     def __init__(self, node: Node, cluster: Cluster) -> None:
         self._node, self._cluster = node, cluster
+
+    def __eq__(self, other: object) -> bool:
+        return self._node.name == other
+
+    def __lt__(self, other: Any) -> bool:
+        return bool(self._node.name < other)
+
+    def __hash__(self) -> int:
+        return hash(self._node.name)
 
     @property
     def hears(self) -> list[str]:

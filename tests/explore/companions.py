@@ -50,7 +50,9 @@ def true_rules_are_clean(variant: str) -> Result:
 def smaller_limits_are_clean(variant: str) -> None:
     limits = default_limits((variant,))
     for name in COUNTED:
-        if getattr(limits, name):
+        if (variant, name) == ("stand-without-raising-term", "terms"):  # This variant never leaves term 0.
+            assert finished(explore((variant,), limits.changed(["terms=0"]))).found
+        elif getattr(limits, name):
             smaller = limits.changed([f"{name}={getattr(limits, name) - 1}"])
             result = finished(explore((variant,), smaller, AIMS.get((variant,))))
             assert not result.found, (variant, name)

@@ -367,3 +367,45 @@ def test_a_value_that_python_refuses_is_a_mistake_in_the_query(text: str) -> Non
         Query(text).holds(cluster)
     with pytest.raises(QueryError):
         Query(text).holds_with({})
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "leader.term == 3 and leader.commit >= 1 and all(n.term == 3 for n in leaders)",
+        'leader == n1 and n1 == "n1" and n1 == n1 and n1 != n2 and leader != n2 and not n1 != leader',
+        "n1.vote == n1 and n1.vote.leader.term == 3 and n1.transfer_to.name == n2",
+        'n1.match_index(n2) == 2 and leader.next_index(n2) == 3 and leader.progress(n2) == "probe"',
+        'n1 in leaders and leader in up and n2 in n1.config and "n2" in nodes and leaders == [n1]',
+        'sorted([n2, leader]) == ["n1", n2] and max(nodes) == n2',
+        "any(n.leads for n in n1.config) and any(any(n.leads for n in leaders) for n in nodes)",
+        "node == n1 and node.term == 3 and event.to == n2 and event.to.name == n2 and event.message.term == 3",
+    ],
+)
+def test_a_node_and_its_name_are_interchangeable(text: str) -> None:
+    assert Query(text).holds(full(), e.MessageSent(7, "n1", None, "grant_vote", "n2", REPLY))
+
+
+def test_a_field_of_a_node_in_an_event_needs_the_state() -> None:
+    texts = ("node.term > 1", "event.to.leads", "event.message.term > 1")
+
+    assert [Query(text).needs_state for text in texts] == [True, True, False]
+
+
+@pytest.mark.parametrize(
+    ("text", "advice"),
+    [
+        ('n1.role == "Leader"', '"follower", "pre_candidate", "candidate", "leader"'),
+        ('any("leeder" != n.role for n in nodes)', '"leader"'),
+        ('n1.status in ("up", "down")', '"crashed"'),
+        ('n1.progress(n2) == "fast"', '"replicate"'),
+        ('n1.value("x") == 1', 'Write "1"'),
+        ('n1.value("x") > 1', 'Write "1"'),
+        ('leader.term == "1"', "is a number"),
+        ("n1.vote == 2", "is a node"),
+        ("leader == 1", "is a node"),
+    ],
+)
+def test_an_impossible_value_is_refused_with_advice(text: str, advice: str) -> None:
+    with pytest.raises(QueryError, match=advice):
+        Query(text)

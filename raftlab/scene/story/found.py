@@ -15,7 +15,7 @@ from raftlab.core.widths import cells
 from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.words import entry_name, listed, tight
-from raftlab.view.quorum import voters_of
+from raftlab.view.quorum import majority, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -272,13 +272,13 @@ def _effects(step: NodeStep) -> Iterator[str]:
     for refused in step.all(e.AppendRefused):
         if refused.reason == "log":
             yield tr(
-                "{name} refuses: it doesn't have entry {prev_log_index} of {leader}.",
+                "{name} refuses {leader}'s message: it lacks entry {prev_log_index} of {leader}.",
                 name=name,
                 prev_log_index=refused.prev_log_index,
                 leader=refused.leader,
             )
         else:
-            yield tr("{name} refuses: it is in a higher term.", name=name)
+            yield tr("{name} refuses {leader}'s message: {name} has a higher term.", name=name, leader=refused.leader)
     if old.role is LEADER and new.current_term == old.current_term:
         for it in step.all(e.ProgressChanged)[:1]:
             log = step.timeline.state(step.start).nodes[it.peer].log
@@ -329,6 +329,10 @@ def _results(step: NodeStep) -> Iterator[Beat]:
             if yes != [name]
             else tr("It has only its own vote.")
         ]
+        if len(yes) < majority(len(voters)) and not new.config.outgoing:
+            notes.append(
+                tr("But a majority is {needed} of {total} votes.", needed=majority(len(voters)), total=len(voters))
+            )
         if len(voters) != len(step.timeline.header.nodes):
             notes.append(tr("Its list of voters is: {voters}.", voters=", ".join(voters)))
         if new.config.outgoing:
@@ -394,7 +398,10 @@ def _mistake(steps: list[NodeStep], beats: list[Beat]) -> Iterator[Beat]:
         wrong = [it for it in steps if _played(it, off) != _played(it, others)]
         restarts = {it.name: it.start for it in steps if it.all(e.NodeRestarted)}
         # A shortest run has no needless restart. So the important mistake is probably on the node that restarts.
-        for step in ([it for it in wrong if it.start <= restarts.get(it.name, 0)] or wrong)[-1:]:
+        last = ([it for it in wrong if it.start <= restarts.get(it.name, 0)] or wrong)[-1:]
+        # An earlier mistake can be harmless, but an election that the true rule doesn't win always matters.
+        wins = [it for it in wrong if it.all(e.BecameLeader) and e.BecameLeader not in map(type, _played(it, others))]
+        for step in dict.fromkeys(wins + last):
             told = next((it for it in beats if it.facts["start"] <= step.start <= it.position), step.beat(""))
             sentence = tr("Here {name} makes a mistake.", name=step.name)
             yield Beat("found.mistake", told.position, told.at_us, {"node": step.name}, 99, sentence, variant.sentence)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import islice
 from typing import TYPE_CHECKING, Any
 
 from raftlab.core import events as e
@@ -11,6 +12,7 @@ from raftlab.core.model import LEADER, Config
 from raftlab.language import sentences, shown, tr, tr_count
 from raftlab.scene.reach import config_of, groups, has_stopped_leading, runs, share_in_words
 from raftlab.scene.story.words import CHANGE_REFUSED, entry_name, listed, subject
+from raftlab.trace.looking_back import Past
 from raftlab.view.quorum import is_quorum, majority, voters_of
 
 if TYPE_CHECKING:
@@ -475,11 +477,30 @@ class Others:
             text = tr("{node} answers a read from an old state.", node=event.node)
         if set(cluster.off) == {"no-pre-vote"}:
             because = tr("PreVote, an extension of Raft, is off in this run.")
+        elif set(cluster.off) == {"lease-without-drift"} and event.invariant == "Linearizable Read":
+            text, because = self._lease_read(event.node, text)
         elif cluster.off:
             because = tr("A rule of Raft is off in this run.")
         elif event.invariant == "Linearizable Read" and cluster.parameters.read_mode == "lease":
             because = tr("A lease is safe only if all clocks run at about the same speed.")
         self.walk.note("broken", node=event.node, text=text, because=because)
+
+    def _lease_read(self, name: str | None, text: str) -> tuple[str, str]:
+        """Return the sentence and the reason for an old answer under a lease. Without a value to show, keep `text`."""
+        walk, because = self.walk, tr("{node} still trusts its lease, which lasts too long.", node=name)
+        newest = max(walk.cluster.nodes.values(), key=lambda it: it.last_applied)
+        for _, read in islice(Past(walk.timeline, walk.position).back(e.ReadAnswered, node=name), 1):
+            value = newest.machine.value(read.key)
+            if read.value and value and value != read.value:
+                text = tr(
+                    "{node} answers a read from an old state: `{key}={value}`.",
+                    node=name,
+                    key=read.key,
+                    value=read.value,
+                )
+                newer = tr("{node} already has `{key}={value}`.", node=newest.name, key=read.key, value=value)
+                because = sentences(newer, because)
+        return text, because
 
     def store_again(self, event: e.Event, entry: Entry) -> None:
         """Add a beat if a disabled rule makes a follower store an entry again that is already in its snapshot."""

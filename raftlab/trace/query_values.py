@@ -1,0 +1,75 @@
+"""Check the constants in a query. A wrong one, as in `n1.role == "Leader"`, would silently make the query false."""
+
+from __future__ import annotations
+
+import ast
+from itertools import pairwise
+from typing import TYPE_CHECKING, Final
+
+from raftlab.core.errors import QueryError
+from raftlab.core.model import Role, Status
+from raftlab.language import tr
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+_WORDS: Final = {
+    "role": [it.value for it in Role],
+    "status": [it.value for it in Status],
+    "progress": ["probe", "replicate", "snapshot"],
+}
+_TEXTS: Final = frozenset({"value", "entry"})
+_NUMBERS: Final = frozenset({
+    "term", "commit", "quorum", "applied", "last_index", "last_term", "snapshot_index", "disk_index", "config_index",
+    "keys", "revision", "reads", "log_term", "match_index", "next_index",
+})  # fmt: skip
+_NODES: Final = frozenset({"leader", "vote", "name", "transfer_to"})
+_NODE_LISTS: Final = frozenset({"nodes", "leaders", "config", "outgoing", "learners"})
+
+
+def check_values(tree: ast.AST) -> None:
+    """Raise QueryError if the query compares a field with a value that this field can never have."""
+    for field, part, value, must_equal in _comparisons(tree):
+        if field in _WORDS and (must_equal or isinstance(value, str)) and value not in _WORDS[field]:
+            words = ", ".join(f'"{it}"' for it in _WORDS[field])
+            problem = tr("`{part}` is never {value!r}. Use one of {words}", part=part, value=value, words=words)
+        elif field in _TEXTS and not isinstance(value, str):
+            problem = tr('`{part}` is a text, not a number. Write "{value}" with the quotes', part=part, value=value)
+        elif field in _NUMBERS and isinstance(value, str):
+            problem = tr("`{part}` is a number. Compare it with a number without quotes", part=part)
+        elif field in _NODES and must_equal and not isinstance(value, str):
+            problem = tr('`{part}` is a node, not a number. Compare it with a name, such as "n1"', part=part)
+        else:
+            continue
+        raise QueryError(problem)
+
+
+def quoted_nodes(tree: ast.AST) -> list[str]:
+    """Return the texts that a query uses as names of nodes, such as "n2" in `leader == "n2"`."""
+    values = [value for field, _, value, _ in _comparisons(tree) if field in _NODES | _NODE_LISTS]
+    for call in ast.walk(tree):
+        if isinstance(call, ast.Call) and _field(call) in ("match_index", "next_index", "progress"):
+            values += [it.value for it in call.args if isinstance(it, ast.Constant)]
+    return [it for it in values if isinstance(it, str)]
+
+
+def _comparisons(tree: ast.AST) -> Iterator[tuple[str, str, object, bool]]:
+    """Yield (field, its code, constant, whether the sign is == or `in`) for each comparison with a constant."""
+    for found in [it for it in ast.walk(tree) if isinstance(it, ast.Compare)]:
+        for sign, (left, right) in zip(found.ops, pairwise([found.left, *found.comparators]), strict=True):
+            if isinstance(sign, ast.In | ast.NotIn) and not isinstance(right, ast.Tuple | ast.List):
+                pairs = [(right, left)] if _field(right) in _NODE_LISTS else []  # `in` can also find a part of a text.
+            else:
+                pairs = [(left, right), (right, left)]
+            for part, other in pairs:
+                for it in other.elts if isinstance(other, ast.Tuple | ast.List) else [other]:
+                    if isinstance(it, ast.Constant) and type(it.value) in (str, int, float) and _field(part):
+                        yield _field(part), ast.unparse(part), it.value, isinstance(sign, ast.Eq | ast.In)
+
+
+def _field(part: ast.expr) -> str:
+    """Return the field or method that an expression reads, or "". Events have fields of their own, and give ""."""
+    part = part.func if isinstance(part, ast.Call) else part
+    if isinstance(part, ast.Name):
+        return part.id if part.id in ("term", "commit", "quorum", "leader", "leaders", "nodes") else ""
+    return part.attr if isinstance(part, ast.Attribute) and not ast.unparse(part).startswith("event.") else ""
