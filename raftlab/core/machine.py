@@ -27,7 +27,7 @@ from raftlab.core.log import Entry
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-__all__ = ["NOTHING", "Change", "KeyValue", "Lease", "LeaseChange", "Machine", "Refusal", "Result", "Store"]
+__all__ = ["NOTHING", "Change", "KeyValue", "Lease", "LeaseChange", "Machine", "Result"]
 
 _SNAPSHOTS_KEPT = 8
 
@@ -39,60 +39,19 @@ class Lease(Struct, frozen=True, gc=False):
     keys: tuple[str, ...] = ()
 
 
-class Refusal(Struct, frozen=True, gc=False):
-    """The reason why a revision can't be read.
-
-    If `reason` is "compacted", `revision` is the oldest readable revision. If `reason` is "future", `revision` is the
-    current revision.
-    """
-
-    reason: str
-    revision: int
-
-
-class Store:
-    """A read-only view of the keys and values at one revision."""
-
-    __slots__ = ("_history", "revision")
-
-    def __init__(self, history: History, revision: int) -> None:
-        self._history = history
-        self.revision = revision
-
-    def get(self, key: str) -> KeyValue | None:
-        """Return the version of a key at this revision, or None if the key doesn't exist."""
-        return self._history.key_value(key, self.revision)
-
-    def value(self, key: str) -> str | None:
-        """Return the value of a key, or None if the key doesn't exist."""
-        found = self._history.key_value(key, self.revision)
-        return None if found is None else found.value
-
-    def items(self) -> list[tuple[str, str]]:
-        """Return all keys with their values, sorted by key."""
-        return [(key, found.value) for key, found in self.key_values()]
-
-    def key_values(self) -> list[tuple[str, KeyValue]]:
-        """Return all keys with their versions, sorted by key."""
-        history, revision = self._history, self.revision
-        # `sorted` reads all keys at once, so no other thread can add a key in between.
-        pairs = ((key, history.key_value(key, revision)) for key in sorted(history.versions))
-        return [(key, found) for key, found in pairs if found is not None]
-
-
-class Machine(Store):
+class Machine:
     """The state machine of one node. It starts at revision 1, and the first write makes revision 2.
 
     Two machines are equal if their keys, leases, sessions and revisions are equal. The values at older revisions aren't
     compared, because a snapshot doesn't contain them.
     """
 
-    __slots__ = ("_length", "_oldest", "_text")
+    __slots__ = ("_history", "_length", "_text", "revision")
 
     def __init__(self) -> None:
-        super().__init__(History(), 1)
+        self._history = History()
+        self.revision = 1
         self._length = 0
-        self._oldest = 1
         self._text: str | None = None
 
     def copy(self) -> Machine:
@@ -100,7 +59,6 @@ class Machine(Store):
         twin = Machine.__new__(Machine)
         twin._history = self._history
         twin._length = self._length
-        twin._oldest = self._oldest
         twin._text = self._text
         twin.revision = self.revision
         return twin
@@ -239,14 +197,25 @@ class Machine(Store):
         found = self._history.last(self._history.compactions, self._length)
         return 0 if found is None else found.compacted
 
-    def at(self, revision: int) -> Store | Refusal:
-        """Return the store at an older revision, or the reason why this revision can't be read."""
-        oldest = max(self.compacted_revision, self._oldest)
-        if revision < oldest:
-            return Refusal("compacted", oldest)
-        if revision > self.revision:
-            return Refusal("future", self.revision)
-        return Store(self._history, revision)
+    def get(self, key: str) -> KeyValue | None:
+        """Return the version of a key, or None if the key doesn't exist."""
+        return self._history.key_value(key, self.revision)
+
+    def value(self, key: str) -> str | None:
+        """Return the value of a key, or None if the key doesn't exist."""
+        found = self._history.key_value(key, self.revision)
+        return None if found is None else found.value
+
+    def items(self) -> list[tuple[str, str]]:
+        """Return all keys with their values, sorted by key."""
+        return [(key, found.value) for key, found in self.key_values()]
+
+    def key_values(self) -> list[tuple[str, KeyValue]]:
+        """Return all keys with their versions, sorted by key."""
+        history, revision = self._history, self.revision
+        # `sorted` reads all keys at once, so no other thread can add a key in between.
+        pairs = ((key, history.key_value(key, revision)) for key in sorted(history.versions))
+        return [(key, found) for key, found in pairs if found is not None]
 
     def last_result(self, client: str) -> Result | None:
         """Return the result of a client's last applied request (dissertation 6.3)."""
@@ -309,7 +278,7 @@ class Machine(Store):
             history.write(result)
         machine._history = history
         machine._length = len(told)
-        machine.revision = machine._oldest = content.revision
+        machine.revision = content.revision
         machine._text = text
         _keep(history, text, machine)
         return machine
@@ -329,7 +298,7 @@ class Machine(Store):
         self._history = known._history
         self._length = known._length
         self._text = text
-        self.revision = self._oldest = known.revision
+        self.revision = known.revision
 
     def _content(self) -> _Content:
         return _Content(

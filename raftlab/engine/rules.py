@@ -10,7 +10,6 @@ from collections.abc import Callable
 from typing import Any
 
 from raftlab.core import messages
-from raftlab.core.rulebook import VARIANT_IDS
 from raftlab.engine import (
     applying,
     durability,
@@ -171,7 +170,3 @@ class Rules:
             "batch": self.send_batch,
             "lease": self.expire_leases,
         }
-
-
-VARIANTS = VARIANT_IDS
-"""These are the names of raftlab's broken variants."""

@@ -16,27 +16,6 @@ from raftlab.language import tr
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-MEANINGS: Final = {
-    "step": tr("what one step is: a `round` or a `message`"),
-    "nodes": tr("voters at the start"),
-    "learners": tr("more nodes, which can become voters"),
-    "terms": tr("the highest term"),
-    "elections": tr("`any` election, or only those that are `won` in one round"),
-    "commands": tr("commands that clients send to a leader"),
-    "retries": tr("how often a client repeats the first command"),
-    "reads": tr("reads that clients send to a leader"),
-    "restarts": tr("crashes, after which the node restarts at once"),
-    "torn": tr("crashes in which the disk loses its last entry"),
-    "snapshots": tr("snapshots that nodes take"),
-    "changes": tr("membership changes, at the leader with the highest term"),
-    "membership": tr("the kind of membership change: `single` or `joint`"),
-    "messages": tr("messages that can be on their way between two steps"),
-    "window": tr("messages with entries that a leader sends before an answer"),
-    "disk": tr("`fast` saves at once, `slow` needs a step for each fsync"),
-    "depth": tr("steps in a run"),
-}
-"""This table explains each field of `Limits`."""
-
 STEPS: Final = {
     "round": tr("In one step, a node acts, some nodes get its messages, and their answers return in a fixed order."),
     "message": tr("In one step, one node acts or gets one message. Messages can be lost, late or repeated."),
@@ -51,7 +30,7 @@ _RANGES: Final = {"nodes": range(1, 8), "learners": range(3), "messages": range(
 
 
 class Limits(Struct, frozen=True, kw_only=True):
-    """The limits of a search. `MEANINGS` explains each field.
+    """The limits of a search. docs/explore.md explains each field.
 
     If `depth` is 0, a run can have any length. If `window` is 0, a leader sends entries as in the Raft paper.
     """
@@ -77,12 +56,13 @@ class Limits(Struct, frozen=True, kw_only=True):
     def changed(self, settings: Iterable[str]) -> Limits:
         """Return a copy with settings such as "terms=3" applied. Raise RaftlabError if a setting is wrong."""
         values: dict[str, Any] = {}
+        names = self.__struct_fields__
         for setting in settings:
             name, _, value = setting.partition("=")
             numbers = _RANGES.get(name, range(100))
-            if name not in MEANINGS:
+            if name not in names:
                 raise RaftlabError(
-                    tr("there is no limit {name!r}. The limits are {names}", name=name, names=", ".join(MEANINGS))
+                    tr("there is no limit {name!r}. The limits are {names}", name=name, names=", ".join(names))
                 )
             if name in _WORDS and value not in _WORDS[name]:
                 raise RaftlabError(

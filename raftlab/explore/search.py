@@ -68,11 +68,6 @@ class Search:
         return len(self.levels) - 1 + bool(self.following)
 
     @property
-    def waiting(self) -> int:
-        """Return the number of known states whose steps the search hasn't tried yet."""
-        return len(self.frontier) - self.place + len(self.following)
-
-    @property
     def done(self) -> bool:
         """Return whether the search has found a state that breaks a property, or has seen all states."""
         return self.found is not None or not self.frontier

@@ -29,14 +29,12 @@ def deleted(succeeded: bool | None, asked: int, answered: int | None, client: st
     return Operation(client, key, "delete", asked, answered, succeeded=succeeded)
 
 
-def swapped(
-    expected: str | None, value: str, succeeded: bool | None, asked: int, answered: int | None, key: str = "x"
-) -> Operation:
-    return Operation("c5", key, "swap", asked, answered, value, expected=expected, succeeded=succeeded)
-
-
 def transacted(text: str, asked: int, answered: int | None, told: Any = UNSET, branch: bool | None = None) -> Operation:
     return Operation("c6", "", "transaction", asked, answered, output=told, succeeded=branch, text=text)
+
+
+def swapped(expected: str, value: str, succeeded: bool | None, asked: int, answered: int | None) -> Operation:
+    return transacted(f"if x=={expected} then x={value}", asked, answered, branch=succeeded)
 
 
 def register_history(
@@ -82,7 +80,7 @@ def register_history(
 def _ask(kind: str, client: str, moment: int, value: str, expected: str | None) -> Operation:
     blank = Operation(client, "x", kind, moment)
     if kind == "swap":
-        return replace(blank, value=value, expected=expected)
+        return replace(blank, key="", kind="transaction", text=f"if x=={expected} then x={value}")
     return replace(blank, value={"write": value, "add": "1"}.get(kind))
 
 
@@ -96,8 +94,9 @@ def _take_effect(operation: Operation, held: str | None) -> tuple[str | None, Op
     if operation.kind == "add":
         total = str(int(held or "0") + 1)
         return total, replace(operation, output=total)
-    fits = held == operation.expected
-    return (operation.value if fits else held), replace(operation, succeeded=fits)
+    _, test, _, then = operation.text.split()
+    fits = test == f"x=={held}"
+    return (then.removeprefix("x=") if fits else held), replace(operation, succeeded=fits)
 
 
 def _forget(operation: Operation) -> Operation:
@@ -146,20 +145,17 @@ def step(store: dict[str, str | None], it: Operation) -> Any:
         after = str(int(held or "0") + int(it.value or "0"))
         if it.output not in (UNSET, after):
             return IMPOSSIBLE
-    if it.kind == "swap":
-        fits = held == it.expected
-        if it.succeeded is not None and it.succeeded is not fits:
-            return IMPOSSIBLE
-        after = it.value if fits else held
     return {**store, it.key: after}
 
 
 def _transact(store: dict[str, str | None], it: Operation) -> Any:
-    """Only of this form: if k==v then k=v else k=v"""
-    _, test, _, then, _, otherwise = it.text.split()
+    """Only of this form: if k==v then k=v [else k=v]"""
+    _, test, _, then, *otherwise = it.text.split()
     key, value = test.split("==")
     fits = store.get(key) == value
     if it.succeeded is not None and it.succeeded is not fits:
         return IMPOSSIBLE
-    key, value = (then if fits else otherwise).split("=")
+    if not fits and not otherwise:
+        return store
+    key, value = (then if fits else otherwise[1]).split("=")
     return {**store, key: value}

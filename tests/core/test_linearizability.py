@@ -60,8 +60,11 @@ FINE = {
     "deletions": [wrote("1", 0, 1), deleted(True, 2, 3), read(None, 4, 5), deleted(False, 6, 7), deleted(None, 8, 9)],
     "additions": [added(1, "1", 0, 9), added(1, "2", 1, 8), read("1", 2, 3), read("2", 10, 11)],
     "a lost addition fills a gap": [added(1, "1", 0, 1), added(5, UNSET, 2, None), added(1, "7", 3, 4)],  # type: ignore[arg-type]
-    "swaps": [swapped(None, "1", True, 0, 9), swapped("1", "2", True, 0, 9), swapped("7", "3", False, 10, 11)],
-    "a lost swap may have happened": [swapped(None, "1", None, 0, None), read("1", 2, 3)],
+    "swaps": [
+        wrote("0", -2, -1), swapped("0", "1", True, 0, 9),
+        swapped("1", "2", True, 0, 9), swapped("7", "3", False, 10, 11),
+    ],
+    "a lost swap may have happened": [wrote("0", -2, -1), swapped("0", "1", None, 0, None), read("1", 2, 3)],
     "transactions move between keys": [
         wrote("1", 0, 1, key="a"), transacted("if a==1 then b=1 else c=1", 2, 3), read("1", 4, 5, key="b"),
     ],
@@ -94,7 +97,7 @@ WRONG = {
     "a deletion found nothing": [wrote("1", 0, 1), deleted(False, 2, 3)],
     "a deletion found something": [deleted(True, 2, 3)],
     "an addition counted twice": [added(1, "1", 0, 1), added(1, "3", 2, 3)],
-    "both swaps succeeded": [swapped(None, "1", True, 0, 9), swapped(None, "2", True, 0, 9)],
+    "both swaps succeeded": [wrote("0", -2, -1), swapped("0", "1", True, 0, 9), swapped("0", "2", True, 0, 9)],
     "a swap failed though it fitted": [wrote("1", 0, 1), swapped("1", "2", False, 2, 3)],
     "a transaction took the wrong branch": [
         wrote("1", 0, 1, key="a"), transacted("if a==1 then b=1 else c=1", 2, 3, branch=False),
@@ -159,7 +162,6 @@ def test_a_stale_read_in_words() -> None:
         "The read returned an older value. c0 wrote x = 1. The answer came at 9"
     )
     assert verdict.offender == read("1", 40, 45)
-    assert verdict.evidence == (wrote("2", 12, 20), wrote("1", 5, 9, "c0"))
     assert (verdict.operations, verdict.explained) == (4, 2)
 
 
@@ -223,9 +225,6 @@ def test_values_of_what_was_in_flight_or_lost_were_possible_too() -> None:
         (added(2, "3", 0, 1), "c3 added 2 to x and got the answer 3"),
         (replace(added(2, "3", 0, None), output=UNSET), "c3 added 2 to x"),
         (replace(added(2, "3", 0, 1), succeeded=False), "c3 tried to add 2 to x, but x was not an integer"),
-        (swapped(None, "2", True, 0, 1), "c5 swapped x from nothing to 2"),
-        (swapped("1", "2", False, 0, 1), "c5 failed to swap x from 1 to 2"),
-        (swapped("1", "2", None, 0, None), "c5 tried to swap x from 1 to 2"),
         (transacted("x=1; get x", 0, 1, "1"), "c6 sent `x=1; get x` and got the answer 1"),
         (
             transacted("if x==1 then x=2", 0, 1, None, True),
@@ -328,11 +327,14 @@ def any_history(seed: int) -> list[Operation]:
         elif operation.kind == "add":
             total = UNSET if lost or chance.random() < 0.3 else str(chance.randrange(1, 5))
             operation = replace(operation, value="1", output=total)
-        elif operation.kind in ("write", "swap"):
+        elif operation.kind == "write":
             operation = replace(operation, value=value)
-        if operation.kind in ("swap", "delete"):
+        elif operation.kind in ("swap", "delete"):
             succeeded = None if lost else chance.choice([True, True, False, None])
-            operation = replace(operation, succeeded=succeeded, expected=some if operation.kind == "swap" else None)
+            operation = replace(operation, succeeded=succeeded)
+        if operation.kind == "swap":
+            text = f"if {operation.key}=={some or 0} then {operation.key}={value}"
+            operation = replace(operation, key="", kind="transaction", text=text)
         history.append(operation)
     return history
 

@@ -9,7 +9,7 @@ import msgspec
 import pytest
 
 from raftlab.core.log import Entry
-from raftlab.core.machine import NOTHING, Change, KeyValue, Lease, LeaseChange, Machine, Refusal, Result, Store
+from raftlab.core.machine import NOTHING, Change, KeyValue, Lease, LeaseChange, Machine, Result
 
 
 def entry(text: str, client: str | None = None, sequence: int = 0) -> Entry:
@@ -135,25 +135,6 @@ def test_a_lease_ends_with_its_keys_and_only_with_those_that_are_still_attached(
     assert (machine.items(), machine.leases()) == ([("b", "2"), ("c", "5")], {})
     apply(machine, "lease grant L 1s")
     assert machine.leases() == {"L": Lease(1_000_000)}
-
-
-# --- the past --------------------------------------------------------------------------------------------------------
-
-
-def test_older_revisions_can_be_looked_at_until_they_are_compacted() -> None:
-    machine = after("x=1", "y=1", "x=2", "del y")
-    old = machine.at(3)
-    assert isinstance(old, Store)
-    assert (old.value("x"), old.items(), old.get("y")) == ("1", [("x", "1"), ("y", "1")], KeyValue("1", 3, 3, 1))
-    assert machine.at(6) == Refusal("future", 5)
-    assert isinstance(machine.at(5), Store)
-
-    apply(machine, "compact 4")
-
-    assert machine.compacted_revision == 4
-    assert machine.at(3) == Refusal("compacted", 4)
-    assert isinstance(now := machine.at(4), Store)
-    assert now.items() == [("x", "2"), ("y", "1")]
 
 
 # --- sessions --------------------------------------------------------------------------------------------------------
@@ -475,10 +456,9 @@ def test_7_a_snapshot_is_loaded_as_the_same_machine_without_its_past() -> None:
     assert loaded.get("x") == KeyValue("2", 2, 3, 2)
     assert (loaded.sessions(), loaded.leases()) == ({"c1": (7, None), "c2": (1, "2")}, {"L": Lease(1_000_000, ("y",))})
     assert (loaded.compacted_revision, len(loaded)) == (2, 3)
-    assert loaded.at(4) == Refusal("compacted", 5)
 
 
-def test_7_what_follows_a_snapshot_can_be_looked_at_and_can_part_ways() -> None:
+def test_7_what_follows_a_snapshot_can_part_ways() -> None:
     loaded = Machine.load(after("x=1", "y=1").dump())
     other = loaded.copy()
 
@@ -487,8 +467,6 @@ def test_7_what_follows_a_snapshot_can_be_looked_at_and_can_part_ways() -> None:
 
     assert loaded.items() == [("x", "2"), ("y", "1"), ("z", "1")]
     assert other.items() == [("x", "3")]
-    assert isinstance(old := other.at(3), Store)
-    assert old.items() == [("x", "1"), ("y", "1")]
     assert (len(loaded), len(other)) == (3, 1)
 
 
@@ -515,7 +493,6 @@ def test_7_an_installed_snapshot_is_found_in_the_history_it_came_from() -> None:
 
     assert (follower.value("x"), follower.revision) == ("2", 3)
     assert follower._history is leader._history
-    assert follower.at(2) == Refusal("compacted", 3)  # as if it had been loaded
     apply(follower, "x=3")
     assert (leader.value("x"), follower.value("x"), old.value("x")) == ("5", "3", None)
 

@@ -10,7 +10,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from raftlab.core.log import Entry
-from raftlab.core.machine import Machine, Result, Store
+from raftlab.core.machine import Machine, Result
 
 Keys = dict[str, tuple[str, int, int, int, str | None]]
 
@@ -150,14 +150,10 @@ def decoded(results: tuple[Result, ...]) -> tuple[Result, ...]:
 
 
 def contents(machine: Machine) -> tuple[object, ...]:
-    """All that can be seen of a machine, the past as well."""
-    past = [
-        look.key_values() if isinstance(look, Store) else look
-        for look in (machine.at(revision) for revision in range(machine.revision + 2))
-    ]
+    """All that can be seen of a machine."""
     return (
         machine.revision, machine.compacted_revision, len(machine), machine.items(), machine.key_values(),
-        machine.leases(), machine.sessions(), past, machine.dump(),
+        machine.leases(), machine.sessions(), machine.dump(),
     )  # fmt: skip
 
 
@@ -173,10 +169,7 @@ def test_the_machine_does_what_a_naive_one_does(batches: list[list[tuple[Command
         expected = [model.request(action, client, sequence) for (_, action), client, sequence in batch]
         assert [(it.outcome, it.answer) for it in results] == expected
         assert (machine.revision, machine.compacted_revision) == (model.revision, model.compacted)
-        for revision in range(max(model.compacted, 1), model.revision + 1):
-            look, store = machine.at(revision), model.past[revision]
-            assert isinstance(look, Store)
-            assert {key: msgspec.structs.astuple(found) for key, found in look.key_values()} == store
+        assert {key: msgspec.structs.astuple(found) for key, found in machine.key_values()} == model.past[-1]
         assert len(machine) == len(model.past[-1])
         assert machine.items() == sorted((key, found[0]) for key, found in model.past[-1].items())
         assert machine.sessions() == model.sessions

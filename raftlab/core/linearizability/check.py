@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from msgspec import UNSET, UnsetType
 
 from raftlab.core.linearizability import explanations, nearby, unique_values
-from raftlab.core.linearizability.operation import READ, SWAP, WRITE, Operation, Outcome, Value, Verdict
+from raftlab.core.linearizability.operation import READ, WRITE, Operation, Outcome, Value, Verdict
 from raftlab.core.linearizability.rules import compile_rule, initial_state, value_in
 from raftlab.core.linearizability.search import Search
 
@@ -103,7 +103,7 @@ def _check(
         held += [it.value for it in members if it.kind == WRITE and it.key == key and _was_lost(it, offender)]
         values = tuple(dict.fromkeys(held))
     reason = explanations.explain(offender, members, values, initial, when)
-    return Verdict(keys, Outcome.VIOLATED, len(members), explained, reason.text, offender, reason.evidence, values)
+    return Verdict(keys, Outcome.VIOLATED, len(members), explained, reason, offender, values)
 
 
 def _check_unique(
@@ -118,7 +118,7 @@ def _check_unique(
         return _linearizable(keys, members)
     reason = explanations.explain(found.offender, members, (), {keys[0]: initial}, when, found)
     explained = _answered_before(members, found.offender)
-    return Verdict(keys, Outcome.VIOLATED, len(members), explained, reason.text, found.offender, reason.evidence)
+    return Verdict(keys, Outcome.VIOLATED, len(members), explained, reason, found.offender)
 
 
 def _telling(members: list[Operation]) -> list[Operation]:
@@ -128,8 +128,6 @@ def _telling(members: list[Operation]) -> list[Operation]:
         if operation.kind == READ:
             if operation.complete is not None:
                 wanted.add(operation.output)
-        elif operation.kind == SWAP and operation.succeeded:
-            wanted.add(operation.expected)
         elif operation.kind != WRITE:
             # This operation may have seen any value, so every write matters.
             return [it for it in members if not _tells_nothing(it)]

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from msgspec import UNSET, Struct, UnsetType
 
-from raftlab.core.linearizability.operation import ADD, DELETE, READ, SWAP, TRANSACTION, WRITE, Operation, Value
+from raftlab.core.linearizability.operation import ADD, DELETE, READ, TRANSACTION, WRITE, Operation, Value
 from raftlab.core.operations import Get, Put, Transaction, parse
 
 
@@ -67,9 +67,7 @@ def held(operation: Operation, key: str) -> Value | UnsetType:
         return UNSET
     if operation.kind in (READ, ADD):
         return operation.output
-    if operation.kind == SWAP and not operation.succeeded:
-        return UNSET
-    assert operation.kind in (WRITE, DELETE, SWAP), operation.kind
+    assert operation.kind in (WRITE, DELETE), operation.kind
     return operation.value
 
 

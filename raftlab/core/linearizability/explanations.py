@@ -12,22 +12,15 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 
-from msgspec import UNSET, Struct
+from msgspec import UNSET
 
 from raftlab.core.linearizability.evidence import Overwritten, answered_at, held, left, overwritten
-from raftlab.core.linearizability.operation import ADD, DELETE, READ, SWAP, TRANSACTION, WRITE, Operation, Value
+from raftlab.core.linearizability.operation import ADD, DELETE, READ, TRANSACTION, WRITE, Operation, Value
 from raftlab.core.linearizability.unique_values import Contradiction
 from raftlab.language import sentences, tr, tr_as, tr_count
 
 When = Callable[[int], str]
 """A function that returns a moment as text."""
-
-
-class Reason(Struct, frozen=True):
-    """An explanation for people, and the operations that it uses as evidence."""
-
-    text: str
-    evidence: tuple[Operation, ...] = ()
 
 
 def explain(
@@ -37,7 +30,7 @@ def explain(
     initial: Mapping[str, Value],
     when: When,
     contradiction: Contradiction | None = None,
-) -> Reason:
+) -> str:
     """Explain why no order of the operations gives the answer that `offender` got.
 
     `members` are all operations on the same group of keys. `values` are the values that the key could have at that
@@ -55,10 +48,8 @@ def explain(
             return _gave_way(contradiction, when)
     fact, key = _timed(operation_words(offender), offender, when), offender.keys[0]
     if values:
-        return Reason(
-            _joined(fact, tr("But {key} could only be {values} at that time", key=key, values=_either(values)))
-        )
-    return Reason(_joined(fact, tr("But no order of the requests so far gives this answer")))
+        return _joined(fact, tr("But {key} could only be {values} at that time", key=key, values=_either(values)))
+    return _joined(fact, tr("But no order of the requests so far gives this answer"))
 
 
 def operation_words(operation: Operation) -> str:
@@ -81,13 +72,6 @@ def operation_words(operation: Operation) -> str:
                 key=key,
             )
         return _addition(operation)
-    if operation.kind == SWAP:
-        text = {
-            True: tr("{client} swapped {key} from {old} to {new}"),
-            False: tr("{client} failed to swap {key} from {old} to {new}"),
-            None: tr("{client} tried to swap {key} from {old} to {new}"),
-        }[operation.succeeded]
-        return text.format(client=client, key=key, old=_shown(operation.expected), new=_shown(value))
     assert operation.kind == TRANSACTION, operation.kind
     return _transaction(operation)
 
@@ -124,28 +108,20 @@ def gave_up(keys: Sequence[str], steps: int, explained: int, place: Operation, w
 
 def _never_written(
     read: Operation, members: Sequence[Operation], initial: Mapping[str, Value], when: When
-) -> Reason | None:
+) -> str | None:
     sources = [it for it in members if {read.output, UNSET} & set(left(it, read.key))]
     if initial.get(read.key) == read.output or any(it.invoke <= answered_at(read) for it in sources):
         return None
     fact = _timed(operation_words(read), read, when)
     if not sources:
-        return Reason(_joined(fact, tr("But no client wrote this value")))
+        return _joined(fact, tr("But no client wrote this value"))
     source = min(sources, key=_asked)
-    return Reason(
-        _joined(
-            fact,
-            tr(
-                "But {client} sent this value later, at {invoke}",
-                client=source.client,
-                invoke=when(source.invoke),
-            ),
-        ),
-        (source,),
+    return _joined(
+        fact, tr("But {client} sent this value later, at {invoke}", client=source.client, invoke=when(source.invoke))
     )
 
 
-def _too_old(found: Overwritten, when: When) -> Reason:
+def _too_old(found: Overwritten, when: When) -> str:
     read, source, newer = found.read, found.source, found.newer
     best = max(newer, key=lambda it: (it.kind != READ, answered_at(it)))
     said = operation_words(best)
@@ -157,11 +133,11 @@ def _too_old(found: Overwritten, when: When) -> Reason:
         )
     fact = _but_before(read, _timed(said, best, when), when)
     if source is None:
-        return Reason(fact, (best,))
-    return Reason(_joined(fact, tr("The read returned an older value"), _answered(source, when)), (best, source))
+        return fact
+    return _joined(fact, tr("The read returned an older value"), _answered(source, when))
 
 
-def _gave_way(found: Contradiction, when: When) -> Reason:
+def _gave_way(found: Contradiction, when: When) -> str:
     read, before, first, last = found.offender, found.before, found.other_first, found.other_last
     assert first is not None
     assert last is not None
@@ -171,15 +147,14 @@ def _gave_way(found: Contradiction, when: When) -> Reason:
         earlier = _answered(before, when)
     if first is last:
         order = "" if before is None else tr("The read returned an older value")
-        return Reason(_joined(fact, order, earlier), _present(first, before))
-    text = _joined(
+        return _joined(fact, order, earlier)
+    return _joined(
         fact,
         tr("That value is newer"),
         earlier,
         tr("The following request began after that"),
         _timed(operation_words(last), last, when),
     )
-    return Reason(text, _present(first, last, before))
 
 
 def _addition(operation: Operation) -> str:
@@ -224,10 +199,6 @@ def _either(values: Sequence[Value], most: int = 4) -> str:
         return tr("one of {shown} and {count} others", shown=", ".join(shown[:most]), count=len(shown) - most)
     *others, last = shown
     return tr("{others} or {last}", others=", ".join(others), last=last) if others else last
-
-
-def _present(*operations: Operation | None) -> tuple[Operation, ...]:
-    return tuple(it for it in operations if it is not None)
 
 
 def _asked(operation: Operation) -> int:

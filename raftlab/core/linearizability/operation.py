@@ -16,7 +16,7 @@ from raftlab.core.operations import Transaction, parse
 Value = str | None
 """The value of a key, or None if the key doesn't exist."""
 
-WRITE, DELETE, READ, ADD, SWAP, TRANSACTION = "write", "delete", "read", "add", "swap", "transaction"
+WRITE, DELETE, READ, ADD, TRANSACTION = "write", "delete", "read", "add", "transaction"
 
 
 class Operation(Struct, frozen=True, gc=False, omit_defaults=True):
@@ -31,7 +31,6 @@ class Operation(Struct, frozen=True, gc=False, omit_defaults=True):
     - "read": `output` is the value that the client got.
     - "add": `value` is added to the integer in `key`, and `output` is the sum. A missing key counts as 0. If the key's
       value is not an integer, nothing changes and `succeeded` is False.
-    - "swap": If `key` has the value `expected`, it gets the value `value`. `succeeded` says whether this happened.
     - "transaction": `text` is the transaction (see `core.operations`), and `key` is empty. `output` is the answer.
       `succeeded` says whether the comparisons were true.
 
@@ -45,7 +44,6 @@ class Operation(Struct, frozen=True, gc=False, omit_defaults=True):
     complete: int | None = None
     value: Value = None
     output: Value | UnsetType = UNSET
-    expected: Value = None
     succeeded: bool | None = None
     text: str = ""
 
@@ -72,9 +70,8 @@ class Verdict(Struct, frozen=True):
     """The result for one key, or for keys that share a transaction.
 
     `operations` counts all operations. After a violation, `offender` is the operation with the wrong answer.
-    `explained` says how many of the first answers a valid order can explain. `evidence` has the few
-    other operations that prove the violation. `values` are the values that a read could have returned, if they are
-    known. `words` explains the result for people.
+    `explained` says how many of the first answers a valid order can explain. `values` are the values that a read
+    could have returned, if they are known. `words` explains the result for people.
     """
 
     keys: tuple[str, ...]
@@ -83,5 +80,4 @@ class Verdict(Struct, frozen=True):
     explained: int
     words: str
     offender: Operation | None = None
-    evidence: tuple[Operation, ...] = ()
     values: tuple[Value, ...] = ()

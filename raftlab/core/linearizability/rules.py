@@ -11,7 +11,7 @@ from collections.abc import Callable, Hashable, Mapping, Sequence
 from msgspec import UNSET
 
 from raftlab.core.linearizability.evidence import left
-from raftlab.core.linearizability.operation import ADD, DELETE, READ, SWAP, TRANSACTION, WRITE, Operation, Value
+from raftlab.core.linearizability.operation import ADD, DELETE, READ, TRANSACTION, WRITE, Operation, Value
 from raftlab.core.operations import Delete, Put, Simple, Transaction, as_integer, parse
 from raftlab.language import tr
 
@@ -65,7 +65,7 @@ def compile_rule(operation: Operation, places: Mapping[str, int]) -> Rule:
     if operation.kind == TRANSACTION:
         return _transaction(operation, places)
     key, value, succeeded = operation.key, operation.value, operation.succeeded
-    signature = (operation.kind, key, value, operation.output, operation.expected, succeeded)
+    signature = (operation.kind, key, value, operation.output, succeeded)
     leaves = tuple((key, what) for what in left(operation, key))
     if operation.kind == WRITE or (operation.kind == DELETE and succeeded is None):
         return Rule(_lift(lambda _: value, places, key), signature, (), leaves, blind=(key, value))
@@ -130,20 +130,7 @@ def _add(operation: Operation) -> _Single:
     return apply, ANY, succeeded is False
 
 
-def _swap(operation: Operation) -> _Single:
-    expected, value, succeeded = operation.expected, operation.value, operation.succeeded
-
-    def apply(held: Value) -> object:
-        if held == expected:
-            return IMPOSSIBLE if succeeded is False else value
-        return IMPOSSIBLE if succeeded else held
-
-    # If a swap has no answer, only its success matters, because a failed swap changes nothing.
-    exact = succeeded or operation.complete is None
-    return apply, expected if exact else ANY, succeeded is False
-
-
-_SINGLE: Mapping[str, Callable[[Operation], _Single]] = {READ: _read, DELETE: _delete, ADD: _add, SWAP: _swap}
+_SINGLE: Mapping[str, Callable[[Operation], _Single]] = {READ: _read, DELETE: _delete, ADD: _add}
 
 
 def _transaction(operation: Operation, places: Mapping[str, int]) -> Rule:
