@@ -11,9 +11,6 @@ if TYPE_CHECKING:
 class Live(Protocol):
     """A source of new events, such as a simulation. The source itself adds the events to its timeline."""
 
-    def can(self, command: AnyCommand) -> bool:
-        """Return whether a command is possible now."""
-
     def do(self, command: AnyCommand, at_us: int) -> None:
         """Give a command to the cluster at the time `at_us`.
 

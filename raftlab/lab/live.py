@@ -182,15 +182,6 @@ class LiveEtcd:
 
     # --- commands ----------------------------------------------------------------------------------------------------
 
-    def can(self, command: c.AnyCommand) -> bool:
-        """Return whether a command is possible now."""
-        state = self.state()
-        try:
-            self._check(resolve(state, command), state)
-        except CommandError:
-            return False
-        return True
-
     def do(self, command: c.AnyCommand, at_us: int = 0) -> None:
         """Start a command at the time `at_us`, or now.
 

@@ -35,10 +35,7 @@ _REQUESTS: Final = {"MsgAppResp": AppendEntries, "MsgHeartbeatResp": Heartbeat, 
 
 
 class Recorder(Builder):
-    """Builds a trace from the records of the journal. `problems` has a text for each unreadable message.
-
-    `polls` has a tuple for each poll: the node, the trace's length before and after the poll, and the node's status.
-    """
+    """Builds a trace from the records of the journal. `problems` has a text for each unreadable message."""
 
     observer: Observer
     leaders: dict[str, Fact | str]
@@ -48,9 +45,8 @@ class Recorder(Builder):
         self.observer = Observer(self, [])
         self.observer.is_wired = self.observer.is_polled = True
         self.problems: list[str] = []
-        self.polls: list[tuple[str, int, int, RaftStatus]] = []
-        # For each thread that is polling, keep the trace's length and the log file's size at the start of its poll.
-        self._requests: dict[int, tuple[int, int]] = {}
+        # For each thread that is polling, keep the log file's size at the start of its poll.
+        self._requests: dict[int, int] = {}
         self._cluster = cluster
         self._files: dict[str, NodeFiles] = {}
         # The key is (index, term). The value is the entry, and the term of the entry before it.
@@ -154,14 +150,13 @@ class Recorder(Builder):
     def asked(self, at_us: int, name: str, size: int, thread: int) -> None:
         """Record that a thread begins to poll a node's status."""
         self.logged(at_us, name, size)
-        self._requests[thread] = len(self.trace.events), size
+        self._requests[thread] = size
 
     def polled(self, at_us: int, name: str, size: int, thread: int, answer: dict[str, Any]) -> None:
         """Record a node's answer to a poll. If the node has logged a line during the poll, don't use the answer."""
         self.logged(at_us, name, size)
         member, status = self.member(self._files[name].id), msgspec.convert(answer, RaftStatus)
-        start, size_before = self._requests.pop(thread)
-        self.polls.append((name, start, len(self.trace.events), status))
+        size_before = self._requests.pop(thread)
         if not member.up or self._files[name].offset != size_before:
             return
         if own := (status.progress or {}).get(member.id):

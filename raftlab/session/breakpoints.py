@@ -87,11 +87,6 @@ class Condition:
         if self.problem:
             raise QueryError(self.problem)
 
-    @property
-    def rises(self) -> bool:
-        """Return whether the condition matches only where it changes from false to true."""
-        return not self._each
-
     def begin(self, cluster: Cluster, event: Event | None) -> None:
         self._held = not self._each and event is not None and self._holds(cluster, event)
 

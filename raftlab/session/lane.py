@@ -47,12 +47,6 @@ class Simulated:
         self._simulation = simulation
         simulation.limit_events()
 
-    def can(self, command: AnyCommand) -> bool:
-        from raftlab.sim.commands import can, resolve
-
-        cluster = self._simulation.cluster
-        return can(cluster, resolve(cluster, command))
-
     def do(self, command: AnyCommand, at_us: int) -> None:
         self._simulation.give(command, at_us)
 

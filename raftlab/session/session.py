@@ -17,7 +17,6 @@ if TYPE_CHECKING:
     from raftlab.core.events import Event
     from raftlab.core.model import Cluster
     from raftlab.trace import Timeline
-    from raftlab.trace.query import Query
 
 SPEEDS = (1 / 64, 1 / 32, 1 / 16, 1 / 8, 1 / 4, 1 / 2, 1.0, 2.0, 4.0, 8.0, 16.0)
 """A speed is the number of simulated seconds per real second."""
@@ -99,20 +98,6 @@ class Session:
         self.lane.position = max(-1, min(position, len(self.timeline) - 1))
         self._follow()
 
-    def next(self, query: Query | str) -> bool:
-        """Go to the next matching event. If there is none, stay and return False."""
-        found = self.timeline.next(query, self.position)
-        if found is not None:
-            self.seek(found)
-        return found is not None
-
-    def previous(self, query: Query | str) -> bool:
-        """Go to the previous matching event. If there is none, stay and return False."""
-        found = self.timeline.prev(query, self.position)
-        if found is not None:
-            self.seek(found)
-        return found is not None
-
     def faster(self) -> None:
         self.speed = next((speed for speed in SPEEDS if speed > self.speed), SPEEDS[-1])
 
@@ -120,13 +105,6 @@ class Session:
         self.speed = next((speed for speed in reversed(SPEEDS) if speed < self.speed), SPEEDS[0])
 
     # -- acting ----------------------------------------------------------------------------------------------
-
-    def can(self, command: AnyCommand) -> bool:
-        """Return whether the cluster in focus can run a command."""
-        from raftlab.sim.commands import can, resolve
-
-        state = self.state()
-        return self.lane.can_fork and can(state, resolve(state, command))
 
     def do(self, command: AnyCommand, lane: int | None = None) -> None:
         """Give a command now. `lane` is the number of the run that gets the command. The default is the run in focus.

@@ -220,11 +220,6 @@ def _check_members(cluster: Cluster, command: ChangeMembers) -> None:
         raise CommandError(stored("a removed node can't return: {gone}. Use a new name", gone=", ".join(gone)))
 
 
-def can(cluster: Cluster, command: AnyCommand) -> bool:
-    """Return whether a command is possible now."""
-    return not refusal(cluster, command)
-
-
 def refusal(cluster: Cluster, command: AnyCommand, now_us: int = 0) -> str:
     """Return why a command isn't possible now, or "" if it is."""
     try:

@@ -36,16 +36,11 @@ class Reason(Struct, frozen=True, gc=False):
     ends: bool = False
 
 
-def why(timeline: Timeline, position: int) -> list[int]:
-    """Return the positions of the events that led to an event, oldest first. The event itself comes last.
-
-    Raise IndexError if there is no such event.
-    """
-    return [reason.position for reason in explain(timeline, position)]
-
-
 def explain(timeline: Timeline, position: int) -> list[Reason]:
-    """Return the same events as `why`, each with the words that link it to its effect."""
+    """Return the events that led to an event, oldest first, each with the words that link it to its effect.
+
+    The event itself comes last. Raise IndexError if there is no such event.
+    """
     from raftlab.trace.reasons import reasons
 
     timeline.event(position)

@@ -79,7 +79,6 @@ class Stage:
     def view(
         self,
         scene: Callable[[], Scene],
-        on_node: Callable[[str], object] | None = None,
         *,
         is_narrow: bool = False,
         node: Callable[[Row], tuple[str, Callable[[], object]] | None] = lambda row: None,
@@ -87,18 +86,18 @@ class Stage:
     ) -> Element:
         """Return the picture. `scene` is called for each frame.
 
-        A click on a node calls `on_node` with the node's name. Without `on_node`, `node` returns a label and a click
-        handler for each node, or None. A click on a link calls `link` with both ends, and with whether the link is cut.
+        `node` returns a label and a click handler for each node, or None.
+        A click on a link calls `link` with both ends, and with whether the link is cut.
         """
         browser, shown = self._browser, calm(scene()).after
         drawing, area = self._layout(shown, is_narrow=(is_narrow or browser.is_phone) and not self.is_wide)
         painting, buttons = drawing.painting(shown), []
         for row in shown.rows:
-            if click := (row.name, partial(on_node, row.name)) if on_node else node(row):
+            if click := node(row):
                 height = min(130, painting.row_height)
                 style = placed((painting.x(row) - 65, painting.y[row.name] - height / 2, 130, height), area)
-                tip = not on_node and click[0]
-                buttons.append(tag("button.node", on_click=click[1], style=style, aria_label=click[0], data_tip=tip))
+                label, handler = click
+                buttons.append(tag("button.node", on_click=handler, style=style, aria_label=label, data_tip=label))
         links = _links(painting, shown, link) if link else None
         lines = tag("svg.links", links, viewBox=" ".join(map(str, area)), aria_hidden="true")
 

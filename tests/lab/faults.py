@@ -22,7 +22,7 @@ from raftlab.lab.live import LiveEtcd
 from raftlab.lab.node_files import NodeFiles
 from raftlab.scene.scene import Show
 from raftlab.view.quorum import configuration
-from tests.lab.polls import check_polls
+from tests.lab.polls import check_polls, keeping_polls
 
 FAST = ("--heartbeat-interval=50", "--election-timeout=400", "--strict-reconfig-check=false")
 
@@ -158,7 +158,7 @@ QUICK = (cut_off_the_leader, crash_the_leader, pause_the_leader, read_over_slow_
 
 if __name__ == "__main__":
     for etcd in installed_etcds() * int((*sys.argv, 1)[1]):
-        with LiveEtcd(etcd=etcd, flags=(*FAST, "--snapshot-count=200")) as cluster:
+        with keeping_polls(LiveEtcd(etcd=etcd, flags=(*FAST, "--snapshot-count=200"))) as cluster:
             for fault in (lose_the_majority, *QUICK, send_a_snapshot, replace_a_node):
                 fault(cluster)
             print(f"{etcd}: {check(cluster)}")

@@ -4,14 +4,43 @@ from __future__ import annotations
 
 from collections import defaultdict, deque
 from collections.abc import Iterator
-from typing import NamedTuple
+from typing import Any, NamedTuple
+
+import msgspec
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.model import LEADER, UNKNOWN, Cluster
 from raftlab.importers.etcd.messages import ROLES
+from raftlab.importers.etcd.status.reader import RaftStatus
+from raftlab.lab.cluster import EtcdCluster
 from raftlab.lab.live import LiveEtcd
+from raftlab.lab.recorder import Recorder
 from raftlab.trace import Timeline
+
+
+class PollRecorder(Recorder):
+    """Keeps each poll: the node, the trace's length before and after the poll, and the node's status."""
+
+    def __init__(self, cluster: EtcdCluster) -> None:
+        super().__init__(cluster)
+        self.polls: list[tuple[str, int, int, RaftStatus]] = []
+        self._starts: dict[int, int] = {}
+
+    def asked(self, at_us: int, name: str, size: int, thread: int) -> None:
+        super().asked(at_us, name, size, thread)
+        self._starts[thread] = len(self.trace.events)
+
+    def polled(self, at_us: int, name: str, size: int, thread: int, answer: dict[str, Any]) -> None:
+        self.logged(at_us, name, size)
+        self.polls.append((name, self._starts[thread], len(self.trace.events), msgspec.convert(answer, RaftStatus)))
+        super().polled(at_us, name, size, thread, answer)
+
+
+def keeping_polls(live: LiveEtcd) -> LiveEtcd:
+    """Prepare a cluster for `check_polls`. Call this before the cluster starts."""
+    live.recorder = PollRecorder(live.cluster)
+    return live
 
 
 class Moment(NamedTuple):

@@ -19,6 +19,7 @@ from msgspec.structs import replace
 
 from raftlab.cli import main
 from raftlab.core import commands as c
+from raftlab.core.errors import CommandError
 from raftlab.core.events import ClientAsked, LinkChanged
 from raftlab.diagnose.answer import diagnose
 from raftlab.lab.attach import tls_context
@@ -53,7 +54,7 @@ def test_a_short_frame_becomes_a_whole_message() -> None:
 
 
 def test_the_timeline_agrees_with_etcd_through_faults(etcd: Path) -> None:
-    with LiveEtcd(etcd=etcd, flags=faults.FAST) as live:
+    with faults.keeping_polls(LiveEtcd(etcd=etcd, flags=faults.FAST)) as live:
         for fault in faults.QUICK:
             fault(live)
 
@@ -66,7 +67,9 @@ def test_the_timeline_agrees_with_etcd_through_faults(etcd: Path) -> None:
             c.ChangeMembers(("n2",), ("n3",)), c.ChangeMembers(("n2", "../n5")),
             c.ChangeMembers(("n2",), mode="joint"),
         )  # fmt: skip
-        assert [command for command in impossible if live.can(command)] == []
+        for command in impossible:
+            with pytest.raises(CommandError):
+                live.do(command)
     assert not live.cluster.folder.exists()
 
 

@@ -403,9 +403,8 @@ def test_marks_of_a_crowded_track_are_thinned_out() -> None:
 
 
 def test_a_predicate_that_names_the_message_stops_at_each() -> None:
-    timeline = recorded()
-    for text, rises in (('message == "AppendEntries" and n1.term > 0', False), ("n1.term > 0", True)):
-        assert Breakpoints(Tracks(timeline), NODES).add(text).condition.rises is rises
+    assert len(hits('message == "AppendEntries" and n1.term > 0')) > 1
+    assert len(hits("n1.term > 0")) == 1
 
 
 def test_the_examples_of_the_page_are_understood() -> None:

@@ -8,7 +8,7 @@ import pytest
 
 from raftlab.core.commands import Crash, Propose, Restart
 from raftlab.core.errors import CommandError
-from raftlab.core.events import NodeCrashed, VoteGranted
+from raftlab.core.events import NodeCrashed
 from raftlab.core.model import CRASHED, UP, Cluster
 from raftlab.core.scenario import Scenario
 from raftlab.session import Lane, Session, open_scenario, open_traces
@@ -94,8 +94,6 @@ def test_a_command_that_can_not_be_changes_nothing() -> None:
     with pytest.raises(CommandError, match="this command needs a node that is crashed"):
         session.do(Restart("n1"))
     assert len(session.timeline) == length
-    assert not session.can(Restart("n1"))
-    assert session.can(Crash("n1"))
 
 
 def test_two_lanes_stand_under_one_time() -> None:
@@ -194,22 +192,6 @@ def test_a_session_goes_to_an_event_and_never_beyond_the_ends() -> None:
     for wanted, position in ((10, 10), (49, 49), (50, 49), (1_000, 49), (0, 0), (-1, -1), (-7, -1)):
         session.seek(wanted)
         assert (session.position, session.now_us) == (position, times[max(0, position)])
-
-
-def test_a_session_goes_to_the_next_and_the_last_match_or_stays() -> None:
-    session = Session([recording()])
-    elected = [at for at, event in enumerate(session.timeline) if isinstance(event, VoteGranted)]
-    assert len(elected) > 1
-
-    assert not session.previous("VoteGranted")
-    found = []
-    while session.next("VoteGranted"):
-        found.append(session.position)
-    assert found == elected
-    assert session.previous("VoteGranted")
-    assert session.position == elected[-2]
-    assert not session.next("NodeCrashed")
-    assert session.position == elected[-2]
 
 
 def test_a_session_plays_until_nothing_lies_ahead() -> None:

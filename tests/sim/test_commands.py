@@ -32,7 +32,7 @@ from raftlab.core.model import Cluster
 from raftlab.core.scenario import Scenario
 from raftlab.documents.scenario import read_scenario
 from raftlab.sim import Simulation
-from raftlab.sim.commands import can, refusal, resolve
+from raftlab.sim.commands import refusal, resolve
 from tests.scenarios.run import Run
 
 
@@ -208,8 +208,8 @@ def test_which_command_is_possible_in_which_status(
 ) -> None:
     it = cluster()
 
-    assert [can(it, command(name)) for name in ("n2", "n3", "n4", "n6")] == [running, paused, crashed, removed]
-    assert not can(it, command("n9"))
+    assert [not refusal(it, command(name)) for name in ("n2", "n3", "n4", "n6")] == [running, paused, crashed, removed]
+    assert refusal(it, command("n9"))
 
 
 @pytest.mark.parametrize(
@@ -234,16 +234,16 @@ def test_which_command_is_possible_in_which_status(
 def test_how_far_a_command_can_go(possible: AnyCommand, impossible: AnyCommand) -> None:
     it = cluster()
 
-    assert can(it, possible)
-    assert not can(it, impossible)
+    assert not refusal(it, possible)
+    assert refusal(it, impossible)
 
 
 def test_only_a_message_on_its_way_can_be_dropped_or_doubled() -> None:
     it = cluster()
     flight = next(iter(it.flights))
 
-    assert [can(it, DropMessage(flight)), can(it, DuplicateMessage(flight))] == [True, True]
-    assert [can(it, DropMessage(0)), can(it, DuplicateMessage(0))] == [False, False]
+    assert [not refusal(it, DropMessage(flight)), not refusal(it, DuplicateMessage(flight))] == [True, True]
+    assert [not refusal(it, DropMessage(0)), not refusal(it, DuplicateMessage(0))] == [False, False]
 
 
 @pytest.mark.parametrize(
@@ -269,7 +269,7 @@ def test_without_a_leader_every_running_node_is_a_follower() -> None:
     it = play("nodes: 3\nuntil: 1ms").cluster
 
     assert resolve(it, Crash("follower-3")) == Crash("n3")
-    assert not can(it, resolve(it, Crash("leader")))
+    assert refusal(it, resolve(it, Crash("leader")))
 
 
 def test_a_persons_command_comes_after_all_that_is_due_before_it() -> None:

@@ -17,6 +17,7 @@ from array import array
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.events import MessageDropped, MessageDuplicated
+from raftlab.trace.why import explain
 
 if TYPE_CHECKING:
     from raftlab.core.events import Event
@@ -136,3 +137,8 @@ class Causality:
         self._now.append([0] * new)
         self._lanes[name] = old
         return old
+
+
+def why(timeline: Timeline, position: int) -> list[int]:
+    """Return the positions in the explanation of an event."""
+    return [reason.position for reason in explain(timeline, position)]

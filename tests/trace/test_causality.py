@@ -13,10 +13,10 @@ from raftlab.session import open_scenario
 from raftlab.session.lane import header_of
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
-from raftlab.trace.why import MOST, explain, why
+from raftlab.trace.why import MOST, explain
 from raftlab.view.message_words import is_reply
 from tests.runs import faulted, record
-from tests.trace.causality import Causality
+from tests.trace.causality import Causality, why
 
 
 def recorded(name: str, end_us: int | None = None, off: tuple[str, ...] = ()) -> Timeline:

@@ -14,7 +14,8 @@ from raftlab.core.model import LEADER
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.reasons import reasons
-from raftlab.trace.why import MOST, why
+from raftlab.trace.why import MOST
+from tests.trace.causality import why
 
 CREATED = e.ClusterCreated(0, None, None, None, ("n1", "n2", "n3"))
 

@@ -13,11 +13,11 @@ from raftlab.session.scan import LEVELS, Scan
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.query import Query
-from raftlab.trace.why import why
 from raftlab.tui.pane import Said
 from raftlab.tui.prose import flow, prose
 from raftlab.tui.state_diff import cluster_lines
 from raftlab.view.node_words import node_facts
+from tests.trace.causality import why
 from tests.tui.screens import recorded
 
 
