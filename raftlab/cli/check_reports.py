@@ -9,7 +9,8 @@ from html import escape
 from pathlib import Path
 from typing import Any, Final
 
-from raftlab.cli.output import role_word, say, say_styled, styled
+from raftlab.cli.check_text import rule_text, step_cells
+from raftlab.cli.output import say, say_styled, styled
 from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded
 from raftlab.files import EXPORTED_PAGE, STANDARD_OUTPUT, refuse_other_kind, whole_file
@@ -73,29 +74,13 @@ def _explanation(run: Run) -> list[tuple[str, str]]:
     parts = [("p", run.error)]
     if first := run.first:
         rule = first.rule
-        proof = [
-            "   ".join(
-                (
-                    f"{Path(it.file).name}:{it.line}",
-                    it.node,
-                    tr("term {term}", term=it.term),
-                    padded(role_word(it.role), 9),
-                    it.text,
-                )
-            )
-            for it in first.steps
-        ]
+        proof = []
+        for step in first.steps:
+            *start, role = step_cells(step)
+            proof.append("   ".join((*start, padded(role, 9), step.text)))
         parts += [
             ("h1", shown(first.text)),
-            (
-                "p",
-                tr(
-                    "The rule {invariant} (Raft paper, section {section}): {sentence}",
-                    invariant=shown(first.invariant),
-                    section=rule.section,
-                    sentence=rule.sentence,
-                ),
-            ),
+            ("p", rule_text(first)),
             ("pre", "\n".join(proof)),
             ("p", sentences(rule.look_at, rule.advice)),
         ]

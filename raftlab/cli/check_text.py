@@ -16,7 +16,7 @@ from raftlab.core.widths import cells, padded, wrap
 from raftlab.language import sentences, shown, tr, tr_as
 
 if TYPE_CHECKING:
-    from raftlab.own_raft.answer import Answer, Finding
+    from raftlab.own_raft.answer import Answer, Finding, Step
 
 
 def print_answer(answer: Answer) -> None:
@@ -24,20 +24,9 @@ def print_answer(answer: Answer) -> None:
     if first := answer.first:
         rule = first.rule
         _paragraph(shown(first.text), bold=True)
-        _paragraph(
-            tr(
-                "The rule {invariant} (Raft paper, section {section}): {sentence}",
-                invariant=shown(first.invariant),
-                section=rule.section,
-                sentence=rule.sentence,
-            ),
-            dim=True,
-        )
+        _paragraph(rule_text(first), dim=True)
         say()
-        rows = [
-            (f"{Path(it.file).name}:{it.line}", it.node, tr("term {term}", term=it.term), role_word(it.role))
-            for it in first.steps
-        ]
+        rows = [step_cells(it) for it in first.steps]
         widths = [max(map(cells, column)) + 3 for column in zip(*rows, strict=True)]
         fits = 2 + sum(widths) + max(cells(it.text) for it in first.steps) <= shutil.get_terminal_size().columns
         for row, step in zip(rows, first.steps, strict=True):
@@ -55,6 +44,21 @@ def print_answer(answer: Answer) -> None:
     if first:
         command = styled(shlex.join(["raftlab", "debug", *answer.files]), bold=True)
         say_styled(tr("To see it: {command}", command=command))
+
+
+def rule_text(finding: Finding) -> str:
+    """Return the name, the section and the sentence of the broken rule."""
+    return tr(
+        "The rule {invariant} (Raft paper, section {section}): {sentence}",
+        invariant=shown(finding.invariant),
+        section=finding.rule.section,
+        sentence=finding.rule.sentence,
+    )
+
+
+def step_cells(step: Step) -> tuple[str, str, str, str]:
+    """Return the place, the node, the term and the role for one line of a proof."""
+    return f"{Path(step.file).name}:{step.line}", step.node, tr("term {term}", term=step.term), role_word(step.role)
 
 
 def offer_debugger(answer: Answer) -> None:

@@ -91,6 +91,12 @@ class Parameters(Struct, frozen=True):
     disk_fsync_us: int = 0
     disk_fsync_jitter_us: int = 0
 
+    @property
+    def read_lease_us(self) -> int:
+        """How long a read lease lasts: the shortest election timeout, minus clock drift (dissertation 6.4.1)."""
+        drift = self.clock_drift_ppm
+        return self.election_timeout_min_us * (1_000_000 - drift) // (1_000_000 + drift)
+
 
 class LinkModel(Struct, frozen=True):
     """How one direction of a link behaves.

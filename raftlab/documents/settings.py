@@ -134,13 +134,12 @@ def conflicts(it: Parameters) -> list[tuple[tuple[str, ...], str]]:
             timeout=write(shortest_us),
         )
         found.append((("heartbeat-interval", "election-timeout"), message))
-    lease_us = shortest_us * (1_000_000 - drift) // (1_000_000 + drift)
-    if it.read_mode == "lease" and lease_us <= beat_us < shortest_us:
+    if it.read_mode == "lease" and it.read_lease_us <= beat_us < shortest_us:
         message = tr(
             "with a clock-drift of {drift}, a read lease lasts {lease} and ends before the next heartbeat "
             "({interval}): lower the clock-drift, raise the election-timeout, or set read-mode to read-index",
             drift=kinds.PART.write(drift),
-            lease=write(lease_us),
+            lease=write(it.read_lease_us),
             interval=write(beat_us),
         )
         found.append((("clock-drift", "read-mode", "election-timeout", "heartbeat-interval"), message))

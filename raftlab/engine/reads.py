@@ -121,9 +121,7 @@ def lease_holds(step: Step) -> bool:
 
 def lease_us(step: Step) -> int:
     """Return how long a read lease lasts: the shortest election timeout, minus clock drift (dissertation 6.4.1)."""
-    parameters = step.cluster.parameters
-    drift = parameters.clock_drift_ppm
-    return parameters.election_timeout_min_us * (1_000_000 - drift) // (1_000_000 + drift)
+    return step.cluster.parameters.read_lease_us
 
 
 def confirm_reads(step: Step) -> None:

@@ -7,9 +7,9 @@ from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import RaftlabError
-from raftlab.core.times import format_clock, format_us, parse_duration
+from raftlab.core.times import format_clock, format_us
 from raftlab.language import sentences, tr
-from raftlab.session.time_of_day import moment_us
+from raftlab.session.time_of_day import typed_time_us
 
 if TYPE_CHECKING:
     from raftlab.trace import Timeline
@@ -59,15 +59,9 @@ def parse_place(text: str, timeline: Timeline) -> int:
 
 def position_at(text: str, timeline: Timeline) -> int | None:
     """Return the position of the last event up to a typed time, or None if `text` is not a valid time here."""
-    unit = timeline.header.unit
-    if unit == "step":
-        return None
-    clock = unit == "clock"
-    with suppress(ValueError):
-        return timeline.index_at(parse_duration(text) + (timeline.time_of(0) if clock else 0))
-    with suppress(ValueError):
-        if clock:
-            return timeline.index_at(moment_us(text, timeline))
+    if timeline.header.unit != "step":
+        with suppress(ValueError):
+            return timeline.index_at(typed_time_us(text, timeline))
     return None
 
 

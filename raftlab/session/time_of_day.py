@@ -28,12 +28,7 @@ def parse_time(text: str, timeline: Timeline) -> int:
     if unit == "step":
         raise RaftlabError(tr("these logs show the order of the events, but no times. Use the number of an event"))
     try:
-        if unit == "us":
-            return parse_duration(text)
-        try:
-            return timeline.time_of(0) + parse_duration(text)
-        except ValueError:
-            return moment_us(text, timeline)
+        return typed_time_us(text, timeline)
     except ValueError:
         advice = tr("Write a time such as 12.345s or 250ms")
         if unit == "clock":
@@ -52,6 +47,16 @@ def parse_position(text: str, timeline: Timeline) -> int:
 def known_events(timeline: Timeline) -> str:
     """Return a sentence such as "The events are 0 to 412", for an error message."""
     return tr("The events are 0 to {last}", last=len(timeline) - 1) if len(timeline) else tr("The trace has no events")
+
+
+def typed_time_us(text: str, timeline: Timeline) -> int:
+    """Parse a time for a timeline that has times. Raise ValueError if the text isn't a time."""
+    if timeline.header.unit == "us":
+        return parse_duration(text)
+    try:
+        return timeline.time_of(0) + parse_duration(text)
+    except ValueError:
+        return moment_us(text, timeline)
 
 
 def moment_us(text: str, timeline: Timeline) -> int:

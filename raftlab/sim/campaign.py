@@ -119,9 +119,9 @@ def run_calm(simulation: Simulation, calm: Calm) -> list[str]:
     return dead(cluster, calm, before)
 
 
-def run_until(simulation: Simulation, until_us: int) -> bool:
-    """Continue the run up to `until_us`. Return False if the run reaches MOST_EVENTS before that time."""
-    while simulation.cluster.position < MOST_EVENTS:
+def run_until(simulation: Simulation, until_us: int, checker: Checker | None = None) -> bool:
+    """Continue the run up to `until_us`. Return False if it stops earlier: at MOST_EVENTS, or when `checker` fails."""
+    while simulation.cluster.position < MOST_EVENTS and not (checker and checker.broken):
         due_us = simulation.next_due_us()
         if due_us is None or due_us > until_us:
             return True

@@ -72,7 +72,7 @@ class Safety:
         simulation: Simulation | None = None
         try:
             simulation = Simulation.begin(scenario, _nobody, checker=checker, rules=self._rules)
-            _until_broken(simulation, checker, scenario.end_us or 0)
+            run_until(simulation, scenario.end_us or 0, checker)
         except AssertionError as error:
             return Failure(ASSERTION, f"{ASSERTION}: {error}", simulation.cluster.now_us if simulation else 0)
         now_us = simulation.cluster.now_us
@@ -97,14 +97,6 @@ class Safety:
 
 def _nobody(event: Event) -> None:
     """Ignore an event."""
-
-
-def _until_broken(simulation: Simulation, checker: Checker, until_us: int) -> None:
-    while not checker.broken and simulation.cluster.position < MOST_EVENTS:
-        due_us = simulation.next_due_us()
-        if due_us is None or due_us > until_us:
-            return
-        simulation.take_next()
 
 
 class Life:

@@ -23,7 +23,7 @@ Key = tuple[str, str, str, str]
 """Identifies a message: (kind, sender, receiver, detail). The detail is a term, a log index, or ""."""
 
 ANSWER: Final = {"MsgVote": "MsgVoteResp", "MsgPreVote": "MsgPreVoteResp"}
-_ONCE_A_TERM: Final = frozenset({"MsgVote", "MsgVoteResp"})
+ONCE_A_TERM: Final = frozenset({"MsgVote", "MsgVoteResp"})
 
 
 def kind_of_request(word: str) -> str:
@@ -72,7 +72,7 @@ def _link(arrival: Fact, key: Key, sendings: Sequence[Fact]) -> None:
         latest -= 1
     if latest >= 0:
         sending = sendings[latest]
-    elif key[3] and key[0] in _ONCE_A_TERM and sendings and sendings[0].arrival is None:
+    elif key[3] and key[0] in ONCE_A_TERM and sendings and sendings[0].arrival is None:
         # A node sends this message to another node only once in a term. So we can ignore the times.
         sending = sendings[0]
     else:

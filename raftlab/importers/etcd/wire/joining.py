@@ -9,7 +9,7 @@ from operator import attrgetter
 from typing import TYPE_CHECKING, Final
 
 from raftlab.importers.etcd.messages import FROM_LEADER
-from raftlab.importers.etcd.pairing import arrived_key, sent_key
+from raftlab.importers.etcd.pairing import ONCE_A_TERM, arrived_key, sent_key
 from raftlab.importers.etcd.wire.events import OF_OBSERVERS
 from raftlab.importers.etcd.wire.reader import BY_LEADER, PRE, WITHOUT_TERM, Wire
 
@@ -28,7 +28,6 @@ SLACK_US: Final = 3_000
 LATER_US: Final = 1_050_000
 """A captured message can seem early or late by this much, because some log files have only whole seconds."""
 
-_ONCE_A_TERM: Final = frozenset({"MsgVote", "MsgVoteResp"})
 _ROLES: Final = frozenset({"became_follower", "became_candidate", "became_pre_candidate", "became_leader"})
 
 Passing = dict["Key", list["Fact"]]
@@ -119,7 +118,7 @@ def _join_sending(sent: Fact, key: Key, by_key: Passing) -> None:
 def _nearest(line: Fact, key: Key, passing: Sequence[Fact], end: str) -> Fact | None:
     """Return the matching message that is nearest in time and not yet linked to another line, or None."""
     free = [it for it in passing if getattr(it, end) is None and _fits(line, it)]
-    if key[0] in _ONCE_A_TERM and len(passing) == 1:
+    if key[0] in ONCE_A_TERM and len(passing) == 1:
         return free[0] if free else None
     before, after = (LATER_US, EARLIER_US) if end == "sending" else (EARLIER_US, LATER_US)
     near = [it for it in free if -before <= it.at_us - line.at_us <= after]
