@@ -424,7 +424,7 @@ def test_plain_words_are_a_condition(text: str) -> None:
     added, spelled_out = breakpoints().add(text), breakpoints().add(meant)
 
     assert added.words == text
-    assert (added.condition.required, added.condition.rises) == (spelled_out.condition.required, text == "no leader")
+    assert (added.condition.required, added.condition._each) == (spelled_out.condition.required, text != "no leader")
 
 
 @pytest.mark.parametrize(
