@@ -28,6 +28,7 @@ class Parameters(Struct, frozen=True):
     - With `pre_vote_heeds_leader`, a node that hears from a leader refuses a PreVote. etcd does so only with
       CheckQuorum.
     - With `vote_heeds_leader`, a node that hears from a leader ignores vote requests (dissertation 4.2.3).
+      A leadership transfer is the exception.
     - With `check_quorum`, a leader steps down if it doesn't hear from a majority (dissertation 6.2). As in etcd, this
       setting also has the effect of both `heeds_leader` settings.
     - With `noop_on_election`, a new leader starts its term with an empty entry (section 8). Without this setting, a

@@ -278,6 +278,7 @@ def carry_out(simulation: Simulation, command: AnyCommand, now_us: int, *, scrip
     """Record a command, and carry it out if it is possible."""
     node, refused = getattr(command, "node", None), refusal(simulation.cluster, command, now_us)
     refused = refused or _why_useless(simulation.cluster, command)
+    node = node if node in simulation.cluster.nodes else None  # A word such as `leader` can fit no node.
     cause = simulation.emit(CommandGiven(now_us, node, None, None, command, scripted, refused))
     if not refused:
         _HANDLERS[type(command)](simulation, command, now_us, cause)

@@ -27,7 +27,7 @@ class Follow:
         self._looking = False
         self._waiting: Opened | None = None
         self._was_active = False
-        self.words = tr_as("files", "following")
+        self.words = self._words_shown = tr_as("files", "following")
 
     def look(self) -> None:
         """Check whether the files have new events."""
@@ -63,3 +63,6 @@ class Follow:
         if self._waiting is not None and self._was_active and self._screen.is_active:
             found, self._waiting = self._waiting, None
             self._screen.take(found)
+        elif self.words != self._words_shown:
+            self._screen.update_views()
+        self._words_shown = self.words

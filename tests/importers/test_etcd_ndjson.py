@@ -171,3 +171,10 @@ def test_entries_made_before_the_trace_began_keep_their_number(tmp_path: Path) -
 
     assert isinstance(event.message, AppendEntries)
     assert [entry.index for entry in event.message.entries] == [7, 8]
+
+
+def test_a_line_without_the_name_of_its_node_is_skipped(tmp_path: Path) -> None:
+    path = tmp_path / "trace.ndjson"
+    path.write_text(line(0, "BecomeCandidate", "1", 1, "Candidate") + line(1, "BecomeCandidate", "", 1, "Candidate"))
+
+    assert "" not in {event.node for event in read([str(path)]).events}

@@ -128,7 +128,7 @@ SHOWN: dict[str, tuple[str, Callable[[Run], object]]] = {
     ),
     "disk-stall": ("commits stop for 1 s.", lambda run: stop_s(run, 3.1) == 1),
     "wide-area": (
-        "Otherwise no vote arrives in time, and nobody can win.",
+        "If all timeouts are shorter, no vote arrives in time, and nobody can win.",
         lambda run: run.leaders() and not played("timeout-below-round-trip", True).leaders(),
     ),
     "acknowledge-before-fsync": (

@@ -227,3 +227,18 @@ async def test_a_note_and_the_mark_stay_at_their_event_while_the_files_grow(
         (note,) = screen.workbench.notes
         assert note.position == screen.workbench.mark == screen.session.position != position
         assert screen.session.timeline.origin(note.position) == opened.timeline.origin(position)
+
+
+async def test_the_title_says_without_a_key_that_following_has_stopped(tmp_path: Path) -> None:
+    path = str(tmp_path / "run.trace")
+    CliRunner().invoke(main, ["run", "leader-crash", "--until", "1s", "-o", path])
+    opened = open_traces([path])
+    screen = debug_screen(opened, [path], following=Following([path], None, opened))
+    async with showing(lambda: screen, WIDE) as (app, pilot):
+        screen.session.timeline.load()
+        CliRunner().invoke(main, ["run", "leader-crash", "--until", "2s", "-o", path])
+
+        screen._follow.look()
+        await pilot.pause()
+
+        assert "no longer following" in words_on(app)

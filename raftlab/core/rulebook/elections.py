@@ -57,7 +57,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "5.1",
         tr(
             "A node refuses entries and vote requests with an old term. Its answer contains its own, higher term. A "
-            "node ignores an answer, a `TimeoutNow`, or a forwarded command or read with an old term."
+            "node ignores an answer, a `TimeoutNow`, or a forwarded command or read with an old term. A real etcd "
+            "accepts such a command or read, because it forwards them without a term."
         ),
         "Election Safety",
     ),

@@ -120,7 +120,7 @@ MEMBERS: tuple[Rule, ...] = (
             "round brings the entries that the leader had at the start of this round. When a round takes less than an "
             "election timeout, the node is ready. When all new voters are ready and a change is allowed, the leader "
             "makes them voters. If the node is too slow or doesn't answer, the leader gives up, and the node stays a "
-            "learner. If another node becomes the leader during the rounds, you must ask for the membership change "
+            "learner. If the leader crashes or steps down during the rounds, you must ask for the membership change "
             "again. In etcd, a plain `member add` adds a voter without these rounds. A real etcd refuses to promote a "
             "learner that is far behind the leader. raftlab's preset `etcd` promotes such a learner anyway."
         ),

@@ -15,6 +15,7 @@ from msgspec import Struct
 from raftlab.core.events import NodeCrashed, NodeRestarted
 from raftlab.importers.etcd.messages import ROLES
 from raftlab.importers.etcd.ndjson.events import Line, TracedNode, link
+from raftlab.importers.etcd.rotation import NO_OWNER
 from raftlab.importers.imported import FileReport, Imported, TraceBuilder
 from raftlab.importers.stamps import micros
 from raftlab.importers.text_log import NO_TIME, read_objects
@@ -66,6 +67,8 @@ def read(sources: Sequence[Source], progress: Progress | None = None) -> Importe
     nodes: dict[str, TracedNode] = {}
 
     def emit(line: Line) -> str:
+        if not line.node:
+            return NO_OWNER
         if line.role not in ROLES:
             return stored("an unknown role: {role}", role=line.role)
         if line.name == "InitState" and line.node in nodes:
