@@ -27,13 +27,14 @@ class ProposeScreen(Window[Propose]):
         Binding("shift+tab", "target(-1)", tr("ask another node"), show=False, priority=True),
     ]
 
-    def __init__(self, cluster: Cluster, value: str) -> None:
+    def __init__(self, cluster: Cluster, value: str, *, with_roles: bool = True) -> None:
         super().__init__()
         nodes = present(cluster)
+        text = tr("to {name} ({role})") if with_roles else tr("to {name}")
         self._targets: list[str | None] = [None, *nodes]
         self._words = [
             tr("to the leader"),
-            *(tr("to {name} ({role})", name=name, role=word_for(cluster, node)) for name, node in nodes.items()),
+            *(text.format(name=name, role=word_for(cluster, node)) for name, node in nodes.items()),
         ]
         self._place = 0
         self._value = value

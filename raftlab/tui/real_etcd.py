@@ -20,6 +20,7 @@ from raftlab.session.menus import Menus, Question, Writing
 from raftlab.session.real_guide import RealGuide
 from raftlab.session.real_player import RealPlayer
 from raftlab.tui.bars import TitleLine
+from raftlab.tui.choosing import ProposeScreen
 from raftlab.tui.columns import MembersScreen
 from raftlab.tui.keys import KeyLine
 from raftlab.tui.prose import ProsePane, marked
@@ -97,11 +98,11 @@ class Guide(ProsePane):
         leader = live.timeline.state(len(live.timeline) - 1).leader()
         if not (leader and (node := live.cluster.nodes.get(leader.name))):
             return ""
-        text = tr("In another terminal: `{program} --endpoints={url} put x 1`")
         ours = Path(sys.executable).with_name("etcdctl")  # The other terminal can have a PATH without this folder.
-        long = text.format(program=shlex.quote(str(ours)), url=node.endpoint.url)
-        fits = ours.exists() and cell_len(long) < self.size.width
-        return long if fits else text.format(program=ours.name, url=node.endpoint.url)
+        programs = [shlex.quote(str(ours))] * ours.exists() + [ours.name]
+        commands = [f"`{it} --endpoints={node.endpoint.url} put x 1`" for it in programs]  # not for people
+        texts = [text for it in commands for text in (tr("In another terminal: {command}", command=it), it)]
+        return next((text for text in texts if cell_len(text) <= self.size.width), "")
 
 
 class _Growing(Following):
@@ -160,10 +161,10 @@ class RealEtcdScreen(WatchScreen):
 
     def ask(self, question: Question) -> None:
         if isinstance(question, Writing):
-            # Send the request even without a leader, because etcd accepts requests during an election.
-            question = Writing(question.value, self.give)
-        else:
-            self.action_end(-1)  # The dialog is about the cluster's current state, so show that state.
+            # etcd accepts requests during elections, too. The roles can change while the user types.
+            ProposeScreen(self.cluster(), question.value, with_roles=False).ask(self, self.give)
+            return
+        self.action_end(-1)  # The dialog is about the cluster's current state, so show that state.
         if isinstance(question, Membership):
             MembersScreen(question, with_joint=False).ask(self, self.give)
         else:

@@ -141,7 +141,9 @@ async def test_the_replay_goes_on_after_a_question_and_writing_needs_no_leader(m
         screen = RealEtcdScreen(live)
         async with showing(lambda: screen, SMALL) as (_, pilot):
             screen.player.playing = True
-            await pilot.press("p", "escape")
+            await pilot.press("p", "tab")
+            assert "to n1 ·" in str(screen.app.screen.query_one("#prompt-hint").render())
+            await pilot.press("escape")
             await pilot.pause()
             plays = screen.player.playing
             await pilot.press("p", "enter")
