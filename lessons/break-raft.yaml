@@ -98,6 +98,7 @@ rules:
     title: Save before you answer
     sentence: A node confirms entries and sends votes only after they are on disk.
     protects: Leader Completeness
+    also_breaks: [Election Safety]
     why: A leader commits an entry when a majority has confirmed it. But a crash deletes a copy that is only in memory. Then the nodes without the entry can be a majority.
   change-before-own-commit:
     title: Commit before a membership change

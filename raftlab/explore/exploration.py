@@ -10,7 +10,7 @@ from msgspec.structs import asdict
 from raftlab.core.errors import RaftlabError
 from raftlab.core.model import LEADER
 from raftlab.explore.cluster import ClusterModel
-from raftlab.explore.defaults import AIMS, default_limits, needs_clocks
+from raftlab.explore.defaults import AIMS, TRUE_RULES, default_limits, needs_clocks
 from raftlab.explore.guarantees import GUARANTEES, Used
 from raftlab.explore.limits import STEPS, Limits
 from raftlab.explore.random_runs import SETTINGS, RandomRuns
@@ -88,7 +88,7 @@ class AllRuns(SearchedRuns):
         timeline, sentences = self._found(path, name) if name else (None, list(self.not_found()))
         if self.guarantee:
             sentences.append(tr("This search checks only {guarantee}.", guarantee=shown(self.guarantee)))
-        sentences += [tr("The limits are `{limits}`.", limits=self.limits.text()), STEPS[self.limits.step]]
+        sentences += [tr("The limits are `{limits}`.", limits=self._pasteable(self.limits)), STEPS[self.limits.step]]
         if not self.limits.messages:
             sentences.append(tr("In these runs, no message arrives late or twice."))
         if self.model.n1_begins and self.limits.step == "round":
@@ -96,6 +96,10 @@ class AllRuns(SearchedRuns):
         if self.limits.elections == "won":
             sentences.append(tr("The search tries only elections that the candidate wins in one round."))
         return Result(bool(path), self.done, name, timeline, self.progress(), asdict(self.limits), tuple(sentences))
+
+    def _pasteable(self, limits: Limits) -> str:
+        """Return a text for `--limit` that gives the same limits, with these broken rules and with the true rules."""
+        return limits.text(default_limits(self.off), TRUE_RULES)
 
     def _found(self, path: list[int], name: str) -> tuple[Timeline, list[str]]:
         actions = [action for step in pairwise(path) for action in self.model.actions(*step)]
@@ -132,6 +136,7 @@ class AllRuns(SearchedRuns):
             yield tr("No run within the limits reaches `{text}` at the end of a step.", text=self.reach.text)
             yield from self._doubts(self.reach)
             yield tr("The search leaves out some parts of Raft, such as PreVote and leases.")
+            yield tr("In a search, a new leader stores an empty entry only if a read or a membership change needs one.")
             if self.limits.restarts:
                 yield tr("A crash and its restart are one step.")
         elif self.guarantee:
@@ -147,9 +152,11 @@ class AllRuns(SearchedRuns):
             if needs_clocks(variant):
                 yield tr("This search has no clocks, so it can't show what `{variant}` breaks.", variant=variant)
             elif self.done and self.limits == default_limits((variant,)) and self.guarantee:
-                yield tr("But `{variant}` is not safe: it breaks another guarantee.", variant=variant)
+                yield tr(
+                    "But `{variant}` is not safe. To see what it breaks, search without `--property`.", variant=variant
+                )
             else:
-                needed = default_limits((variant,)).text()
+                needed = self._pasteable(default_limits((variant,)))
                 yield tr(
                     "But `{variant}` is not safe: it breaks a guarantee with the limits `{needed}`.",
                     variant=variant,

@@ -101,14 +101,17 @@ class Limits(Struct, frozen=True, kw_only=True):
             )
         return limits
 
-    def shown(self) -> dict[str, int | str]:
-        """Return the limits to show to the user, by name. Leave out limits that are 0 or make no difference."""
-        unused = {"membership": not self.changes, "disk": self.disk == "fast", "elections": self.elections == "any"}
-        return {name: value for name, value in asdict(self).items() if value and not unused.get(name)}
+    def text(self, *defaults: Limits) -> str:
+        """Return the limits as a user types them: "step=round nodes=3 terms=2".
 
-    def text(self) -> str:
-        """Return the limits as a user types them: "step=round nodes=3 terms=2"."""
-        return " ".join(f"{name}={value}" for name, value in self.shown().items())
+        Leave out a limit that is 0 or makes no difference, unless one of `defaults` has another value.
+        """
+        unused = {"membership": not self.changes, "disk": self.disk == "fast", "elections": self.elections == "any"}
+        return " ".join(
+            f"{name}={value}"
+            for name, value in asdict(self).items()
+            if (value and not unused.get(name)) or any(getattr(it, name) != value for it in defaults)
+        )
 
     def scenario(self, off: tuple[str, ...]) -> Scenario:
         """Return the scenario that describes the cluster at the start of each run."""

@@ -212,7 +212,7 @@ class ReferenceRuns(SearchedRuns):
             answer = tr("A run of the specification breaks {name}.", name=shown(name))
         elif self.done:
             answer = tr("No state within the limits breaks Election Safety, Log Matching or State Machine Safety.")
-        limits = " ".join(f"{key}={value}" for key, value in self._limits.items() if value)
+        limits = " ".join(f"{key}={value}" for key, value in self._limits.items() if value or getattr(LIMITS, key))
         depth = search.depth + 1
         counts = tr(
             "Counted like the model checker TLC: {generated:,} states generated, {distinct:,} distinct, depth {depth}.",

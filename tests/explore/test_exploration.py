@@ -13,7 +13,7 @@ from raftlab.core.commands import Crash
 from raftlab.core.events import ClusterCreated
 from raftlab.core.rulebook import VARIANT_IDS
 from raftlab.explore import AllRuns, Limits, Search, explore
-from raftlab.explore.defaults import LIMITS
+from raftlab.explore.defaults import LIMITS, default_limits
 from raftlab.explore.random_runs import SETTINGS
 from raftlab.explore.search import Model
 from raftlab.scene.story import tell
@@ -120,6 +120,16 @@ def test_a_clean_answer_says_what_never_happened(guarantee: str | None, empty: s
     assert warning not in answer(empty, more)
 
 
+@pytest.mark.parametrize("off", [(), ("vote-before-fsync",), ("match-on-rejection",)])
+def test_the_printed_limits_start_the_same_search(off: tuple[str, ...]) -> None:
+    limits = Limits(terms=1)
+
+    sentence = next(it for it in explore(off, limits).result().sentences if it.startswith("The limits are"))
+
+    settings = sentence.split("`")[1].split()
+    assert default_limits(off).changed(settings) == default_limits(()).changed(settings) == limits
+
+
 def test_a_search_never_leaves_out_a_guarantee_in_secret() -> None:
     assert "checks only Log Matching" in " ".join(breaks("append-without-comparing").sentences)
     assert finished(explore(("acknowledge-before-fsync",), LIMITS["vote-before-fsync"])).found
@@ -181,6 +191,10 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--reach len(leaders)==2", 0, "The run has 2 steps."),
         ("--reach len(leaders)>=2", 0, "different terms"),
         ("--off read-at-once", 1, "a node answers a read from an old state."),
+        ("--limit terms=1 --limit commands=0 --limit reads=1 --reach n1.last_index==1", 0, "stores an empty entry 1"),
+        ("--off quorum-of-the-union", 1, "The list is entry 2. Now only this list counts."),
+        ("--limit terms=1 --limit commands=0 --reach n1.last_index==1", 0, "an empty entry only if"),
+        ("--off vote-twice --property log-matching", 0, "search without `--property`"),
         ("--reach n3.leads", 0, "only one step"),
         ("--reach term==0", 0, "0 steps"),
         ("--reach n9.leads", 2, "'n9'"),

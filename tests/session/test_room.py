@@ -237,6 +237,14 @@ def test_the_end_of_a_run_repeats_the_prediction_and_judges_it(variant: str, gue
     assert ("can't" in text) == ("can't" in verdict)
 
 
+def test_the_room_credits_two_leaders_if_a_node_answers_before_it_saves() -> None:
+    trial = Room("acknowledge-before-fsync").trial
+    assert trial is not None
+    trial._guess, trial._broken = "Election Safety", "Leader Completeness"  # The room's own search is too slow here.
+
+    assert "can happen, too" in trial._judged("")
+
+
 @pytest.mark.parametrize("variant", content().rules)
 def test_no_run_breaks_a_guarantee_that_the_room_calls_safe(variant: str) -> None:
     for guarantee in [name for it in content().safe if variant in it.rules for name in it.guarantees]:

@@ -182,6 +182,15 @@ def _own_step(step: NodeStep) -> tuple[str, ...]:
     if step.all(e.BecameCandidate):
         return (tr("{name} starts an election in term {current_term}.", name=name, current_term=node.current_term),)
     for asked in step.all(e.ClientAsked):
+        if asked.reads and step.new_entries():
+            return (
+                tr(
+                    "A client asks {name} for `{text}`. {name} stores an empty entry {index}.",
+                    name=name,
+                    text=asked.text,
+                    index=node.log.last_index,
+                ),
+            )
         if asked.reads:
             return (tr("A client asks {name} for `{text}`.", name=name, text=asked.text),)
         if not step.new_entries():
@@ -315,7 +324,7 @@ def _effects(step: NodeStep) -> Iterator[str]:
 
 
 def _results(step: NodeStep) -> Iterator[Beat]:
-    """Yield a beat if the node becomes the leader, commits entries, or answers a read."""
+    """Yield a beat if the node becomes the leader, commits entries, finishes a change, or answers a read."""
     name, old, new = step.name, step.before, step.after
     if step.all(e.BecameLeader) and old.role is LEADER:
         yield step.beat(
@@ -337,49 +346,71 @@ def _results(step: NodeStep) -> Iterator[Beat]:
             notes.append(tr("Its list of voters is: {voters}.", voters=", ".join(voters)))
         if new.config.outgoing:
             notes.append(tr("The new voters are: {voters}.", voters=", ".join(new.config.voters)))
-        notes += [
-            tr("It stores an empty entry {index}.", index=entry.index)
-            for entry in step.new_entries()
-            if entry.kind == "noop"
-        ]
+        empty = [entry.index for entry in step.new_entries() if entry.kind == "noop"]
+        longer = notes + [tr("It stores an empty entry {index}.", index=index) for index in empty]
+        if cells(sentences(*longer)) <= LONGEST_REASON:
+            notes, empty = longer, []
         sentence = tr("{name} becomes the leader of term {current_term}.", name=name, current_term=new.current_term)
         yield step.beat(sentence, *notes, kind="elect.win", voters=yes, term=new.current_term)
-    if any(it.rule == "advance_commit" for it in step.all(e.CommitAdvanced)):
-        entries = new.log.between(old.commit_index + 1, new.commit_index)
-        nodes = step.timeline.state(step.last).nodes
-        notes = []
-        for entry in entries[-1:]:
-            have = [it.name for it in nodes.values() if it.log.term_at(entry.index) == entry.term]
-            only = tr("Entry {index} is only on {name}.", index=entry.index, name=name)
-            notes.append(
-                tr("Entry {index} is on {nodes}.", index=entry.index, nodes=listed(have, 9)) if len(have) > 1 else only
-            )
-            if entry.term != new.current_term:
-                notes.append(
-                    tr(
-                        "It is from term {term}, but {name} leads term {current_term}.",
-                        term=entry.term,
-                        name=name,
-                        current_term=new.current_term,
-                    )
-                )
-            elif new.config_index:
-                notes.append(
-                    tr("{name}'s list of voters is: {voters}.", name=name, voters=", ".join(new.config.voters))
-                )
-            notes += [
-                tr("{name} hasn't saved it on disk yet.", name=it)
-                for it in have
-                if nodes[it].durable_index < entry.index
-            ]
-        arrivals = [step.start] if step.all(e.MessageReceived) else []
-        yield step.beat(_commit_sentence(step, entries), *notes, arrivals=arrivals)
+        for index in empty:
+            yield step.beat(tr("{name} stores an empty entry {index}.", name=name, index=index), kind="found.still")
+    yield from _commits_and_lists(step)
     for read in step.all(e.ReadAnswered):
         sentence = tr("{name} answers the client: `{key}={value}`.", name=name, key=read.key, value=read.value)
         yield step.beat(
             sentence if read.value else tr("{name} answers that there is no `{key}`.", name=name, key=read.key),
             kind="found.still",
         )
+
+
+def _commits_and_lists(step: NodeStep) -> Iterator[Beat]:
+    """Yield a leader's commits in their order with the list of voters that it stores because of a commit."""
+    name, old, new = step.name, step.before, step.after
+    is_commit = any(it.rule == "advance_commit" for it in step.all(e.CommitAdvanced))
+    entries = list(new.log.between(old.commit_index + 1, new.commit_index)) if is_commit else []
+    lists = [it.entry for it in step.all(e.EntryAppended) if it.rule == "change_members"]
+    arrivals = [step.start] if step.all(e.MessageReceived) else []
+    for stored in lists[1:] if step.all(e.CommandGiven) else lists:  # `_own_step` tells what a command stores.
+        if earlier := [it for it in entries if it.index < stored.index]:
+            yield _commit(step, earlier, arrivals)
+        entries, arrivals = entries[len(earlier) :], []
+        config = Config.parse(stored.text)
+        yield step.beat(
+            tr("{name} stores a new list of voters: {voters}.", name=name, voters=", ".join(config.voters)),
+            tr("The list is entry {index}.", index=stored.index),
+            tr("The old voters still count, too.") if config.outgoing else tr("Now only this list counts."),
+            kind="found.still",
+        )
+    if entries or (is_commit and not lists):
+        yield _commit(step, entries, arrivals)
+
+
+def _commit(step: NodeStep, entries: list[Entry], arrivals: list[int]) -> Beat:
+    """Return the beat in which a leader commits `entries`."""
+    name, new = step.name, step.after
+    nodes = step.timeline.state(step.last).nodes
+    notes = []
+    for entry in entries[-1:]:
+        have = [it.name for it in nodes.values() if it.log.term_at(entry.index) == entry.term]
+        only = tr("Entry {index} is only on {name}.", index=entry.index, name=name)
+        notes.append(
+            tr("Entry {index} is on {nodes}.", index=entry.index, nodes=listed(have, 9)) if len(have) > 1 else only
+        )
+        if entry.term != new.current_term:
+            notes.append(
+                tr(
+                    "It is from term {term}, but {name} leads term {current_term}.",
+                    term=entry.term,
+                    name=name,
+                    current_term=new.current_term,
+                )
+            )
+        elif new.config_index and not (step.before.config.outgoing and entry.index < new.config_index):
+            notes.append(tr("{name}'s list of voters is: {voters}.", name=name, voters=", ".join(new.config.voters)))
+        notes += [
+            tr("{name} hasn't saved it on disk yet.", name=it) for it in have if nodes[it].durable_index < entry.index
+        ]
+    return step.beat(_commit_sentence(step, entries), *notes, arrivals=arrivals)
 
 
 def _commit_sentence(step: NodeStep, entries: Iterable[Entry]) -> str:

@@ -16,12 +16,14 @@ class Switch(Struct, frozen=True):
 
     The user can repeat the search with the rule on. `on_limits` changes the limits of this second search, for example
     to allow one more command. `on_note` explains this change to the user.
+    `also_breaks` has guarantees that a search can break, although the scenario of the variant doesn't break them.
     """
 
     title: str
     sentence: str
     protects: str
     why: str
+    also_breaks: tuple[str, ...] = ()
     on_limits: tuple[str, ...] = ()
     on_note: str = ""
 

@@ -137,9 +137,9 @@ class Trial:
         """Return the prediction, what raftlab knows about it, and what the run shows."""
         if self._broken == self._guess:
             return sentences(prediction, tr("**You were right.**"))
-        if self._guess in VARIANTS[self._variant].breaks:
+        if self._guess in (*VARIANTS[self._variant].breaks, *self._rule.also_breaks):
             prediction = sentences(prediction, tr("**That can happen, too.**"))
-        # `breaks` doesn't list every possible effect. So if neither list has the prediction, we don't judge it.
+        # These lists don't have every possible effect. So if no list has the prediction, we don't judge it.
         for it in content().safe:
             if self._variant in it.rules and self._guess in it.guarantees:
                 prediction = sentences(prediction, tr("**That can't happen here.**"), it.why)
