@@ -1,7 +1,7 @@
 # The Break Raft room (docs/break-raft.md). Each rule has the name of its broken variant.
 words:
   - A **node** is one computer, such as n1. All nodes together are the **cluster**.
-  - A **client** sends **commands**, such as `x=1`. Each node keeps them in a list, its **log**. Each command there is an **entry**, and its number is its **index**.
+  - A **client** sends **commands**, such as `x=1`. Each node keeps them in a list, its **log**. Each command there is an **entry**, and its place is its **index**.
   - The **leader** is the node that takes commands. It copies them to the other nodes, the **followers**.
   - A follower that hears no leader starts an **election**. It becomes a **candidate**, and asks each node for its **vote**. With votes from a majority, it becomes the leader.
   - A **majority** is more than half of the nodes, such as 2 of 3 nodes.
@@ -10,7 +10,7 @@ words:
   - A log is **behind** if its last term is lower or, in a tie, it is shorter.
   - A **run** is one possible order of events. A **guarantee**, such as Election Safety, is a promise of Raft for every run.
   - A crown marks a leader. A grey crown marks an old leader. The number beside a node's name is its term.
-  - An entry has the colour of its term. A filled entry is committed. A dashed entry is not, as far as its node knows.
+  - An entry's box shows its term, by colour and number. A filled entry is committed. A dashed entry is not, as far as its node knows.
 
 symptoms:
   Election Safety: One term gets two leaders.
@@ -174,7 +174,9 @@ experiments:
     hint: n1 has won only term 1. What is its role in term 2?
   - title: An entry from an old leader
     question: What happens to an entry that only n1 has?
+    about: n2 crashes and restarts only so that n3 takes over. As a new leader, n3 assumes that n1 has the same log. So n3 first sends only its newest entry.
     moves: [elect n1, cut n1, write n1, elect n2, write n2, crash n2, restart n2, elect n3, heal all, write n3]
     answer: n1 replaces `x=1`. This entry was never committed.
     finds: append-without-comparing
     hint: Compare entry 1 on n1 and on n3. Should n1 store entry 2 after it?
+    damage: Here, n1 would run `x=1` where n2 and n3 run `x=2`.

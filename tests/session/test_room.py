@@ -279,3 +279,23 @@ async def test_a_small_terminal_shows_each_fault_with_its_repair() -> None:
         await pilot.press("1")
         await pilot.pause()
         assert all(it in words_on(app) for it in ("c crash", "r restart", "/ cut", "x repair"))
+
+
+async def test_experiment_6_explains_its_moves_its_end_and_the_damage_in_a_small_terminal() -> None:
+    room = game_with("append-without-comparing")
+    async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
+        await pilot.press("6")
+        await pilot.pause()
+        assert all(it in words_on(app) for it in ("n2 crashes and restarts", "esc Experiments"))
+        while not room.panel().news:
+            press(room, "enter")
+        app.screen.update_views()
+        await pilot.pause()
+        assert all(it in words_on(app) for it in ("still on their way", "esc Experiments"))
+        await pilot.press("n", "5")
+        await pilot.pause()
+        assert all(it in words_on(app) for it in ("The rule: A follower", "n1 would run", "L Leave"))
+
+
+def test_the_site_marks_the_sentence_of_a_switch_as_the_rule() -> None:
+    assert "The rule: A node doesn't vote" in Reader("#/break/vote-without-comparing").view.text

@@ -48,7 +48,7 @@ class Experiment(Struct, frozen=True):
     """Describes a prepared experiment in the game of the secret mistake.
 
     `finds` names a variant. If that variant is the secret mistake, the `moves` break a guarantee. If nothing breaks,
-    the player sees `answer`.
+    the player sees `answer`. `about` says what the moves are for. The solution shows `damage`.
     """
 
     title: str
@@ -57,6 +57,8 @@ class Experiment(Struct, frozen=True):
     finds: str = ""
     hint: str = ""
     answer: str = ""
+    about: str = ""
+    damage: str = ""
 
 
 class Content(Struct, frozen=True):
@@ -79,7 +81,7 @@ class Content(Struct, frozen=True):
 def content() -> Content:
     """Load break-raft.yaml, and translate its texts."""
     found = msgspec.yaml.decode(data_path("lessons", "break-raft.yaml").read_bytes())
-    texts = ("title", "sentence", "why", "on_note", "about", "question", "hint", "answer")
+    texts = ("title", "sentence", "why", "on_note", "about", "question", "hint", "answer", "damage")
     for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"], *found["safe"]):
         item |= {key: tr(item[key]) for key in texts if key in item}
     found["words"] = [tr(text) for text in found["words"]]

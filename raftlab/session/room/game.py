@@ -181,7 +181,8 @@ class Game:
             buttons = [Button(tr("Next"), partial(step_on, player), "enter"), guess]
         elif self.run.broken:
             question = "" if self._news else tr("Which node made a mistake? You can go back and look.")
-            news = paragraphs(_explained(self.run.broken), question)
+            stop = "" if self._news else tr("The experiment stops here, even if messages are still on their way.")
+            news = paragraphs(_explained(self.run.broken), sentences(stop, question))
             buttons = [Button(guess.label, guess.then, "enter n")]
         elif left:
             buttons = [Button(left[0][0], partial(self.give, left[0][1]), "enter"), guess]
@@ -196,7 +197,7 @@ class Game:
         return Panel(
             "running",
             _numbered(experiment),
-            experiment.question,
+            paragraphs(experiment.question, "" if news or self._news else experiment.about),
             paragraphs(news, self._news),
             buttons,
             player=player,
@@ -221,12 +222,13 @@ class Game:
         return Panel("guessing", tr("Name the rule"), text, self._news, buttons, heading=heading, options=options)
 
     def _won(self) -> Panel:
-        rule = content().rules[self._secret]
+        rule, (_, experiment) = content().rules[self._secret], _experiment_for(self._secret)
+        sentence = tr("The rule: {sentence}", sentence=rule.sentence)
         return Panel(
             "won",
             title=tr("You found it!"),
-            text=sentences(tr("This rule was off: **{title}**.", title=rule.title), rule.sentence),
-            news=tr("**Why the rule exists:** {why}", why=rule.why),
+            text=sentences(tr("This rule was off: **{title}**.", title=rule.title), sentence),
+            news=sentences(tr("**Why the rule exists:** {why}", why=rule.why), experiment.damage),
             buttons=[Button(tr("Play again"), self._begin, "enter"), _LEAVE],
             player=self.run.player,
         )

@@ -114,6 +114,5 @@ class RoomPage(Page):
 
 def _switch(sentence: str, is_on: bool) -> Element:
     state = tr("This rule is on") if is_on else tr("This rule is off")
-    return tag(
-        "div.tile", tag("i"), tag("b", state), " ", tag("span", sentence), data_look="switch", data_off=not is_on
-    )
+    rule = tag("span", tr("The rule: {sentence}", sentence=sentence))
+    return tag("div.tile", tag("i"), tag("b", state), " ", rule, data_look="switch", data_off=not is_on)
