@@ -170,7 +170,7 @@ class Presenter:
         if self.player.has_acted and not self._leaving:
             self._leaving = True
             self._message = tr(
-                "Nothing more happens. Change something, or press the same key again to go on with the lecture."
+                "Nothing new happens. Change something, or press the same key again to go on with the lecture."
             )
             if longer_logs(self.player.state()):
                 self._message = tr("Press w to give the leader a new entry, or PageDown to go on with the lecture.")

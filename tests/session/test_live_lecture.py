@@ -194,3 +194,17 @@ def test_after_three_quick_crashes_the_question_comes_before_the_third_one() -> 
     press(it, *"5c")
     assert [name for name, node in it.player.state().nodes.items() if node.status.value != "crashed"] == ["n1"]
     assert not any(beat.question for beat in it.player.show.beats)
+
+
+@pytest.mark.parametrize(
+    ("name", "step", "reason"),
+    [
+        ("9-new-entry-saves", 2, "No part of the network has a majority."),
+        ("6-two-leaders", 3, ""),
+    ],
+)
+def test_the_last_picture_says_if_no_part_has_a_majority(name: str, step: int, reason: str) -> None:
+    it = at_step(parts()[name], step)
+    press(it, "1", "/")
+
+    assert it.player.show.beats[-1].reason == reason

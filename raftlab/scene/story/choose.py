@@ -14,7 +14,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.language import LANGUAGE, sentences, shown, tr, tr_count
 from raftlab.scene.evidence import first_proven
-from raftlab.scene.reach import config_of, longer_logs, loses_all, members, reached, runs, weakest
+from raftlab.scene.reach import config_of, longer_logs, loses_all, members, reached, runs, sides, weakest
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.elections import Elections
 from raftlab.scene.story.entries import Entries
@@ -24,7 +24,7 @@ from raftlab.scene.story.lines import add_lines, follow
 from raftlab.scene.story.others import Clients, Members, Others
 from raftlab.scene.story.walk import Commits, Walk
 from raftlab.scene.story.words import ABOUT, ONE_ENTRY, SEVERAL, TEXTS, listed, tight
-from raftlab.view.quorum import configuration, majority, voters_of
+from raftlab.view.quorum import configuration, is_quorum, majority, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -121,7 +121,7 @@ def tell(
     if timeline.header.source == LIVE_ETCD:
         rest = [_why_it_leads(cluster)]
     elif not teaches and timeline.header.source == "raftlab":
-        rest = [_why_logs_differ(cluster)]
+        rest = [_no_majority(cluster) or _why_logs_differ(cluster)]
     found.append(Beat("stays", end, timeline.time_of(end), {"text": text, "because": "".join(rest)}, 99))
     if lines:
         found = add_lines(found, lines, timeline)
@@ -129,6 +129,16 @@ def tell(
     if timeline.header.source == LIVE_ETCD:
         return Story(_explain_terms(_written(_whole_elections(found, beats), cluster), timeline), walk.commits)
     return Story(_written(beats, cluster), walk.commits)
+
+
+def _no_majority(cluster: Cluster) -> str:
+    """Return a text if the network is cut, and the running nodes are a majority in no part. Otherwise return ""."""
+    if cluster.off or len(sides(cluster)) < 2:
+        return ""
+    # Each node counts with its own list of voters, because it may have missed a membership change.
+    if any(is_quorum(config_of(cluster, name), part) for part in sides(cluster, only_running=True) for name in part):
+        return ""
+    return tr("No part of the network has a majority.")
 
 
 def _why_logs_differ(cluster: Cluster) -> str:
