@@ -320,8 +320,9 @@ class Painting:
             found += self._older(row, y)
         if self.picture.faint_logs and not row.is_dim:
             found = self._faded(found, FAINT)
-        if row.last or row.never_ran:
+        if row.last or row.never_ran or row.is_removed:
             last = row.last if row.last in (UNTOLD, EMPTY_LOG) else tr("last entry {last}", last=row.last)
+            last = tr("removed") if row.is_removed else last
             words, x = tr("not started") if row.never_ran else last, self.places.log_x
             size = size_to_fit(words, 36, self.places.right - x)
             found.append(Text(f"{row.name} last", 1, x, y + 13, words, size, self.theme.muted))

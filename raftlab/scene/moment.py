@@ -5,6 +5,7 @@ This module doesn't look for beats first. So it is fast even if the run has a mi
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
@@ -94,10 +95,11 @@ class Moments:
             return Scene(sentence, reason, picture, picture, 1.0, (), (), 0, 0)
         is_recording = self._stage.is_recording
         is_from_log_files = self.timeline.header.unit == "clock" and not is_recording
-        if is_from_log_files and (node := cluster.nodes.get(event.node or "")) and node.status is REMOVED:
+        removed = _removed_parties(cluster, event) if is_from_log_files else []
+        for name in removed:
             cluster = cluster.copy()  # A removed node normally has no row, but this event is about it.
-            cluster.nodes[node.name].status = UP
-            e.NodeCrashed(event.at_us, node.name, None, None).evolve(cluster)
+            cluster.nodes[name].status = UP
+            e.NodeCrashed(event.at_us, name, None, None).evolve(cluster)
         votes = _votes(cluster, event, given=is_recording)
         bars = votes or _confirmations(cluster, event)
         columns, lit = self._stage.columns(cluster), _entry_of(event)
@@ -119,6 +121,7 @@ class Moments:
                 known = (node for node in cluster.nodes.values() if node.config is not UNKNOWN)
                 learners |= {node.name for node in known if node.name not in voters_of(node.config)}
             rows = tuple(replace(row, is_learner=row.is_learner and row.name in learners) for row in rows)
+            rows = tuple(replace(row, is_removed=row.name in removed) for row in rows)
         about = {name for bar in bars for name in (bar.node, *bar.counted)} | _parties(event)
         if about and not is_recording:
             rows = tuple(replace(row, is_dim=row.name not in about) for row in rows)
@@ -208,6 +211,13 @@ def _parties(event: Event) -> set[str]:
         return set()
     others = (getattr(event, name, None) for name in ("to", "sender", "peer", "voter", "candidate", "leader"))
     return {event.node, *(name for name in others if isinstance(name, str))}
+
+
+def _removed_parties(cluster: Cluster, event: Event) -> list[str]:
+    """Return the removed nodes that an event is about, or that its text names."""
+    text = event.text if isinstance(event, e.SourceNoted) else ""
+    names = _parties(event) | set(re.findall(r"[\w@+-]+(?:[.:][\w@+-]+)*", text))
+    return [name for name, node in cluster.nodes.items() if node.status is REMOVED and name in names]
 
 
 def _entry_of(event: Event) -> int:

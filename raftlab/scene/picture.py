@@ -85,6 +85,7 @@ class Row(Struct, frozen=True):
     words: str = ""
     snapshot_term: int = 0
     is_role_unknown: bool = False
+    is_removed: bool = False
 
 
 class Bar(Struct, frozen=True):

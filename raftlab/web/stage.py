@@ -182,6 +182,8 @@ def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
         role = "unknown"
     state = role if row.status == "up" else "new" if row.never_ran else row.status
     yield _STATES[state].format(name=row.name)
+    if row.is_removed:
+        yield tr("{name} was removed from the cluster.", name=row.name)
     if row.term is not None and not shown.without_terms:
         yield tr("Its term is {term}.", term=row.term)
     if shown.is_cut(row):

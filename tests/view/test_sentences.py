@@ -41,6 +41,12 @@ def test_a_source_shows_what_it_knows() -> None:
     assert at(e.NodeObserved, term=2, vote=None, leader="n2") == "Recorded state of n1: term 2, no vote, leader n2."
 
 
+def test_a_source_says_what_it_does_not_know() -> None:
+    said = at(e.NodeObserved, unknown=("vote", "leader"))
+    assert said == "n1's vote and leader may have changed here, but the recording doesn't show how."
+    assert at(e.NodeObserved, term=2, unknown=("vote",)) == "Recorded state of n1: term 2, vote unknown."
+
+
 def test_a_configuration_is_told_whole_in_a_sentence_and_in_a_word_in_a_slot() -> None:
     said = at(e.EntryAppended, CONFIG_ENTRY)
     assert said == (

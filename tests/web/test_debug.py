@@ -646,3 +646,21 @@ def test_a_message_to_a_node_that_is_down_is_lost():
     reader.use("All events")
 
     assert any("is lost" in it and "is not running" in it for it in texts(reader, "event"))
+
+
+def test_why_shows_each_step_with_its_own_line():
+    reader = dropped(*sorted((OUTAGES / "forcenew-35").glob("n*")))
+    steps = [it for it in texts(reader, "event") if "n3 begins to stop." in it]
+
+    assert [it.split()[-1] for it in steps] == ["n3.log.gz:83"]
+
+
+def test_the_picture_shows_each_removed_node_that_a_line_names():
+    reader = dropped(*sorted((OUTAGES / "forcenew-35").glob("n*")))
+    reader.use("All events")
+
+    reader.use("Find a text or a time", "enter", "from removed member")
+    reader.wait()
+
+    assert "n2" in texts(reader, "sentence")[0]
+    assert "n2 was removed from the cluster." in "".join(texts(reader, "unseen"))

@@ -139,6 +139,9 @@ def name_all_who_stop(case: Case) -> bool:
     forced = {it.node for it in case.history.all("forced-new-cluster")}
     case.values["only_one" if len(forced) == 1 else "several_forced"] = True
     case.mark("told", told[0] if told else None)
+    elected = case.history.first("new-leader", case.node, case.first.at_us)
+    if elected and case.history.voters(case.node, elected.at_us) == [case.node]:
+        case.mark("elected", elected)
     if not told and len(forced) == 1:
         case.mark("rival", rival_of(case.history, case.node, case.start_us))
     return True

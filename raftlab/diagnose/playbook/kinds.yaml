@@ -237,7 +237,7 @@ forced-new-cluster:
     - "{node} was started with `--force-new-cluster`, and left the other nodes."
   together: "{nodes} were started with `--force-new-cluster`. Each one left the other nodes."
   effect: ["{?rival}From {time} on, two clusters can accept writes. Each one has its own data.", "From {time} on, {node} is a cluster of its own. {gone} stopped because of this.", "From {time} on, {node} is a cluster of its own."]
-  steps: {first: "{node} removes all other nodes from its list.", told: "{told} learns that it was removed, and stops.", rival: "{rival} still runs, and has not logged that it steps down.", stop: *stops}
+  steps: {first: "{node} removes all other nodes from its list.", told: "{told} learns that it was removed, and stops.", rival: "{rival} still runs, and has not logged that it steps down.", stop: *stops, elected: "{elected} is its only voter, and elects itself."}
 certificate-expired:
   about: peer
   headline: "{node}'s certificate expired on {date}."
@@ -347,14 +347,14 @@ other-address:
   when: [should_answer, has_another_address]
   unless: [node]
   headline: "{node} started with the address {address}, but {first} looked for it at {tried}."
-  effect: "A connection fails at {first.time}. A flag alone doesn't change the address that the cluster has stored."
+  effect: "A connection fails at {first.time}. The other nodes use the address that the cluster has stored, not the one in a node's flags."
   steps:
     first: "{first} can't connect to {node}: `{error}`."
     flags: "{node} starts with the address {address}."
     stop: *stops
 other-addresses:  # chains.py makes this kind from several cases of `other-address`.
   headline: "{nodes} started with addresses that the cluster doesn't know."
-  effect: "A connection fails at {first.time}. A flag alone doesn't change the address that the cluster has stored."
+  effect: "A connection fails at {first.time}. The other nodes use the address that the cluster has stored, not the one in a node's flags."
   steps:
     first: "{first} can't connect to {peer}: `{error}`."
     flags: "{flags} starts with the address {flags.url}."

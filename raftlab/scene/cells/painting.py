@@ -93,7 +93,9 @@ class Painting:
             palette = self.palette.dim(DIM * FAINT if row.is_dim else FAINT)
         if row.never_ran:
             self.canvas.text(places.log_x, y, tr("not started"), self.palette.muted)
-        if row.last:
+        if row.is_removed:
+            self.canvas.text(places.log_x, y, tr("removed"), self.palette.muted)
+        elif row.last:
             self._last_entry(row, y, palette)
         for cell in row.log:
             if cell.index in columns:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
-from raftlab.language import shown, tr, tr_as
+from raftlab.language import listed, shown, tr, tr_as
 from raftlab.view.clauses import (
     with_commas,
 )
@@ -41,8 +41,11 @@ def _observed(event: e.NodeObserved) -> str:
     if event.config is not UNKNOWN:
         said.append(config_text(event.config))
     if event.unknown:
-        fields = ", ".join(_NAMES.get(name, name) for name in event.unknown)
-        said.append(tr("some values may have changed, but the new ones are not recorded ({fields})", fields=fields))
+        fields = listed(_NAMES.get(name, name) for name in event.unknown)
+        if not any(said):
+            text = tr("{node}'s {fields} may have changed here, but the recording doesn't show how")
+            return text.format(node=event.node, fields=fields)
+        said.append(tr("{fields} unknown", fields=fields))
     if not (values := with_commas(*said)):
         return tr("Recorded state of {node}", node=event.node)
     return tr("Recorded state of {node}: {values}", node=event.node, values=values)

@@ -298,7 +298,12 @@ class Stepper:
         effects = [self._row(it, self._visit) for it in explained.effects]
         causes, event = explained.causes, self.lane.timeline.event(here)
         asked = self.lane.timeline.event(self._asked)
-        chains = ({it.event: it.text for it in finding.steps} for finding in self.findings())
+        # The picture can show a step at a later event. But the step's text belongs to the line that proves it.
+        chains = (
+            {self.proofs[it]: it.text for it in finding.steps}
+            for finding in self.findings()
+            if any(it.event == self._asked for it in finding.steps)
+        )
         # A node logs one warning for each other node, at slightly different times. So add 10 ms around a finding.
         begun = [it for it in self.findings() if it.from_us - 10_000 <= asked.at_us]
         # If several findings are about the same nodes, only the newest one can explain a warning.
@@ -313,8 +318,8 @@ class Stepper:
         ):
             down = (_ENDS if event.text.startswith("fatal: ") else _NOT_RUNNING).format(node=event.node)
         remark = len(causes) == 1 and tr("The trace does not link this event to an earlier one.")
-        if remark and (steps := next((it for it in chains if self._asked in it), None)):
-            causes, remark = steps, tr("This event is a step of the diagnosis:")
+        if remark and (steps := next(chains, None)):
+            causes, remark = steps, self._asked in steps and tr("This event is a step of the diagnosis:")
         elif remark and ongoing and isinstance(asked, SourceNoted):
             remark = tr("The diagnosis for this time: {headline}", headline=screen_text(ongoing.headline))
         elif remark and isinstance(self.lane.timeline.event(next(iter(causes))), CommandGiven):
