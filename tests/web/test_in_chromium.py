@@ -154,6 +154,22 @@ def test_the_keyboard_alone_plays_a_whole_lesson_on_a_phone(visit):
     assert [it.split("/")[-2] for it in loaded if it.endswith("/lesson.yaml")] == ["02-quorum-math"]
 
 
+def test_the_arrow_keys_move_the_focus_among_the_options_of_a_dialog(visit):
+    page = visit("#/watch/figure-8?seed=3&step=99")
+    page.get_by_text("Let time pass").press("m")
+    page.keyboard.press("ArrowDown")  # The dialog may still be on its way.
+    options = page.locator("[role=dialog] .menu button:enabled")
+    options.first.wait_for()
+
+    def focused():
+        return options.evaluate_all("(all) => all.indexOf(document.activeElement)")
+
+    assert focused() == 1
+    for key, place in (("ArrowUp", 0), ("ArrowUp", options.count() - 1), ("ArrowDown", 0)):
+        page.keyboard.press(key)
+        assert focused() == place
+
+
 def test_a_shared_moment_appears_in_another_page_and_a_clicker_presents(visit):
     page = visit("#/watch/figure-8?seed=3&step=99", permissions=["clipboard-read"])
     page.get_by_text("Let time pass").press("c")

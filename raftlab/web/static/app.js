@@ -250,7 +250,7 @@ const isAnswerDue = () => waiting.some((it) => it.action || it.key);
 
 function isEarly({ key, target, isTrusted, repeat }) {
   if (!isTrusted || repeat || held || !$(".acting") || target.matches("[data-restart]")) return false;
-  return /^(.|Enter|Escape|Backspace)$/.test(key) && (early.length > 0 || (isAnswerDue() && !target.matches("input")));
+  return /^(.|Enter|Escape|Backspace|ArrowDown|ArrowUp)$/.test(key) && (early.length > 0 || (isAnswerDue() && !target.matches("input")));
 }
 
 function pressEarlyKeys() {
@@ -264,6 +264,11 @@ function pressEarlyKeys() {
     else if (node.matches("input") && key.length === 1) document.execCommand("insertText", false, key);
   }
   showState();
+}
+
+// After the last node, or if none of them has the focus, the first node gets it.
+function focusNext(nodes) {
+  nodes[(nodes.indexOf(document.activeElement) + 1) % nodes.length].focus();
 }
 
 // A Chinese input method sends other characters for some keys. A text field still gets the Chinese character.
@@ -286,11 +291,13 @@ addEventListener("keydown", (event) => {
     event.preventDefault();
     return parent.focus(); // the next key goes to the slides around this frame
   }
+  const options = all("[role=dialog] .menu button:enabled");
   const owner = all(dialog ? "[role=dialog] [data-keys]" : "[data-keys]").find((node) => !node.disabled && node.dataset.keys.split(" ").includes(key));
   if (owner?.inputMode === "numeric") return owner.focus(), owner.select(); // the digit goes into the field
   if (owner?.ariaPressed) dialog?.focus(); // Otherwise, Enter would press this switch again instead of sending the choice.
   if (owner?.matches("input")) owner.focus();
   else if (owner) owner.click();
+  else if (options.length && (key === "down" || key === "up")) focusNext(key === "down" ? options : options.reverse());
   else if (!dialog && now.keys.includes(key)) send({ key });
   else return;
   event.preventDefault();
