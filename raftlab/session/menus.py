@@ -190,10 +190,10 @@ class Menus:
             self._display.give(command)
 
     def _ask_node(self, name: str) -> None:
-        """Ask for a node, and say why some nodes can't be chosen. A read or a watch also offers "the leader"."""
+        """Ask for a node, and say why some nodes can't be chosen. A read or a watch can leave the node open."""
         cluster, place = self._cluster, 0
         if ACTIONS[name].word in ("read", "watch"):
-            options = [*node_options(cluster, lambda node: True), Option("", "  " + tr("the leader"))]
+            options = [*node_options(cluster, lambda node: True), Option("", "  " + tr("whichever node is the leader"))]
             running = (at for at, node in enumerate(present(cluster)) if cluster.nodes[node].status is UP)
             place = len(options) - 1 if cluster.leader() else next(running, 0)
         else:
