@@ -148,9 +148,12 @@ def _read_clock_rate(reader: Reader) -> int:
     return ppm
 
 
+_RANGE_WORD = re.compile(r" to |\s*[~\uff5e\u5230]\s*")  # Chinese has a wide tilde, and its own word for "to".
+
+
 def _read_range(reader: Reader) -> tuple[int, int]:
     text = reader.text()
-    low_text, dash, high_text = text.replace(" to ", "-").partition("-")
+    low_text, dash, high_text = _RANGE_WORD.sub("-", text).partition("-")
     if low_text.rstrip()[-1:].isdecimal():
         low_text += high_text.lstrip("0123456789. ")  # In 150-300ms, the unit belongs to both numbers.
     try:

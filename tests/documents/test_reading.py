@@ -404,3 +404,10 @@ def test_a_number_with_only_an_upper_limit_names_this_limit() -> None:
 
     with pytest.raises(ScenarioError, match="must be at most 5, not 9"):
         document.finish()
+
+
+@pytest.mark.parametrize("text", ["150 to 400ms", "150到400ms", "150 到 400 ms", "150ms\uff5e400ms", "150~400ms"])
+def test_a_range_can_be_written_as_people_say_it(text: str) -> None:
+    found = read(f"parameters: {{election-timeout: {text}}}").parameters
+
+    assert (found.election_timeout_min_us, found.election_timeout_max_us) == (150_000, 400_000)
