@@ -97,5 +97,5 @@ def test_the_advice_for_a_refused_candidate_names_the_node_that_nobody_reaches(t
 
     found = of_lines(tmp_path, [voters("a", "b", "c"), fails("c", "dial tcp: it actively refused it."), *[refusal] * 2])
 
-    assert "check that c:1 runs" in found.findings[0].do_first[0].text
+    assert "could not reach c:1, so look there first" in found.findings[0].do_first[0].text
     assert "refused it`." in as_text(found)

@@ -394,7 +394,7 @@ def test_why_explains_the_lines_of_a_node_that_cannot_start():
 def test_a_step_shows_the_line_that_proves_it():
     reader = dropped(*sorted((OUTAGES / "disk-35").glob("*.gz")))
 
-    reader.use("starts a write to disk")
+    reader.use("starts a slow write to disk")
 
     assert "slow fdatasync" in texts(reader, "raw")[-1]
 

@@ -102,7 +102,7 @@ advice:
       reason: Use the other node's ADDRESS. This tests an MTU of 1500 bytes. With a wrong MTU, heartbeats arrive but large entries don't.
     - *proxy
   log-behind:
-    - text: "If there is no leader, check that {unreached} <unreached:runs|run>. Start each node that is down."
+    - text: "If there is no leader, start each node that is down. A node could not reach {unreached}, so look there first."
       reason: &keep-data "Don't delete the data of {others}: it can be the only copy of some entries."
     - {text: "{?all_reached}If there is no leader, start the nodes that are down.", reason: *keep-data}
     - text: "Find out why {node} got no entries."

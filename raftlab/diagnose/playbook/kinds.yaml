@@ -599,7 +599,7 @@ slow-disk:
   headline: ["{node}'s disk was too slow, so {new_leader} replaced it as the leader.", "{node}'s disk was slow."]
   effect: ["From {time} on, {count} writes to disk were slow. The slowest took {took}.{?last}", "At {time}, a write to disk took {took}."]
   steps:
-    first_begins: "{node} starts a write to disk that takes more than 1 s."
+    first_begins: "{node} starts a slow write to disk. This time is calculated from its duration."
     <<: &takeover
       new_leader: *leads
       election: "{election} hears no leader and starts an election."
