@@ -92,7 +92,7 @@ def test_only_the_moves_that_a_task_allows_can_be_made() -> None:
 @pytest.mark.parametrize(
     ("right", "wrong", "message"),
     [
-        ("number == 3", "leader == 3", "can't use leader. This board has number"),
+        ("number == 3", "leader == None", "can't use leader. This board has number"),
         ("{move: add 1}", "{crash: n1}", "'sum' is a board"),
         ("[sum, three]", "[sum, table]", "only one board"),
         ("[sum, three]", "[three]", "a move needs a board"),

@@ -36,7 +36,8 @@ def test_json_has_the_contracts_keys() -> None:
     assert set(first["do_first"][0]) == {"text", "command", "reason", "is_fallback"}
 
 
-def test_the_text_is_the_one_in_the_documentation() -> None:
+def test_the_text_is_the_one_in_the_documentation(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("COLUMNS", "120")
     lines = raftlab("diagnose", *LOGS).stdout.splitlines()
     assert "\n".join(lines[:10]) in (DATA.parents[3] / "docs" / "debugging.md").read_text("utf-8")
     assert lines[10] == "      --pre-vote=true"
