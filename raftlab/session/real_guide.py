@@ -70,7 +70,7 @@ class RealGuide:
                 return text.format(node=event.node) if self._hopeless[event.node] == 2 else ""
             case e.BecamePreCandidate() if not _reaches_majority(before, str(event.node)):
                 self._hopeless[event.node] += 1
-                text = tr("{node} asks if it could win (pre-candidate), but reaches no majority.")
+                text = tr("{node} reaches no majority. So it starts no election and keeps its term.")
                 return text.format(node=event.node) if self._hopeless[event.node] == 1 else ""
             case e.BecameCandidate() | e.BecamePreCandidate():
                 return ""

@@ -59,8 +59,8 @@ class Guide(ProsePane):
         room = 10 if self.screen.size.height >= 32 else 5
         meanings = [marked(text, "muted") for text in self._meanings()]
         history = [marked(f"{at_us / 1e6:5.1f} s  {text}") for at_us, text in self._guide.history]
-        history = history[-(room - 3 if room > 5 else room - 1) :]  # On a low screen, it replaces two meanings.
-        meanings = meanings[: room - len(history)]
+        history = history[-(room - 3 if room > 5 else room - 1) :]  # On a low screen, it replaces the first meanings.
+        meanings = meanings[len(history) - room :]
         gap: list[Line] = [()] * (room - len(history) - len(meanings))
         lines = [*history, *gap, marked(self._advice(), attributes=BOLD), *meanings]
         self.styles.height = len(lines) + 1
@@ -79,18 +79,20 @@ class Guide(ProsePane):
         return tr("The picture has stopped. `space` plays it again.")
 
     def _meanings(self) -> list[str]:
-        """Return three lines: about terms, about logs, and about the entries that etcd adds by itself."""
+        """Return a line about terms and a line about logs. If the picture has etcd's own entries, add a third line."""
         picture, meanings = self._player.scene().after, dict(_OWN_ENTRIES)
         cells = [cell for row in picture.rows for cell in row.log if cell.index in picture.columns]
-        line = ""
+        line = tr("etcd adds some entries by itself.") if self.size.width >= 100 else tr("etcd's own entries:")
+        start = line
         # Explain the newest entries first, because a narrow picture leaves out old entries.
         for cell in sorted(cells, key=lambda it: -it.index):
             if pattern := next((it for it in meanings if re.fullmatch(it, cell.text)), None):
                 meaning = meanings.pop(pattern).format(entry=cell.text)
-                longer = sentences(line or tr("etcd adds some entries by itself."), meaning)
+                longer = sentences(line, meaning)
                 line = longer if cell_len(longer) < self.size.width - 1 else line
         terms = tr("A number after a node's name is its term. Terms count the election periods.")
-        return [terms, tr("Each box is an entry of a node's log. A number in a box is the entry's term."), line]
+        boxes = tr("Each box is an entry of a node's log. A number in a box is the entry's term.")
+        return [terms, boxes] if line == start else [terms, boxes, line]
 
     def _etcdctl(self) -> str:
         """Return a command for the current leader, or "" if there is no leader."""
