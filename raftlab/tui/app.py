@@ -173,6 +173,8 @@ class RaftlabApp(App[None]):
                 await asyncio.sleep(0)
             if not self.screen_stack:
                 return  # the application is closing
+        elif isinstance(event, events.Paste):  # Textual's text field would keep only the first line.
+            event.text = " ".join(event.text.splitlines())
         await super().on_event(event)
 
     def on_key(self, event: events.Key) -> None:

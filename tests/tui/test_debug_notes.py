@@ -7,6 +7,7 @@ from operator import attrgetter
 from pathlib import Path
 
 import pytest
+from textual.events import Paste
 
 from raftlab.session import Opened, open_scenario
 from raftlab.session.notes import Note, Notes
@@ -264,6 +265,18 @@ async def test_a_note_says_when_it_belongs_to_another_event(noted: Callable[[], 
     async with showing(noted) as (app, pilot):
         await pilot.press("full_stop")
         assert "(written for BecameLeader n9)" in words_in(app, "#scene")
+        assert "(written for BecameLeader n9)" in words_in(app, "#keys")
+
+
+async def test_a_note_keeps_all_lines_that_are_pasted(noted: Callable[[], DebugScreen], tmp_path: Path) -> None:
+    async with showing(noted) as (app, pilot):
+        screen_of(app).seek(40)
+        await pilot.press("a")
+        app.post_message(Paste("line one\r\nline two\n"))
+        await pilot.pause()
+        await pilot.press("enter")
+
+    assert [note.text for note in notes_in(tmp_path)] == ["line one line two"]
 
 
 async def test_a_note_that_did_not_fit_on_the_disk_is_saved_at_the_end(

@@ -344,7 +344,8 @@ class Notes:
             return
         self.screen.seek(position)
         note = self.screen.workbench.notes.at(position)
-        self.screen.say((note and note.text) or tr("bookmark"))
+        warning = written_for(note, self.screen.session.timeline) if note else ""
+        self.screen.say(f"{warning} {(note and note.text) or tr('bookmark')}".lstrip())
 
     def all(self) -> None:
         """Open the dialog that lists the notes."""
