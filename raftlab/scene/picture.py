@@ -39,7 +39,7 @@ MEMBERS: Final = tr_as("entry", "nodes")
 JOINT: Final = tr_as("entry", "old+new")
 """Membership entries have these labels. `JOINT` is for an entry with both the old and the new voters."""
 EMPTY_LOG: Final = tr("empty log")
-UNTOLD: Final = tr("last entry not known")
+UNTOLD: Final = tr("last entry: ?")
 """A picture shows this text if the log files say nothing about a node's Raft log."""
 
 

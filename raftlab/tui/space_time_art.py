@@ -47,7 +47,7 @@ RELATION_SIGNS: Final = {
     Relation.CONCURRENT: "∥",
 }  # fmt: skip
 LEGEND: Final = (
-    tr("▸ here"), tr("▲ cause"), tr("▼ consequence"), tr("∥ concurrent"), tr("△▽ before, after"), tr("✕ lost"),
+    tr("▸ here"), tr("▲ cause"), tr("▼ effect"), tr("∥ concurrent"), tr("△▽ before, after"), tr("✕ lost"),
     tr("┃ leads"), tr("╎ candidate"), tr("· down"), tr("? other end unknown"),
 )  # fmt: skip
 """The legend of the diagram. The most important items come first, because a narrow window cuts off the end."""
