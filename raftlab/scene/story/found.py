@@ -391,7 +391,12 @@ def _commit(step: NodeStep, entries: list[Entry], arrivals: list[int]) -> Beat:
     nodes = step.timeline.state(step.last).nodes
     notes = []
     for entry in entries[-1:]:
-        have = [it.name for it in nodes.values() if it.log.term_at(entry.index) == entry.term]
+        # With a broken rule, two different entries can have the same index and term. None is a snapshot.
+        have = [
+            it.name
+            for it in nodes.values()
+            if it.log.term_at(entry.index) == entry.term and it.log.entry(entry.index) in (entry, None)
+        ]
         only = tr("Entry {index} is only on {name}.", index=entry.index, name=name)
         notes.append(
             tr("Entry {index} is on {nodes}.", index=entry.index, nodes=listed(have, 9)) if len(have) > 1 else only
