@@ -66,11 +66,11 @@ class RealGuide:
                 return shown(event.text) if event.text.startswith("Your request") else ""  # not for people
             case e.BecameCandidate() if not _reaches_majority(before, str(event.node)):
                 self._hopeless[event.node] += 1
-                text = tr("{node} reaches no majority. Its term rises with each failed election.")
+                text = tr("{node} can't reach a majority. Each failed election raises its term.")
                 return text.format(node=event.node) if self._hopeless[event.node] == 2 else ""
             case e.BecamePreCandidate() if not _reaches_majority(before, str(event.node)):
                 self._hopeless[event.node] += 1
-                text = tr("{node} reaches no majority. So it starts no election and keeps its term.")
+                text = tr("{node} can't reach a majority, so it starts no election.")
                 return text.format(node=event.node) if self._hopeless[event.node] == 1 else ""
             case e.BecameCandidate() | e.BecamePreCandidate():
                 return ""

@@ -33,7 +33,7 @@ _OWN_ENTRY: Final = re.compile(r"`(n\d+ addr|v\d+\.\d+)`")  # not for people
 
 
 def _show(timeline: Timeline, start: int) -> Show:
-    """Return the beats from position `start` on. Leave out the entries that etcd adds at its start."""
+    """Return the beats from position `start` on. Leave out the beats about entries such as `n1 addr`."""
     show = Show(timeline, start=start)
     beats = [it for it in show.beats if not _OWN_ENTRY.fullmatch(str(it.facts.get("what")))]
     return show if len(beats) == len(show.beats) else Show(timeline, start=start, beats=beats)
@@ -114,7 +114,7 @@ class RealPlayer(Player):
         self.go(len(self.show.beats) - 1)
 
     def next(self) -> bool:
-        """Go to the next beat. A replay that plays goes on playing, because the cluster doesn't wait."""
+        """Go to the next beat. Don't stop the replay, because the cluster doesn't wait."""
         self._add_news()
         was_playing, has_next = self.playing, super().next()
         self.playing = was_playing

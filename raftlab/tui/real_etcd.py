@@ -56,10 +56,11 @@ class Guide(ProsePane):
     def update(self) -> None:
         """Show the newest lines. The picture keeps its size, however long the list is."""
         self._guide.catch_up()
-        room = 10 if self.screen.size.height >= 32 else 5
+        room, most = (10, 7) if self.screen.size.height >= 32 else (5, 4)  # Both numbers count lines.
         meanings = [marked(text, "muted") for text in self._meanings()]
         history = [marked(f"{at_us / 1e6:5.1f} s  {text}") for at_us, text in self._guide.history]
-        history = history[-(room - 3 if room > 5 else room - 1) :]  # On a low screen, it replaces the first meanings.
+        history = history[-most:]
+        # On a low screen, a long history leaves room for only the last meaning.
         meanings = meanings[len(history) - room :]
         gap: list[Line] = [()] * (room - len(history) - len(meanings))
         lines = [*history, *gap, marked(self._advice(), attributes=BOLD), *meanings]
@@ -90,12 +91,12 @@ class Guide(ProsePane):
                 meaning = meanings.pop(pattern).format(entry=cell.text)
                 longer = sentences(line, meaning)
                 line = longer if cell_len(longer) < self.size.width - 1 else line
-        terms = tr("A number after a node's name is its term. Terms count the election periods.")
+        terms = tr("The number after a node's name is its term: the number of an election period.")
         boxes = tr("Each box is an entry of a node's log. A number in a box is the entry's term.")
         return [terms, boxes] if line == start else [terms, boxes, line]
 
     def _etcdctl(self) -> str:
-        """Return a command for the current leader, or "" if there is no leader."""
+        """Return an `etcdctl` command for the current leader. Return "" if there is no leader, or no room."""
         live = self._player.live
         leader = live.timeline.state(len(live.timeline) - 1).leader()
         if not (leader and (node := live.cluster.nodes.get(leader.name))):
