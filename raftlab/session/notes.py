@@ -1,7 +1,8 @@
 """Keep bookmarks and notes on the events of a trace in a small YAML file.
 
 The file is TRACE.notes.yaml, beside the trace's first file. If raftlab can't write there, it uses the user's data
-directory.
+directory. If both files have a note, the newer file wins. A newer file in the user's directory also replaces a
+read-only file as a whole, so that deleted notes stay deleted.
 
 No note gets lost. raftlab writes a file completely or not at all, and keeps the notes of other raftlab processes. It
 renames a damaged file, and never overwrites it.
@@ -17,6 +18,7 @@ import errno
 import hashlib
 import os
 import shutil
+from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
@@ -76,19 +78,25 @@ class Notes:
         self._new: dict[int, Note] = {}  # These notes are not in the file yet.
         self._gone: set[Note] = set()  # These notes are deleted, but still in the file.
         self._seen: dict[int, Note] = {}  # These are the notes of `_all`, as the file had them.
+        self._had: dict[Path, list[Note]] = {}  # Each file had these notes when raftlab last read or wrote it.
         self._files: tuple[Path, ...] = ()
         if trace is None:
             return
         beside, self._apart = beside_of(trace), apart_of(trace)
         # Use os.path.exists: Path.exists would raise an error if the name is too long.
         self.where = self._apart if not os.path.exists(beside) and os.path.exists(self._apart) else beside
-        self._files = (self._apart, beside)
-        for file in self._files:
-            if os.path.exists(file):
-                try:
-                    self._adopt(_read(file))
-                except TraceError as error:
-                    self.problem = str(error)
+        self._files = (beside, self._apart)
+        for file in sorted(filter(os.path.exists, self._files), key=os.path.getmtime):
+            try:
+                self._had[file] = _read(file)
+            except TraceError as error:
+                self.problem = str(error)
+        if list(self._had) == [beside, self._apart] and _is_read_only(beside):
+            self.where = self._apart
+            self._adopt(self._had[self._apart])
+        else:
+            for found in self._had.values():
+                self._adopt(found)
 
     # -- looking ---------------------------------------------------------------------------------------------
 
@@ -196,6 +204,11 @@ class Notes:
             at = places[key] if key in places else _free(note.position, self._all)
             self._all[at], self._seen[at] = replace(note, position=at), note
 
+    def _forget(self, deleted: Container[Note]) -> None:
+        """Take the notes that another debugger has deleted out of memory. A note with unsaved changes stays."""
+        for at in [at for at, note in self._seen.items() if note in deleted and at not in self._new]:
+            del self._all[at], self._seen[at]
+
     def _notice_moves(self, found: list[Note]) -> None:
         """Find the known notes that another debugger has saved with a new position."""
         known = {*self._seen.values(), *self._gone}
@@ -208,19 +221,28 @@ class Notes:
         """Write the changes to the file. Keep the notes that another raftlab process has written there."""
         if self.where is None:
             return tr("this run has no file, so notes stay only until you leave")
+        for file in filter(_is_read_only, self._files):
+            self._follow(file)
         try:
             told = self._write(self.where)
         except OSError as error:
             told = self._write_apart(self.where, error)
         try:
             for file in self._files:
-                if file != self.where and os.path.isfile(file):
+                if file != self.where and os.path.isfile(file) and not _is_read_only(file):
                     self._write(file)  # Update the other file too, or a deleted note would come back.
         except OSError:
             return told  # The next save tries again.
         self._new.clear()
         self._gone.clear()
         return told
+
+    def _follow(self, file: Path) -> None:
+        """Take the notes that the owner of a read-only file has added or changed. The next save would hide them."""
+        with suppress(TraceError):
+            found, had = _read(file), self._had.get(file, [])
+            self._adopt([it for it in found if it not in had])
+            self._had[file] = found
 
     def _write_apart(self, beside: Path, error: OSError) -> str:
         """Write to the user's directory, because the trace's directory isn't writable."""
@@ -242,6 +264,7 @@ class Notes:
             raise OSError(errno.EINVAL, tr("this is not a normal file"))
         told = ""
         merged: list[Note] = []
+        had = self._had.get(file)
 
         def merge(old: bytes | None) -> bytes:
             nonlocal told
@@ -260,14 +283,17 @@ class Notes:
                             name=file.name,
                             copy=copy,
                         )
-                    self._notice_moves(found)
+                    if found == had:  # Nobody has changed the file. The other file can have newer notes.
+                        found = list(self._seen.values())
+                    else:
+                        self._notice_moves(found)
             kept = [note for note in found if note not in self._gone]
             for at, note in self._new.items():
                 seen = self._seen.get(at)
                 places = (at, seen.position) if seen else (at,)
                 for other in [it for it in kept if it.position in places and it.is_about_same_event(note)]:
                     kept.remove(other)
-                    if other.text and other not in (note, seen):
+                    if other.text and other not in (note, seen, *(had or ())):
                         # Somebody else has written a note here since the last read. Both texts stay.
                         replaced = seen.text.split(" / ") if seen else []
                         theirs = [it for it in other.text.split(" / ") if it not in replaced]
@@ -277,7 +303,10 @@ class Notes:
             return _written(merged)
 
         change_file(file, merge)
+        kept = {(it.position, it.at_us, it.what) for it in merged}
+        self._forget({it for it in had or () if (it.position, it.at_us, it.what) not in kept})
         self._adopt(merged)
+        self._had[file] = merged
         return told
 
 
@@ -343,6 +372,11 @@ def apart_of(trace: Path) -> Path:
     digest = hashlib.sha256(os.fsencode(whole)).hexdigest()[:10]
     name = os.fsencode(whole.name)[:230].decode(errors="ignore")  # A file's name can have at most 255 bytes.
     return directory / "notes" / f"{name}-{digest}{ENDING}"
+
+
+def _is_read_only(file: Path) -> bool:
+    """Return whether the file exists, but raftlab can't replace it."""
+    return os.path.isfile(file) and not (os.access(file, os.W_OK) and os.access(file.parent, os.W_OK))
 
 
 def _read(file: Path) -> list[Note]:

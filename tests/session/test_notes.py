@@ -403,3 +403,53 @@ def test_a_note_gets_its_event_back_from_a_note_of_another_run(trace: Path) -> N
     notes.settle(timeline)
 
     assert [(it.position, it.text) for it in notes] == [(20, "this run"), (21, "another run")]
+
+
+def protect(monkeypatch: pytest.MonkeyPatch, file: Path) -> None:
+    """The file is old and read-only (whoever runs the tests may be allowed everything)."""
+    access = os.access
+    os.utime(file, (1, 1))
+    monkeypatch.setattr(os, "access", lambda path, mode, **more: Path(path) != file and access(path, mode, **more))
+
+
+def test_changes_win_over_an_older_read_only_file(trace: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    for position, text in enumerate(("old", "deleted", "stays")):
+        Notes(trace).put(position, position, text)
+    protect(monkeypatch, beside_of(trace))
+    notes = Notes(trace)
+
+    notes.put(0, 0, "NEW")
+    notes.remove(1)
+
+    assert [it.text for it in notes] == [it.text for it in Notes(trace)] == ["NEW", "stays"]
+    Notes(trace).put(3, 3, "later")
+    assert [it.text for it in Notes(trace)] == ["NEW", "stays", "later"]
+    monkeypatch.setattr(os, "access", lambda *_, **more: True)
+    assert Notes(trace).at(0) == Note(0, 0, "NEW")
+
+
+@pytest.mark.parametrize("is_open", [False, True])
+def test_a_note_that_the_owner_adds_to_a_read_only_file_is_not_hidden(
+    trace: Path, monkeypatch: pytest.MonkeyPatch, is_open: bool
+) -> None:
+    Notes(trace).put(1, 10, "first")
+    protect(monkeypatch, beside_of(trace))
+    notes = Notes(trace)
+    notes.put(2, 20, "mine")
+    os.utime(apart_of(trace), (2, 2))
+    beside_of(trace).write_text(beside_of(trace).read_text() + '  - {event: 3, at: 30, text: "theirs"}\n')
+    os.utime(beside_of(trace), (3, 3))
+
+    (notes if is_open else Notes(trace)).put(4, 40, "more")
+
+    assert [it.text for it in Notes(trace)] == ["first", "mine", "theirs", "more"]
+
+
+def test_a_note_that_another_debugger_has_deleted_is_gone_after_the_next_save(trace: Path) -> None:
+    Notes(trace).put(5, 50, "five")
+    mine = Notes(trace)
+    Notes(trace).remove(5)
+
+    mine.put(9, 90, "nine")
+
+    assert [it.text for it in mine] == ["nine"]
