@@ -177,7 +177,7 @@ class Query:
         scope.cluster = cluster
         try:
             eval(self._code, scope)
-        except (TypeError, AttributeError):
+        except (TypeError, AttributeError, NameError, *FAILURES):
             return False
         return True
 

@@ -21,10 +21,15 @@ _WORDS: Final = {
 _TEXTS: Final = frozenset({"value", "entry"})
 _NUMBERS: Final = frozenset({
     "term", "commit", "quorum", "applied", "last_index", "last_term", "snapshot_index", "disk_index", "config_index",
-    "keys", "revision", "reads", "log_term", "match_index", "next_index",
+    "keys", "revision", "reads", "log_term", "match_index", "next_index", "seconds",
 })  # fmt: skip
-_NODES: Final = frozenset({"leader", "vote", "name", "transfer_to"})
+_FLAGS: Final = frozenset({"up", "leads", "cut", "logs_equal"})
+_NODES: Final = frozenset({"node", "leader", "vote", "name", "transfer_to"})
 _NODE_LISTS: Final = frozenset({"nodes", "leaders", "config", "outgoing", "learners"})
+_NAMES: Final = frozenset(
+    {"term", "commit", "quorum", "leader", "leaders", "nodes", "node", "seconds", "cut", "logs_equal"}
+)
+"""A query can read these fields without a node before them."""
 
 
 def check_values(tree: ast.AST) -> None:
@@ -37,6 +42,8 @@ def check_values(tree: ast.AST) -> None:
             problem = tr('`{part}` is a text, not a number. Write "{value}" with the quotes', part=part, value=value)
         elif field in _NUMBERS and isinstance(value, str):
             problem = tr("`{part}` is a number. Compare it with a number without quotes", part=part)
+        elif field in _FLAGS and isinstance(value, str):
+            problem = tr("`{part}` is not a text. Compare it with True or False, without quotes", part=part)
         elif field in _NODES and must_equal and not isinstance(value, str):
             problem = tr('`{part}` is a node, not a number. Compare it with a name, such as "n1"', part=part)
         else:
@@ -55,6 +62,7 @@ def quoted_nodes(tree: ast.AST) -> list[str]:
 
 def _comparisons(tree: ast.AST) -> Iterator[tuple[str, str, object, bool]]:
     """Yield (field, its code, constant, whether the sign is == or `in`) for each comparison with a constant."""
+    loop_variables = {ast.unparse(it.target) for it in ast.walk(tree) if isinstance(it, ast.comprehension)}
     for found in [it for it in ast.walk(tree) if isinstance(it, ast.Compare)]:
         for sign, (left, right) in zip(found.ops, pairwise([found.left, *found.comparators]), strict=True):
             if isinstance(sign, ast.In | ast.NotIn) and not isinstance(right, ast.Tuple | ast.List):
@@ -62,14 +70,24 @@ def _comparisons(tree: ast.AST) -> Iterator[tuple[str, str, object, bool]]:
             else:
                 pairs = [(left, right), (right, left)]
             for part, other in pairs:
+                if not _field(part) or (isinstance(part, ast.Name) and part.id in loop_variables):
+                    continue
                 for it in other.elts if isinstance(other, ast.Tuple | ast.List) else [other]:
-                    if isinstance(it, ast.Constant) and type(it.value) in (str, int, float) and _field(part):
-                        yield _field(part), ast.unparse(part), it.value, isinstance(sign, ast.Eq | ast.In)
+                    if (value := _constant(it)) is not None:
+                        yield _field(part), ast.unparse(part), value, isinstance(sign, ast.Eq | ast.In)
+
+
+def _constant(part: ast.expr) -> object:
+    """Return the text or the number that an expression is, or None. Python parses -1 as a sign and a constant."""
+    if isinstance(part, ast.UnaryOp) and isinstance(part.op, ast.USub):
+        value = _constant(part.operand)
+        return -value if isinstance(value, int | float) else None
+    return part.value if isinstance(part, ast.Constant) and type(part.value) in (str, int, float) else None
 
 
 def _field(part: ast.expr) -> str:
     """Return the field or method that an expression reads, or "". Events have fields of their own, and give ""."""
     part = part.func if isinstance(part, ast.Call) else part
     if isinstance(part, ast.Name):
-        return part.id if part.id in ("term", "commit", "quorum", "leader", "leaders", "nodes") else ""
+        return part.id if part.id in _NAMES else ""
     return part.attr if isinstance(part, ast.Attribute) and not ast.unparse(part).startswith("event.") else ""

@@ -404,8 +404,23 @@ def test_a_field_of_a_node_in_an_event_needs_the_state() -> None:
         ('leader.term == "1"', "is a number"),
         ("n1.vote == 2", "is a node"),
         ("leader == 1", "is a node"),
+        ("node == 1", "is a node"),
+        ('n1.value("x") == -1', 'Write "-1"'),
+        ('seconds > "3"', "is a number"),
+        ('n1.up == "true"', "True or False"),
+        ('cut != "no"', "True or False"),
     ],
 )
 def test_an_impossible_value_is_refused_with_advice(text: str, advice: str) -> None:
     with pytest.raises(QueryError, match=advice):
         Query(text)
+
+
+@pytest.mark.parametrize("text", ['any(term == "a" for term in ["a"])', "any(node == 1 for node in [1])"])
+def test_a_loop_variable_can_have_any_value(text: str) -> None:
+    assert holds(text, full())
+
+
+@pytest.mark.parametrize("text", ["n9.up", "300 in b'a'"])
+def test_a_query_that_fails_has_no_answer(text: str) -> None:
+    assert not Query(text, nodes=["n9"]).has_answer(full())
