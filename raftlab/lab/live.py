@@ -172,7 +172,7 @@ class LiveEtcd:
             except EtcdError as error:
                 text = stored("Your request ended with an error: {error}", error=error)
                 if "deadline exceeded" in text or "timed out" in text:  # not for people
-                    text = stored("Your request got no answer in time. Perhaps it still takes effect.")
+                    text = stored("Your request got no answer in time. You can't know if it was lost.")
                 self._record(e.SourceNoted(0, node, None, None, text))
                 self.refusals.append(shown(text))
 

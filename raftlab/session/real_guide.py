@@ -12,7 +12,7 @@ from raftlab.core import events as e
 from raftlab.core.commands import Crash, Heal, Partition, Propose, Read, Restart
 from raftlab.core.model import CRASHED
 from raftlab.language import listed, shown, tr
-from raftlab.scene.reach import config_of, members, reached, sides, weakest
+from raftlab.scene.reach import config_of, members, reached, runs, sides, weakest
 from raftlab.view.describe import describe
 from raftlab.view.quorum import majority
 
@@ -76,7 +76,10 @@ class RealGuide:
                 return ""
             case e.ClientAsked(reads=None):
                 self._has_written, self._commands[event.sequence] = True, event.text
-                return tr("You send `{command}` to {node}.", command=event.text, node=event.node)
+                text = tr("You send `{command}` to {node}.")
+                if runs(before, str(event.node)) and not _reaches_majority(before, str(event.node)):
+                    text = tr("You send `{command}` to {node}. But {node} can't reach a majority to store it.")
+                return text.format(command=event.text, node=event.node)
             case e.ClientAsked(reads="serializable"):
                 return tr(
                     "You ask {node} for its own value of `{key}`, which can be old.", node=event.node, key=event.text

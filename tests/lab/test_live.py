@@ -333,15 +333,17 @@ def test_the_guide_says_how_each_request_ends() -> None:
     with LiveEtcd(2, etcd=etcd_of("3.5"), flags=faults.FAST) as live:
         guide = RealGuide(live.timeline)
         live.do(c.Crash("n2"))
+        live.wait_until(lambda state: state.nodes["n2"].status.value == "crashed")
         live.do(c.Read("x", "n1", consistency="serializable"))
         live.do(c.Propose("x=1", "n1"))
         live.wait_until(lambda _: guide.catch_up() or any("Your request" in text for _, text in guide.history))
 
     assert {text for _, text in guide.history} >= {
         "You crash n2.",
+        "You send `x=1` to n1. But n1 can't reach a majority to store it.",
         "You ask n1 for its own value of `x`, which can be old.",
         "n1 answers that `x` does not exist.",
-        "Your request got no answer in time. Perhaps it still takes effect.",
+        "Your request got no answer in time. You can't know if it was lost.",
     }
 
 
