@@ -1,19 +1,21 @@
 """Keep a temporary copy of each log file that raftlab follows, so that log rotation can't take lines away.
 
-A copy only grows. If its log file starts again, the new lines go to the end of the copy. So the line numbers continue.
-Rotation can give a file any name. So raftlab compares the lines of a new file with the copies, and ignores its name.
-This could be better, because a WAL and a compressed file have no copy.
+If a log file starts again, the new lines go to the end of its copy. So the line numbers continue.
+Rotation can give a file any name. So raftlab compares the lines of each other file with the copies.
+If a file repeats a copy, raftlab inserts only the missing lines, after the last repeated line.
+This could be better, because a WAL and a compressed file have no copy. And if raftlab has seen no line of a file
+before its rotation, it can't find the place for that file's lines.
 """
 
 from __future__ import annotations
 
-import io
 import os
 import shutil
 import tempfile
 import weakref
+from collections import deque
 from contextlib import ExitStack, suppress
-from itertools import count
+from itertools import count, takewhile
 from pathlib import Path
 from threading import RLock
 from typing import IO, TYPE_CHECKING, Final
@@ -22,17 +24,15 @@ from raftlab.core.errors import TraceError
 from raftlab.files import temporary_folder
 from raftlab.importers.etcd.rotation import unrotated
 from raftlab.importers.registry import detect
-from raftlab.importers.source import GZIP_MAGIC, HEAD_BYTES, ZSTD_MAGIC, Source, reason_to_skip
+from raftlab.importers.source import GZIP_MAGIC, HEAD_BYTES, ZSTD_MAGIC, Source, open_unpacked, reason_to_skip
 from raftlab.language import tr
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
+    from collections.abc import Callable, Iterable, Iterator
 
 _PIECE: Final = 1 << 20
 _SEAL: Final = 4096
 """If this many bytes before the read offset are unchanged, a file still has the lines that raftlab has copied."""
-_FIRST_LINES: Final = 50
-"""If a copy has this many first lines of a new file, the new file only repeats that copy."""
 
 
 class KeptLogs:
@@ -46,6 +46,7 @@ class KeptLogs:
         self._waiting = list(self._first)
         self._growing: dict[Path, _Copy] = {}
         self._rotated: dict[Path, Path] = {}
+        self._ends: dict[bytes, Path] = {}  # This maps the last known line of each rotated file to its copy.
         self._left_out: set[Path] = set()
         self._judged: dict[Path, tuple[int, int, int]] = {}  # This has the inode, size and time of each other file.
         self._doubted: set[Path] = set()
@@ -92,12 +93,13 @@ class KeptLogs:
             # The next rotation gives this name to other lines.
             with suppress(FileNotFoundError):
                 self._rotated[log] = Path(shutil.copy2(log, self._free_path()))
+                self._mark_end(self._rotated[log])
         else:
             self._keep(log)
 
     def _keep(self, log: Path) -> None:
         if _is_text(log):
-            copy = _Copy(log, self._free_path(), self._copied_lines)
+            copy = _Copy(log, self._free_path(), self._mark_end, self._copied_lines)
             self._cleanup.callback(copy.close)
             self._growing[log] = copy
 
@@ -108,32 +110,53 @@ class KeptLogs:
     def _catch_up(self, present: list[Path]) -> None:
         for path in self._doubted.difference(present):
             self._growing.pop(path, None)
-        others = {path: _state(path) for path in present if path not in self._growing and path not in self._rotated}
+        others = {path: _state(path) for path in present if path not in self._growing}
         # Read these lines first. A node can add lines to a moved file, and its copy must not be behind.
-        changed = {path: _first_lines(path) for path, state in others.items() if state != self._judged.get(path)}
+        changed = {path: self._log_lines(path) for path, state in others.items() if state != self._judged.get(path)}
         for copy in self._growing.values():
-            copy.read(present)  # A node can still write to a file that was moved away.
+            copy.read()  # A node can still write to a file that was moved away.
         for copy in self._growing.values():
             copy.open_new_file(self._growing.values())
         self._left_out &= others.keys() - changed.keys()
         for path, lines in sorted(changed.items()):
-            if lines is None or reason_to_skip(path) or not (self._kind or detect(b"".join(lines))):
-                continue
-            if self._copied_lines().issuperset(map(hash, lines[:_FIRST_LINES])):
+            if lines and self._merge(lines):
                 self._left_out.add(path)
-            else:
+            elif lines and path not in self._rotated:
                 self._keep(path)
                 if path in self._growing:
                     self._growing[path].read()
         self._judged = others
 
+    def _log_lines(self, path: Path) -> list[bytes]:
+        """Return the complete lines of a log file, packed or not. Return no lines for any other file."""
+        with suppress(TraceError, OSError):
+            if os.path.isfile(path) and not reason_to_skip(path):
+                head = Source(path).head.lstrip(b"\0")
+                if b"\0" not in head[:64] and (self._kind or detect(head)):
+                    return list(_lines(path))
+        return []
+
+    def _merge(self, lines: list[bytes]) -> bool:
+        """If a file with these lines repeats a copy, add the missing lines to that copy and return True."""
+        known = self._copied_lines()
+        repeated = list(takewhile(lambda it: hash(it) in known, lines))
+        if len(repeated) == len(lines):
+            return True
+        # If the repeated lines reach no end, they are only a greeting that all nodes print.
+        for number, line in reversed(list(enumerate(repeated, 1))):
+            if copy := self._ends.get(line):
+                _insert(copy, line, lines[number:])  # Keep them all: a node can really write the same line twice.
+                self._ends[lines[-1]] = copy
+                return True
+        return False
+
+    def _mark_end(self, copy: Path) -> None:
+        self._ends.update(dict.fromkeys(deque(_lines(copy), maxlen=1), copy))
+
     def _copied_lines(self) -> set[int]:
         """Return the hashes of the lines in all copies."""
-        found: set[int] = set()
-        for path in (*self._rotated.values(), *(it.path for it in self._growing.values())):
-            with suppress(TraceError):  # A copy can still be empty.
-                found.update(hash(line.lstrip(b"\0")) for _, line in Source(path).lines())
-        return found
+        copies = (*self._rotated.values(), *(it.path for it in self._growing.values()))
+        return {hash(line) for copy in copies for line in _lines(copy)}
 
 
 def _state(path: Path) -> tuple[int, int, int]:
@@ -144,15 +167,23 @@ def _state(path: Path) -> tuple[int, int, int]:
     return status.st_ino, status.st_size, status.st_ctime_ns
 
 
-def _first_lines(path: Path) -> list[bytes] | None:
-    """Return the complete lines at the start of a text file, packed or not. Return None for any other file."""
-    if not os.path.isfile(path):
-        return None
-    try:
-        head = Source(path).head.lstrip(b"\0")
-    except TraceError:
-        return None
-    return None if b"\0" in head[:64] else io.BytesIO(head[: head.rfind(b"\n") + 1]).readlines()
+def _lines(path: Path) -> Iterator[bytes]:
+    """Yield the complete lines of a file, without the zeros that `copytruncate` can leave."""
+    with suppress(TraceError):  # A copy can still be empty.
+        yield from (line.lstrip(b"\0") for _, line in Source(path).lines() if line.endswith(b"\n"))
+
+
+def _insert(copy: Path, after: bytes, new: list[bytes]) -> None:
+    """Insert the lines `new` into a copy, after the last line that is equal to `after`."""
+    with open_unpacked(copy) as file:
+        lines = file.readlines()
+    place = max((number for number, line in enumerate(lines, 1) if line.lstrip(b"\0") == after), default=len(lines))
+    has_half_line = place < len(lines) and new[0].startswith(lines[place].rstrip(b"\n"))
+    lines[place : place + has_half_line] = new
+    draft = copy.with_suffix(".new")
+    draft.write_bytes(b"".join(lines))
+    shutil.copystat(copy, draft)
+    draft.replace(copy)
 
 
 def _is_text(path: Path) -> bool:
@@ -163,13 +194,17 @@ def _is_text(path: Path) -> bool:
 
 
 class _Copy:
-    """Appends the new lines of the file `log` to the file `path`. `copied_lines` returns the hashes of old lines."""
+    """Appends the new lines of the file `log` to the file `path`.
 
-    def __init__(self, log: Path, path: Path, copied_lines: Callable[[], set[int]]) -> None:
-        self.path, self._log, self._copied_lines = path, log, copied_lines
+    `mark_end` gets `path` when the log file starts again. `copied_lines` returns the hashes of old lines.
+    """
+
+    def __init__(
+        self, log: Path, path: Path, mark_end: Callable[[Path], None], copied_lines: Callable[[], set[int]]
+    ) -> None:
+        self.path, self._log, self._mark_end, self._copied_lines = path, log, mark_end, copied_lines
         self._file: IO[bytes] = log.open("rb", buffering=0)
         self._offset, self._seal = 0, b""
-        self._size = 0  # This is the size of the copy.
         self._known: set[int] = set()  # After a new start, this has the hashes of the old lines until a new line comes.
         path.touch()
 
@@ -190,23 +225,12 @@ class _Copy:
     def close(self) -> None:
         self._file.close()
 
-    def read(self, others: Iterable[Path] = ()) -> None:
-        """Copy the new lines. If rotation has emptied the file, first look for its last lines in the files `others`."""
-        if not self._has_seal(self._file):
-            for path in others:
-                with suppress(OSError), path.open("rb", buffering=0) if os.path.isfile(path) else io.BytesIO() as file:
-                    # A shorter seal could be only a greeting that all nodes print.
-                    if len(self._seal) == _SEAL and self._has_seal(file):
-                        self._known = self._copied_lines()  # That file can have a copy of its own.
-                        self._copy_rest(file)
-            self._start_again()
-        self._copy_rest(self._file)
-
-    def _has_seal(self, file: IO[bytes]) -> bool:
+    def read(self) -> None:
+        """Copy the new lines."""
+        file = self._file
         file.seek(self._offset - len(self._seal))
-        return file.read(len(self._seal)) == self._seal
-
-    def _copy_rest(self, file: IO[bytes]) -> None:
+        if file.read(len(self._seal)) != self._seal:
+            self._start_again()
         while piece := file.read(_PIECE):
             repeated = self._repeated(piece) if self._known else 0
             if self._known:  # No new line has come. Read an incomplete last line again later.
@@ -218,6 +242,7 @@ class _Copy:
             file.seek(self._offset)
 
     def _start_again(self) -> None:
+        self._mark_end(self.path)
         self._known = self._copied_lines()
         if self._seal and not self._seal.endswith((b"\n", b"\0")):
             self._append(b"\n")
@@ -236,13 +261,16 @@ class _Copy:
         return start
 
     def _append(self, data: bytes) -> None:
-        if not self._size:
+        size = self.path.stat().st_size
+        if not size:
             data = data.lstrip(b"\0")  # `copytruncate` can leave gigabytes of zeros.
         if data:
-            with self.path.open("r+b") as copy:
-                copy.seek(self._size)  # This overwrites the rest of a write that has failed.
-                copy.write(data)
-            self._size += len(data)
+            try:
+                with self.path.open("ab") as copy:
+                    copy.write(data)
+            except OSError:
+                os.truncate(self.path, size)  # The next try writes all of `data` again.
+                raise
             # Some log lines have no year. The importer takes the year from the file's time.
             status = os.fstat(self._file.fileno())
             os.utime(self.path, ns=(status.st_atime_ns, status.st_mtime_ns))

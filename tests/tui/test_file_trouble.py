@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gzip
 import os
+import random
 import shutil
 import subprocess
 import sys
@@ -85,6 +86,95 @@ def test_rotation_can_replace_an_older_file_just_after_the_node_has_written(old:
     write(800, None)
 
     assert_has_each_event_once(following)
+
+
+def rotate(how: str) -> None:
+    """Rotate f/n2.log as logrotate does. `how` has "move" or "copy", and can have "pack"."""
+    for old in sorted(Path("f").glob("n2.log.*"), key=lambda it: -int(it.name.split(".")[2])):
+        number = int(old.name.split(".")[2])
+        old.rename(str(old).replace(f"log.{number}", f"log.{number + 1}"))
+    (shutil.copy if "copy" in how else os.replace)("f/n2.log", "f/n2.log.1")
+    Path("f/n2.log").write_bytes(b"")
+    if "pack" in how:
+        Path("f/n2.log.1.gz").write_bytes(gzip.compress(Path("f/n2.log.1").read_bytes()))
+        Path("f/n2.log.1").unlink()
+
+
+def assert_is_like_a_fresh_open(following: Following) -> None:
+    following.look()
+    assert list(following.opened.timeline) == list(open_traces(["f"]).timeline)
+
+
+@pytest.mark.parametrize(
+    ("how", "seen", "late"),
+    [("copy pack", 400, 0), ("move", 400, 300), ("copy", 12, 0)],
+    ids=["packed at once", "written after the move", "short log"],
+)
+@pytest.mark.parametrize("half_line", [0, 40])
+def test_the_last_lines_of_a_rotated_file_come_once_and_in_order(
+    how: str, seen: int, late: int, half_line: int
+) -> None:
+    Path("f/n2.log").write_bytes(b"")
+    following = follow("f")
+    Path("f/n2.log").write_bytes(b"".join(LINES[:seen]) + LINES[seen][:half_line])
+    following.look()
+
+    Path("f/n2.log").write_bytes(b"".join(LINES[: 800 - late]))
+    rotate(how)
+    write(800, None)
+    if late:
+        following.look()
+        write(800 - late, 800, "f/n2.log.1")
+
+    assert_is_like_a_fresh_open(following)
+
+
+def test_a_node_can_still_write_to_a_file_that_was_rotated_before_the_start() -> None:
+    write(0, 400, "f/n2.log.1")
+    write(800, None)
+    following = follow("f")
+
+    write(400, 800, "f/n2.log.1")
+
+    assert_has_each_event_once(following)
+
+
+def test_a_new_log_with_the_same_greeting_is_no_rotated_file() -> None:
+    Path("f/n1.log").write_bytes(b"Welcome\n" + (LOGS / "n1.log").read_bytes())
+    following = follow("f")
+
+    Path("f/n2.log").write_bytes(b"Welcome\n" + b"".join(LINES))
+
+    assert_is_like_a_fresh_open(following)
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_random_rotations_give_the_events_of_a_fresh_open(seed: int) -> None:
+    chance = random.Random(seed)
+    # A fresh open can differ if rotation splits one step of a node. So we cut only where the time changes.
+    times = [line.partition(b'"ts":')[2][:26] for line in LINES]
+    cuts = [number for number in range(20, len(LINES)) if times[number] != times[number - 1]]
+
+    def later(start: int, *steps: int) -> int:
+        return cuts[cuts.index(start) + chance.choice(steps)]
+
+    write(0, done := cuts[0])
+    following = follow("f")
+
+    for _ in range(5):
+        how = chance.choice(["move", "copy", "move pack", "copy pack"])
+        unseen = later(done, 0, 1, 12)
+        late = later(unseen, 0, 1, 12) if how == "move" else unseen
+        write(done, unseen)
+        rotate(how)
+        if chance.random() < 0.5:
+            following.look()
+        write(late, done := later(late, 1, 2, 12))
+        following.look()  # raftlab must see a line of each file before its rotation.
+        if late > unseen:
+            write(unseen, late, "f/n2.log.1")
+
+    assert_is_like_a_fresh_open(following)
 
 
 def without_privileges(code: str) -> subprocess.CompletedProcess[str]:
