@@ -182,7 +182,7 @@ class Director:
         elif isinstance(message, m.AppendEntries) and message.entries:
             one, count = message.entries[0], len(message.entries)
             kind, near, term = "entry", message.entries[-1].index, one.term
-            lit, text = (one.index, _short(one)) if count == 1 else (0, f"{count} ×")
+            lit, text = (one.index, _short(one)) if count == 1 else (0, f"+{count}")
         before, after = self.before(beat.position), self.after(beat.position)
         start, end = self.show(before, lit, near=near), self.show(after, lit, near=near)
         if candidate:
@@ -478,7 +478,7 @@ class Director:
         start = self.show(facts["start"], about=(node, *who))
         leader = end.row(node)
         term = 1 if leader is None else leader.term or 0
-        return Act(start, end, tuple(Flight("entry", node, name, f"{facts['counts'][name]} ×", term) for name in who))
+        return Act(start, end, tuple(Flight("entry", node, name, f"+{facts['counts'][name]}", term) for name in who))
 
     def snapshot(self, beat: Beat) -> Act:
         """Show how a leader sends a snapshot to a node."""

@@ -102,9 +102,9 @@ class Guide(ProsePane):
         if not (leader and (node := live.cluster.nodes.get(leader.name))):
             return ""
         ours = Path(sys.executable).with_name("etcdctl")  # The other terminal can have a PATH without this folder.
-        programs = [shlex.quote(str(ours))] * ours.exists() + [ours.name]
-        commands = [f"`{it} --endpoints={node.endpoint.url} put x 1`" for it in programs]  # not for people
-        texts = [text for it in commands for text in (tr("In another terminal: {command}", command=it), it)]
+        program = shlex.quote(str(ours)) if ours.exists() else ours.name
+        command = f"`{program} --endpoints={node.endpoint.url} put x 1`"  # not for people
+        texts = (tr("In another terminal: {command}", command=command), command)
         return next((text for text in texts if cell_len(text) <= self.size.width), "")
 
 

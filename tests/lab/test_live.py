@@ -256,7 +256,7 @@ async def test_the_resting_screen_explains_the_leader_and_the_entries() -> None:
         faults.write(live, "x")
         faults.settle(live)
         screen = RealEtcdScreen(live)
-        async with showing(lambda: screen, SMALL) as (app, pilot):
+        async with showing(lambda: screen, (250, 24)) as (app, pilot):  # The path of etcdctl can be long.
             await pilot.press("end")
 
             assert "more than half" in screen.player.scene().reason
