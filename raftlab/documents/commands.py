@@ -28,7 +28,7 @@ _TIMERS: Final = kinds.choice("election", "heartbeat", "quorum", "transfer", "ba
 
 
 class Wording(Struct, frozen=True):
-    """How a command is written.
+    """Describes the YAML syntax of one command.
 
     `words` has the keys of the command's mapping. If `alone` is true, the command has a short form, such as `crash: n1`
     for `crash: {node: n1}`. A command with one key has only the short form. `check` looks for more mistakes after the
@@ -183,6 +183,6 @@ def read_commands(fields: dict[str, Reader], at: Reader) -> list[c.AnyCommand]:
 
 def _set(reader: Reader) -> list[c.AnyCommand]:
     values = read_words(reader.fields((), PARAMETERS), PARAMETERS)
-    if "config_on" in values:  # If this changed in a run, a node could skip a configuration in its log.
+    if "config_on" in values:  # If `config-on` changed during a run, a node could skip a configuration in its log.
         reader.wrong(tr("`config-on` can't change during a run. Set it in `parameters`"))
     return [c.SetParameters(values)] if values else []

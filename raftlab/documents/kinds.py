@@ -20,7 +20,7 @@ from raftlab.language import tr
 
 
 class Kind(Struct, frozen=True):
-    """One kind of value: `read` takes it from a document, `write` returns it as YAML.
+    """Describes one kind of value. `read` gets such a value from a document, and `write` turns it into YAML.
 
     `write` raises an AssertionError for a value that no document can contain.
     """
@@ -190,7 +190,7 @@ TIME: Final = Kind(Reader.duration, write_duration)
 SOME_TIME: Final = Kind(lambda reader: reader.duration(1), write_duration)
 """This kind is a time that is longer than 0."""
 TIMES: Final = Kind(_read_range, lambda times: f"{write_duration(times[0])}-{write_duration(times[1])}")
-"""This kind is a range such as 150ms-300ms. A single time means the range up to twice that time: 1s means 1s-2s."""
+"""This kind is a range such as 150ms-300ms. A single time, such as 1s, means the range up to its double: 1s-2s."""
 PART: Final = Kind(_read_part, write_part)
 BOOLEAN: Final = Kind(Reader.boolean, _write_boolean)
 BANDWIDTH: Final = Kind(_read_bandwidth, write_bandwidth)

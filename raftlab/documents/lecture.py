@@ -35,7 +35,7 @@ class LectureScene(Struct, frozen=True):
     """One scene of a lecture. It shows a `scenario` or a `trace`.
 
     `without` names a rule that the lecturer can turn off, to show why Raft needs it.
-    `beats_without` has the steps of that run. Without them, raftlab chooses the steps.
+    `beats_without` has the beats of the run without this rule. If it is empty, raftlab chooses the beats.
     """
 
     title: str
@@ -97,7 +97,7 @@ def _scene(item: Reader) -> LectureScene:
 
 
 def _cut(item: Reader) -> tuple[str, range]:
-    """Read one item of `cuts`. Return the node below which the partition is drawn, and its beats, counted from 0."""
+    """Read one item of `cuts`. Return the node above the partition's line, and the beats (from 0) with this line."""
     fields = item.fields(("below", "from", "to"))
     item.stop_if_wrong()
     return fields["below"].text(), range(fields["from"].integer(1) - 1, fields["to"].integer(1))

@@ -117,7 +117,7 @@ def read_fields(reader: Reader, name: str) -> Scenario:
 def _nodes(reader: Reader) -> tuple[str, ...]:
     if not reader.is_list:
         count = reader.integer(1, MOST_NODES)
-        reader.stop_if_wrong()  # If the nodes are unknown, every node name in the file would look like a mistake.
+        reader.stop_if_wrong()  # Without the nodes, every node name in the file would look like a mistake.
         return tuple(f"n{number}" for number in range(1, count + 1))
     names = reader.texts()
     for item in reader.items():

@@ -26,7 +26,7 @@ Model = TypeVar("Model", LinkModel, DiskModel)
 
 
 class Setting(Struct, frozen=True):
-    """The meaning of one YAML key: the kind of its value, and the field that it sets. A range sets two fields."""
+    """Describes one YAML key: the kind of its value, and the field that it sets. A range sets two fields."""
 
     kind: kinds.Kind
     fields: tuple[str, ...]
@@ -92,7 +92,7 @@ _DISK_PARAMETERS: Final = {"write": "disk-write", "fsync": "disk-fsync", "jitter
 
 
 def read_words(fields: Mapping[str, Reader], words: Mapping[str, Setting]) -> dict[str, Any]:
-    """Read each key that the table `words` knows, and ignore the others. Return the values by their field names."""
+    """Read each key that is in the table `words`, and ignore the others. Return the values by their field names."""
     changed: dict[str, Any] = {}
     for name, value in fields.items():
         if name in words:

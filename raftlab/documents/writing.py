@@ -124,7 +124,7 @@ def _write(setting: Setting, values: Sequence[Any]) -> str:
 def _parameters(value: Parameters) -> dict[str, str]:
     """Return the settings that differ from the defaults.
 
-    If fewer differ from a preset, name that preset and list only those.
+    If a preset needs fewer changes, use that preset as the base.
     """
     bases = {"": Parameters(), **PRESETS}
     nearest = min(bases, key=lambda name: sum(map(ne, astuple(value), astuple(bases[name]))))

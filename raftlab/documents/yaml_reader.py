@@ -85,7 +85,7 @@ class Document:
 class Reader:
     """One value of a document.
 
-    Each method expects one kind of value. For another kind, the method records a mistake and returns a harmless value.
+    Each method expects one kind of value. If it finds another kind, it records a mistake and returns a default.
     """
 
     def __init__(self, document: Document, node: yaml.Node, path: str, key: Reader | None = None) -> None:
@@ -186,7 +186,7 @@ class Reader:
         return found
 
     def extended(self, key: str, others: Mapping[str, Reader]) -> Reader:
-        """Return this mapping, with the keys that it inherits. Its value for `key` names the parent among `others`."""
+        """Return this mapping with its inherited keys. The value of `key` names the parent, which is in `others`."""
         own = self.pairs(("off",)) if self.is_mapping else {}
         if key not in own:
             return self

@@ -1,6 +1,6 @@
 """This package holds what a user sees and changes: live or recorded runs, lessons and the debugger's tools.
 
-The terminal, the window and the site show these objects, and pass the user's commands to them.
+The terminal, the window and the web site show these objects, and pass the user's commands to them.
 """
 
 from raftlab.session.lane import Lane

@@ -1,7 +1,7 @@
 """Define the menu of less common actions on a cluster, and the questions that each action asks.
 
-If an action isn't possible, the user sees the reason from sim.commands. This module also refuses a few commands that
-would change nothing.
+If an action isn't possible, the user sees why. Most reasons come from `sim.commands`. This module adds a few, for
+example for a command that would change nothing.
 """
 
 from __future__ import annotations
@@ -43,8 +43,8 @@ if TYPE_CHECKING:
 class Action(Struct, frozen=True):
     """An action is one row of the menu. `word` is the name of its command in lessons, such as "transfer".
 
-    `command` makes the command from a node's name and a typed text. If the action needs a node, `question` asks which
-    one. If the action needs a text, `field` has the label, the default value and the hint of the input field. The
+    `command` makes the command from a node's name and a typed text. If the action needs a node, `question` asks for
+    this node. If the action needs a text, `field` has the label, the default value and the hint of the input field. The
     node's name replaces {} in the hint.
     """
 
@@ -216,7 +216,7 @@ def node_refusal(cluster: Cluster, name: str, node: str) -> str:
 
 
 def leases(cluster: Cluster) -> list[str]:
-    """Return the leases that the leader knows."""
+    """Return the names of the leases in the leader's state machine, or [] if there is no leader."""
     leader = cluster.leader()
     return [] if leader is None else list(leader.machine.leases())
 
@@ -229,7 +229,7 @@ def members_now(cluster: Cluster) -> ChangeMembers:
 
 
 def last_key(cluster: Cluster) -> str:
-    """Return the key of the newest write among the last 64 entries of the longest log, or "x" if there is none."""
+    """Return the key that was written last. Return "x" if `written` finds no `Put` command."""
     return next((put.key for put in written(cluster)), "x")
 
 
@@ -239,7 +239,7 @@ def present(cluster: Cluster) -> dict[str, Node]:
 
 
 def written(cluster: Cluster) -> Iterator[Put]:
-    """Yield the writes among the last 64 entries of the longest log, newest first."""
+    """Yield the `Put` commands in the last 64 entries of the longest log, newest first."""
     longest = max((node.log for node in cluster.nodes.values()), key=lambda log: log.last_index)
     for entry in reversed(longest.tail(64)):
         operation = parse(entry.text)

@@ -1,4 +1,4 @@
-"""Animate a lesson's board, such as a table or a plot. Each state of the board is one beat of the animation."""
+"""Animate a lesson's board, such as a table or a plot. The animation shows the board's states one by one."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class BoardShow:
-    """Plays the states of a board. The learner has already seen the first state."""
+    """Shows the states of a board one by one. It skips the first state, which the learner has already seen."""
 
     def __init__(self, states: Sequence[Board], title: str) -> None:
         sheets = [state.sheet() for state in states]
@@ -29,7 +29,7 @@ class BoardShow:
 
     @property
     def telling(self) -> bool:
-        """Return whether the animation has not ended yet."""
+        """Return whether the animation is still playing."""
         return self._beat < self._last or self._at_ms < self._result_ms()
 
     @property

@@ -4,8 +4,8 @@
     n1.role == "leader" and n2.term > 3                                       kind CommitAdvanced if n1.term > 3
     no leader                    n2 crashes
 
-With criteria (see `criteria`) or a predicate about the event, the debugger stops at each matching event. With a
-predicate about the cluster's state, it stops only where the predicate changes from false to true.
+With criteria (see `criteria`) or a predicate about the event, the debugger stops at each matching event. If the
+condition is only about the cluster's state, the debugger stops where it changes from false to true.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ class Condition:
         text: the condition as the user typed it.
         timeline: the timeline to search.
         nodes: the valid node names.
-        broken: the positions where the checker found a broken invariant that the trace doesn't record.
+        broken: the positions of broken invariants that have no event in the trace.
 
     Raises:
         QueryError: the text is not a valid condition.
@@ -69,7 +69,7 @@ class Condition:
         self._ask = self._query.asker() if self._query is not None else None
         self._held = False
         self.problem = ""
-        """This is the last error from a test of the condition. After an error, the condition counts as false."""
+        """This is the last error that a test of the condition raised. The result of such a test is False."""
         if self._query is not None and len(timeline):
             self._try_out(timeline, len(timeline) - 1)
 
@@ -107,7 +107,7 @@ class Condition:
         try:
             return ask(event, cluster)
         except QueryError as error:
-            # The names were checked earlier. So an unknown name is no mistake: that node has had no event yet.
+            # The names were checked earlier. So an unknown name belongs to a node that has had no event yet.
             if not (query.needs_state and query.unknown_names(cluster.nodes)):
                 self.problem = str(error)
         return False
@@ -180,7 +180,7 @@ class Breakpoints:
         return [breakpoint for breakpoint in self.all if breakpoint.enabled]
 
     def at(self, position: int) -> list[Breakpoint]:
-        """Return the enabled breakpoints that match the event at `position`. An unchecked event matches none."""
+        """Return the enabled breakpoints that match the event at `position`, as far as the search has found them."""
         return [breakpoint for breakpoint in self.enabled if breakpoint.track.has(position)]
 
     def search(self, position: int, way: int) -> Search:
@@ -196,7 +196,7 @@ class Breakpoints:
 
 
 def _spelled_out(text: str, nodes: Collection[str]) -> str:
-    """Return the condition for plain words, such as "no leader" or "n2 crashes". Return other texts unchanged."""
+    """Translate plain words, such as "no leader" or "n2 crashes", into a condition. Return other texts unchanged."""
     if text.lower().split() == ["no", "leader"]:
         return "leader is None"  # not for people
     found = re.fullmatch(r"(\S+)(?:\.| +| +is +)(?:down|crash(?:e[sd])?|stops|stopped)", text)

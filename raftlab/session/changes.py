@@ -1,4 +1,4 @@
-"""List the changes to links and parameters that a person can choose, and make their commands."""
+"""List the ways in which a user can change a link or a parameter. Make the command for each change."""
 
 from __future__ import annotations
 
@@ -63,14 +63,14 @@ def link_state(cluster: Cluster, one: str, other: str) -> str:
 
 
 def set_label(words: tuple[str, ...]) -> str:
-    """Return the label of the key that changes a step's only parameter. Return "" if `words` has none or several."""
+    """Return a key's label, such as "set pre-vote", if `words` names exactly one parameter. Otherwise return ""."""
     if words == ("election-timeout",):
         return tr("set the election timeout")
     return tr("set {parameter}", parameter=words[0]) if len(words) == 1 else ""
 
 
 def parameter_text(parameters: Parameters, word: str) -> str:
-    """Return the value of a parameter as a scenario writes it, such as "150ms-300ms"."""
+    """Return the value of a parameter in the format of a scenario file, such as "150ms-300ms"."""
     return PARAMETERS[word].write([getattr(parameters, field) for field in PARAMETERS[word].fields])
 
 

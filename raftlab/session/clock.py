@@ -41,7 +41,7 @@ def full_time(time_us: int, unit: str) -> str:
 
 
 def parse_place(text: str, timeline: Timeline) -> int:
-    """Parse an event's number or a time, and return a position. A time means the last event up to that time.
+    """Parse an event's number or a time, and return a position. A time selects the last event up to that time.
 
     Raises:
         RaftlabError: the text is neither a number nor a time, the time is ambiguous, or the trace has no times.

@@ -3,8 +3,8 @@
     kind BecameLeader          kind VoteGranted, VoteRefused node n2 term 3
     message AppendEntries      text "lease" node n1          invariant
 
-An event must match at least one value of each criterion. Breakpoints and the filter of the event list use criteria.
-Criteria look only at events, never at states.
+An event must match all criteria. If a criterion has several values, one match is enough. Breakpoints and the filter of
+the event list use criteria. Criteria look only at events, never at states.
 """
 
 from __future__ import annotations
@@ -56,8 +56,8 @@ class Criteria(Struct, frozen=True):
     def matches(self, event: Event, position: int, timeline: Timeline, broken: Collection[int] = ()) -> bool:
         """Return whether an event matches all criteria.
 
-        `broken` has the positions of broken invariants that have no event in the trace. These positions don't say which
-        invariant broke. So they match the criterion `invariant` only if it has no name after it.
+        `broken` has the positions of broken invariants that have no event in the trace. The names of these invariants
+        are unknown. So these positions match `invariant`, but not `invariant NAME`.
         """
         if self.kinds and type(event).__name__ not in self.kinds:
             return False
@@ -125,7 +125,7 @@ def message_of(event: Event, timeline: Timeline) -> str | None:
 
 
 def is_criteria(text: str, nodes: Collection[str] = ()) -> bool:
-    """Return whether a text begins with criteria (`kind X`, `n1`), and not with a predicate (`kind == "X"`)."""
+    """Return whether a text begins with criteria, such as `kind X` or `n1`. `kind == "X"` gives False."""
     first, *rest = text.split(maxsplit=1)
     if first not in WORDS and first not in nodes and not spelt(first.rstrip(","), KINDS + MESSAGES):
         return False
@@ -191,7 +191,7 @@ def _made(found: dict[str, list[str]]) -> Criteria:
 
 
 def spelt(value: str, values: Iterable[str]) -> str | None:
-    """Find `value` in `values`, in any spelling: "became-leader" gives "BecameLeader". Return None if it's absent."""
+    """Find `value` in `values`, or return None. The spelling can differ: "became-leader" finds "BecameLeader"."""
     small = _small(value)
     return next((name for name in values if name.lower() == small), None)
 

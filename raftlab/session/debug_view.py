@@ -40,10 +40,10 @@ _LINES_AT_ONCE: Final = 1000
 class View(Struct, frozen=True):
     """A view has the event at `position` (-1: before the first one), and the cluster after this event.
 
-    `causes` maps the positions of the event and its causes to words that say how each one led to the next. `term` is
-    the term of the event's node. `level` is the lowest importance that the event list shows. `listing` has the events
-    that match the user's criteria. `needle` is the text that the user searched for. `node` is the node whose details
-    are shown. `down` has the crashes and pauses that the diagnosis found, but that have no event in the trace.
+    The keys of `causes` are the positions of the event and its causes. Each value explains why that event matters.
+    `term` is the term of the event's node. `level` is the lowest importance that the event list shows. `listing` has
+    the events that match the user's criteria. `needle` is the text that the user searched for. `node` is the node whose
+    details are shown. `down` has the crashes and pauses that only the diagnosis found.
     """
 
     timeline: Timeline
@@ -68,7 +68,7 @@ class View(Struct, frozen=True):
         return tr("Nothing has happened yet.") if self.event is None else self.words_at(self.position)
 
     def words_at(self, position: int) -> str:
-        """Return the sentence for an event. A message counts as lost if its receiver was down all the time."""
+        """Return the sentence for an event. Call an "unseen" message lost if its receiver was down the whole time."""
         event = self.timeline.event(position)
         if isinstance(event, MessageDropped) and event.reason == "unseen" and event.cause is not None:
             ends = (where for it, where in self.down if isinstance(it, NodeCrashed) and it.node == event.node)
@@ -89,7 +89,7 @@ class View(Struct, frozen=True):
         return [place for place, event in nearby if event.cause == self.position][:EFFECTS]
 
     def step(self, way: int, rows: int = 1) -> int | None:
-        """Return the position of the event that is `rows` rows below (`way` 1) or above (`way` -1) the current event.
+        """Go `rows` rows down (`way` 1) or up (`way` -1) in the list, and return the position of the event there.
 
         Above the first row, the result is -1. Below the last row, the result is the last event. Moving down in an empty
         list gives None.
@@ -119,7 +119,7 @@ def words_of(event: Event) -> str:
 
 
 def with_ends(cluster: Cluster, position: int, down: Sequence[tuple[Event, range]]) -> Cluster:
-    """Return the cluster with the crashes and pauses that the diagnosis found. `down` is from `down_ranges`."""
+    """Return the cluster, changed by the crashes and pauses that the diagnosis found (see `down_ranges`)."""
     for event, positions in down:
         node = cluster.nodes.get(event.node or "") if position in positions else None
         if node and (node.status in (UP, UNKNOWN)) != isinstance(event, NodeObserved):

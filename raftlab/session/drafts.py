@@ -26,7 +26,7 @@ class Cut:
         self.places[name] = 1 - self.places[name]
 
     def commands(self, *, one_way: bool = False) -> tuple[AnyCommand, ...]:
-        """Return the commands that make this partition. There are none while a side is empty."""
+        """Return the commands that make this partition. If one side has no node, the result is empty."""
         this, that = _first_columns(self.places)
         if one_way:
             return tuple(SetLink(one, other, cut=True) for one in this for other in that)
@@ -34,7 +34,7 @@ class Cut:
 
 
 class Membership:
-    """Holds the planned voters and learners. With `stays`, the cluster stays in joint consensus."""
+    """Holds the planned voters and learners. If `stays` is true, the cluster will stay in joint consensus."""
 
     COLUMNS: Final = (tr("voter"), tr("learner"), tr("not in the cluster"))
 
@@ -70,10 +70,10 @@ class Membership:
         """Put a node into a column."""
         self.places[name] = column
         if column == 2 and name not in self.cluster.nodes:
-            del self.places[name]  # This node was only planned, and the user has taken it out again. So forget it.
+            del self.places[name]  # This node existed only in the plan, so forget it.
 
     def move(self, name: str) -> None:
-        """Move a node to the next column. A learner moves to the left, because most learners become voters."""
+        """Move a node one column to the right. Move a learner to the left, because it usually becomes a voter."""
         self.put(name, (self.places[name] + (-1 if name in self._now.learners else 1)) % len(self.COLUMNS))
 
     def add(self) -> bool:

@@ -1,4 +1,4 @@
-"""An experiment is a scenario with a seed, a rule switched off, and the user's actions. A web link can store it.
+"""An experiment is a scenario with the user's seed and actions, and perhaps a rule that is off. A web link stores it.
 
 Anybody can write a link. So raftlab accepts only the commands that the menus offer, and limits the number of events.
 """
@@ -61,7 +61,7 @@ class Experiment:
         self.player = Player(Lane(lane.timeline, title=it.title), show)
 
     def setup(self) -> dict[str, str]:
-        """Return the link's options `seed` and `off`. Leave out an option if the scenario has its original value."""
+        """Return the link's options `seed` and `off`, but only those that the user has changed."""
         found = {"seed": str(self.seed) if self.seed != self.scenario.seed else "", "off": self.off}
         return {name: text for name, text in found.items() if text}
 
@@ -71,7 +71,7 @@ class Experiment:
 
 
 class Replay:
-    """Repeats a link's actions one at a time, so the page doesn't freeze. Then it goes to the link's `step`."""
+    """Repeats a web link's actions one at a time, so the page doesn't freeze. Then it shows the beat in `step`."""
 
     def __init__(self, player: Player, options: Mapping[str, str]) -> None:
         self._player, self._beat = player, number_in(options, "step", 1) - 1
@@ -95,7 +95,7 @@ class Replay:
 
 
 def act_within_limits(player: Player, command: c.AnyCommand | None) -> None:
-    """Give a command at the current beat. If a web link can't hold it, change nothing and raise CommandError."""
+    """Give a command at the current beat. If it exceeds the limits of a web link, raise CommandError instead."""
     if not player.can_act:
         raise CommandError(tr("You can't change this picture."))
     if len(player.actions) >= MOST_ACTIONS:
@@ -148,7 +148,7 @@ def _actions_in(options: Mapping[str, str]) -> list[Action]:
         return []
     try:
         data = urlsafe_b64decode(text + "==")
-        if data.count(b"[") + data.count(b"{") <= 6 * MOST_ACTIONS:  # Deeply nested JSON crashes in a browser.
+        if data.count(b"[") + data.count(b"{") <= 6 * MOST_ACTIONS:  # In a browser, deeply nested JSON crashes Python.
             return msgspec.json.decode(data, type=list[Action])
     except (ValueError, msgspec.DecodeError):
         pass
@@ -156,7 +156,7 @@ def _actions_in(options: Mapping[str, str]) -> list[Action]:
 
 
 def _is_offered(command: c.AnyCommand) -> bool:
-    """Return whether the menus or the keys of a lecture can make this command."""
+    """Return whether a user can give this command with a menu, or with a key in a lecture."""
     match command:
         case c.Crash(node):
             return command == c.Crash(node)

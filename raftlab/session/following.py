@@ -2,7 +2,7 @@
 
 For a raftlab trace, only the new part is read. Log files are read again from the start, because a new line of one node
 can change the meaning of another node's lines. So raftlab reads large log files less often.
-The module `kept_logs` keeps the lines that log rotation takes away.
+Log rotation removes lines from log files, so the module `kept_logs` keeps copies.
 """
 
 from __future__ import annotations
@@ -50,7 +50,7 @@ class Following:
         self.paths, self.kind, self.opened = tuple(paths), kind, opened
         self.ours = not opened.files
         header = opened.timeline.header
-        # Only the logs of real systems are rotated. If another file starts again, it has a new run.
+        # Only the log files of real systems are rotated. If any other file starts again, a new run has begun.
         self._rotates = not self.ours and header.unit == "clock" and header.source != OWN_RAFT
         self._kept = KeptLogs((Path(it.file) for it in opened.files if self._rotates and it.kind != "unknown"), kind)
         self._catch_up()
@@ -81,13 +81,13 @@ class Following:
         return found
 
     def read(self) -> Opened:
-        """Read all events now, without a rest. This raises the same errors as `look`."""
+        """Read all events at once, without waiting. Raise the same errors as `look`."""
         self._catch_up()
         copies = self._kept.copies()
         try:
             found = open_traces(self.paths, self.kind, copies=copies)
         except TraceError:
-            self._kept.doubt_others(Path(it.file) for it in self.opened.files)  # A new file can be of another cluster.
+            self._kept.doubt_others(Path(it.file) for it in self.opened.files)  # A new file may have caused the error.
             raise
         self._kept.doubt_others(copies)
         return found
@@ -118,7 +118,7 @@ class Following:
 
 
 def same_place(position: int, old: Timeline, new: Timeline) -> int:
-    """Return the position in `new` of an event from `old`. Find the event by its file and line, or else by its time."""
+    """Find an event from `old` in `new`, and return its position there. Use its file and line, or else its time."""
     if position < 0 or not len(new):
         return -1
     wanted, kind, at_us = old.origin(position), type(old.event(position)), old.time_of(position)

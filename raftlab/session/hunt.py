@@ -39,7 +39,7 @@ class Hunt:
     that the search has ended. If the trace is still loading, the search waits.
 
     `place` makes a name such as "n2.log:100" from a file and a line number. With `place`, the search also looks at each
-    event's line in the log file. A line matches if it contains the text, or if the text is the name from `place`.
+    event's line in the log file. A line matches if it contains the text, or if the text is the line's name.
     """
 
     def __init__(
@@ -98,7 +98,7 @@ class Hunt:
                 return
 
     def lines_in(self, file: str) -> set[int]:
-        """Return the numbers of all matching lines of a log file, including the lines that made no event."""
+        """Return the numbers of all matching lines of a log file, including lines without an event."""
         if file not in self._lines:
             self._lines[file] = _lines_with(self.what.lower(), file, self._place) if self._place else set()
         return self._lines[file]

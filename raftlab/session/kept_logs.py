@@ -1,10 +1,10 @@
 """Keep a temporary copy of each log file that raftlab follows, so that log rotation can't take lines away.
 
-If a log file starts again, the new lines go to the end of its copy. So the line numbers continue.
-Rotation can give a file any name. So raftlab compares the lines of each other file with the copies.
-If a file repeats a copy, raftlab inserts only the missing lines, after the last repeated line.
-This could be better, because a WAL and a compressed file have no copy. And if raftlab has seen no line of a file
-before its rotation, it can't find the place for that file's lines.
+After a rotation, the lines of the new log file go to the end of the same copy. So the line numbers continue.
+Rotation can give a file any name. So raftlab compares each file that has no copy with the existing copies.
+If a copy already has the file's first lines, raftlab inserts only the remaining lines after them.
+This could be better, because a WAL and a compressed file have no copy. Also, a file can be rotated before raftlab has
+read any of it. Then raftlab doesn't know where its lines belong.
 """
 
 from __future__ import annotations
@@ -32,11 +32,11 @@ if TYPE_CHECKING:
 
 _PIECE: Final = 1 << 20
 _SEAL: Final = 4096
-"""If this many bytes before the read offset are unchanged, a file still has the lines that raftlab has copied."""
+"""raftlab remembers this many of the bytes that it read last. If the file has other bytes there, it was rotated."""
 
 
 class KeptLogs:
-    """Keeps the copies of the text files in `logs`, and of later log files. The copies are deleted with this object.
+    """Keeps copies of the text files in `logs`, and of new log files. The copies are deleted with this object.
 
     `kind` is the format of the log files. With None, raftlab detects the format.
     """
@@ -48,7 +48,7 @@ class KeptLogs:
         self._rotated: dict[Path, Path] = {}
         self._ends: dict[bytes, Path] = {}  # This maps the last known line of each rotated file to its copy.
         self._left_out: set[Path] = set()
-        self._judged: dict[Path, tuple[int, int, int]] = {}  # This has the inode, size and time of each other file.
+        self._judged: dict[Path, tuple[int, int, int]] = {}  # Files without a copy: inode, size and time.
         self._doubted: set[Path] = set()
         self._folder: Path | None = None
         self._numbers = count()
@@ -74,13 +74,13 @@ class KeptLogs:
             raise TraceError(words) from None
 
     def copies(self) -> dict[Path, Path | None]:
-        """Return the copy of each log file. A file gets None if it has no lines that are missing in the copies."""
+        """Map each log file to its copy. The value is None if the other copies already have all lines of the file."""
         with self._lock:
             growing = {log: copy.path for log, copy in self._growing.items()}
             return {**dict.fromkeys(self._left_out), **self._rotated, **growing}
 
     def doubt_others(self, good: Iterable[Path]) -> None:
-        """After an error, forget each file that is not in `good` as soon as the user removes it."""
+        """Mark the files that are not in `good`. If the user deletes a marked file, raftlab stops using its copy."""
         with self._lock:
             self._doubted = self._growing.keys() - set(good)
 
@@ -90,7 +90,7 @@ class KeptLogs:
 
     def _begin(self, log: Path) -> None:
         if unrotated(log) != log and unrotated(log) in self._first:
-            # The next rotation gives this name to other lines.
+            # Copy this file only once, because the next rotation gives its name to another file.
             with suppress(FileNotFoundError):
                 self._rotated[log] = Path(shutil.copy2(log, self._free_path()))
                 self._mark_end(self._rotated[log])
@@ -111,7 +111,7 @@ class KeptLogs:
         for path in self._doubted.difference(present):
             self._growing.pop(path, None)
         others = {path: _state(path) for path in present if path not in self._growing}
-        # Read these lines first. A node can add lines to a moved file, and its copy must not be behind.
+        # A node can add lines to a moved file. So read such files first: then the copies have at least the same lines.
         changed = {path: self._log_lines(path) for path, state in others.items() if state != self._judged.get(path)}
         for copy in self._growing.values():
             copy.read()  # A node can still write to a file that was moved away.
@@ -128,7 +128,7 @@ class KeptLogs:
         self._judged = others
 
     def _log_lines(self, path: Path) -> list[bytes]:
-        """Return the complete lines of a log file, packed or not. Return no lines for any other file."""
+        """Return the complete lines of a log file, which can be compressed. Return [] if it is not a log file."""
         with suppress(TraceError, OSError):
             if os.path.isfile(path) and not reason_to_skip(path):
                 head = Source(path).head.lstrip(b"\0")
@@ -137,12 +137,12 @@ class KeptLogs:
         return []
 
     def _merge(self, lines: list[bytes]) -> bool:
-        """If a file with these lines repeats a copy, add the missing lines to that copy and return True."""
+        """If these lines repeat or continue a copy, add the missing lines to that copy and return True."""
         known = self._copied_lines()
         repeated = list(takewhile(lambda it: hash(it) in known, lines))
         if len(repeated) == len(lines):
             return True
-        # If the repeated lines reach no end, they are only a greeting that all nodes print.
+        # All nodes can start with the same lines. So one repeated line must be the last known line of a rotated file.
         for number, line in reversed(list(enumerate(repeated, 1))):
             if copy := self._ends.get(line):
                 _insert(copy, line, lines[number:])  # Keep them all: a node can really write the same line twice.
@@ -196,7 +196,7 @@ def _is_text(path: Path) -> bool:
 class _Copy:
     """Appends the new lines of the file `log` to the file `path`.
 
-    `mark_end` gets `path` when the log file starts again. `copied_lines` returns the hashes of old lines.
+    After a rotation, this class calls `mark_end(path)`. `copied_lines` returns the hashes of old lines.
     """
 
     def __init__(
@@ -205,11 +205,11 @@ class _Copy:
         self.path, self._log, self._mark_end, self._copied_lines = path, log, mark_end, copied_lines
         self._file: IO[bytes] = log.open("rb", buffering=0)
         self._offset, self._seal = 0, b""
-        self._known: set[int] = set()  # After a new start, this has the hashes of the old lines until a new line comes.
+        self._known: set[int] = set()  # From a rotation until the first new line: the hashes of the old lines.
         path.touch()
 
     def open_new_file(self, copies: Iterable[_Copy]) -> None:
-        """If another file has the log's name now, continue with that file, unless one of `copies` is reading it."""
+        """If a new file has replaced the log file, read the new file. Do nothing if one of `copies` reads it."""
         try:
             there = self._log.stat()
             is_open = any(os.path.samestat(there, os.fstat(it._file.fileno())) for it in copies)

@@ -1,7 +1,7 @@
 """A `Lane` is one run of a cluster: its timeline, the current position, and perhaps a simulation that adds events.
 
 You can fork a recorded simulation: drop the events after any position, and simulate again from there. A simulation step
-is atomic. So a fork inside a step first finishes this step with the same events.
+is atomic. So if you fork in the middle of a step, the simulation first finishes that step.
 
 The simulation and the checker are imported only when they are needed, so that a recording opens quickly.
 """
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 @contextmanager
 def continuing(timeline: Timeline) -> Iterator[None]:
-    """Turn a failure of the simulator into a CommandError, but only if the trace comes from a file."""
+    """If the trace comes from a file, turn a failure of the simulator into a CommandError. The file may be damaged."""
     try:
         yield
     except MISFITS as error:
@@ -111,7 +111,7 @@ class Lane:
         return self.timeline.time_of(self.position)
 
     def state(self) -> Cluster:
-        """Return the cluster's state at `position`. The caller can change it."""
+        """Return a copy of the cluster's state at `position`."""
         return self.timeline.state(self.position)
 
     def event(self) -> Event | None:
@@ -151,7 +151,7 @@ class Lane:
         return True
 
     def do(self, command: AnyCommand, at_us: int) -> None:
-        """Run a command at this position. Its effects replace all later events.
+        """Run a command at the current position. The later events are dropped and simulated again.
 
         Raises:
             CommandError: the command isn't possible, or the timeline is imported. The run stays as it was.
@@ -180,7 +180,7 @@ class Lane:
 
         old = self.timeline
         start = old.step_start(self.position)
-        # If a search found this run, the search made all choices. The simulation would make different, random
+        # A search for bugs chooses each event of its run. The simulation would make different, random
         # choices in the rest of the current step. So fork after the step.
         if old.header.scenario == FOUND_RUN:
             start = next((it for it in range(start + 1, len(old)) if old.event(it).starts_step), len(old))

@@ -1,4 +1,4 @@
-"""Check a lesson: play the solution and the wrong paths of each step.
+"""Check a lesson: play each step's solution, and its wrong paths (typical mistakes).
 
 The check reports these problems:
 - A step is solved at its start, or by doing nothing.
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from raftlab.tutor.lesson import Action, Lesson
     from raftlab.tutor.text_file import Words
 
-_IDLE_US = 10_000_000  # The check does nothing for this long. After this time, the step must still be unsolved.
+_IDLE_US = 10_000_000  # If the learner only waits for this long, the step must stay unsolved.
 
 
 def check_lesson(lesson: Lesson, words: Words) -> list[str]:

@@ -79,7 +79,7 @@ class LessonControls:
 
     @property
     def demos(self) -> tuple[str, ...]:
-        """Return the names of the step's demonstrations on a real etcd. There are none until the step is solved."""
+        """Return the names of the step's demonstrations on a real etcd. Before the step is solved, return ()."""
         return self.play.step.real_etcd if self.play.passed and not self.show.telling else ()
 
     @property
@@ -116,8 +116,8 @@ class LessonControls:
     def reply(self) -> tuple[bool, str, str, str] | None:
         """Return the verdict to show, or None if there is none yet.
 
-        The tuple has: whether the try was right, a title, the explanation, and a sentence that names the lesson to
-        repeat.
+        The tuple begins with True for a right try, a title and the explanation. In an exam, the last item says
+        which lesson teaches the answer.
         """
         step, verdict = self.play.step, self.play.verdict
         if verdict is None or not verdict.words or self.show.telling:
@@ -137,7 +137,7 @@ class LessonControls:
             yield option.label, option.name == play.chosen if is_given else place == self.choice, right
 
     def board_keys(self) -> dict[str, Key]:
-        """Return the board's keys that work now. Leave out keys that a question or an animation is using."""
+        """Return the keyboard keys that act on the board now. A question or an animation can block some keys."""
         taken = (*"0123456789", "enter") if self.asks else ("enter", "space") if self.show.telling else ()
         return {key.key: key for key in self.play.board_keys if key.key not in taken}
 
@@ -185,7 +185,7 @@ class LessonControls:
             self.said = tr("This is the first step.")
 
     def go(self, index: int) -> None:
-        """Go to a step that is open to the learner."""
+        """Go to the step with this number, but not past `LessonPlay.last_open`."""
         self.play.go(index)
         self._begin_step()
 

@@ -141,7 +141,7 @@ class LessonPlay:
 
     @property
     def showing(self) -> bool:
-        """Return whether the clusters must still run to reach the verdict, while the learner only watches."""
+        """Return whether the learner only watches now, while the clusters run until there is a verdict."""
         return self._current.showing and self.verdict is None
 
     @property
@@ -239,7 +239,7 @@ class LessonPlay:
         return True
 
     def go(self, index: int) -> None:
-        """Go to the step with this number, but not past `last_open`. Skipped steps are solved without credit."""
+        """Go to the step with this number, but not past `last_open`. Skipped steps earn no points."""
         if self.reached < index <= self.last_open:
             self._solve_up_to(index)
         self._current.keep(self.session)
@@ -255,16 +255,16 @@ class LessonPlay:
 
     @property
     def last_open(self) -> int:
-        """Return the number of the furthest step that the learner can go to. In a finished lesson, all are open."""
+        """Return the highest step number that the learner can go to. In a finished lesson, this is the last step."""
         return self.steps - 1 if self.is_repeated else self.reached
 
     @property
     def start(self) -> tuple[list[int], int]:
-        """Return the position of each cluster, and the time in microseconds, at which the step began."""
+        """Return where the step began: the position of each cluster, and the time in microseconds."""
         return self._current.start
 
     def reset(self) -> None:
-        """Begin the step again. Tries and hints still count."""
+        """Begin the step again. Earlier wrong tries and hints still cost points."""
         self._current.restart(self.session)
 
     # -- what the learner does -------------------------------------------------------------------------------
@@ -418,7 +418,7 @@ class LessonPlay:
         self._silent = silent
 
     def _hurry(self) -> bool:
-        """Run the clusters to the verdict. Return False if the learner must act instead."""
+        """Run the clusters until there is a verdict. Return False if the learner must act instead."""
         played = self._current
         if not self.showing:
             return False

@@ -1,7 +1,7 @@
 """Animate what happens in a lesson. The animation has beats: important moments, each with a picture and a sentence.
 
 `LessonPlay` decides what is right. `LessonShow` runs the clusters and makes beats from their events. A learner's
-command happens at the time of the current beat. So during a task, the clusters never run ahead of the picture.
+command happens at the time of the current beat. So while the learner can act, the clusters wait for the animation.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ LEAST_AHEAD_US: Final = 1_500_000
 AFTER_US: Final = 1_500_000
 """The clusters run this long after the last beat, because some goals must stay true for a while."""
 _REQUESTS: Final = frozenset({"propose", "read", "members", "transfer"})
-"""These commands can't prevent a failure. If a step allows only these, the animation doesn't pause before a failure."""
+"""These commands can't save a failing try. If a step allows only these, the animation doesn't pause before it fails."""
 
 
 class _Turn(NamedTuple):
@@ -43,10 +43,10 @@ class _Turn(NamedTuple):
 
 
 class LessonShow:
-    """Controls the picture beside a lesson's text. It has one player for each cluster of the step, and the board.
+    """Controls the picture beside a lesson's text. It has a player for each cluster, and animates the board.
 
-    If a run lacks the beats that the step asks for, `missed` has an error message about it. `stands_still`
-    means that the animation stops before a failure, so that the learner can act.
+    If a run lacks the beats that the step asks for, `missed` has an error message about it. `stands_still` means that
+    the animation stops before the try fails, so that the learner can still act.
     """
 
     def __init__(self, play: LessonPlay) -> None:
@@ -67,7 +67,7 @@ class LessonShow:
 
     @property
     def telling(self) -> bool:
-        """Return whether the animation has not ended yet. The screen shows the verdict only after the animation."""
+        """Return whether the animation is still playing. The screen shows the verdict only after the animation."""
         return self._now is not None or self.board_tells
 
     @property
@@ -77,16 +77,16 @@ class LessonShow:
 
     @property
     def board_tells(self) -> bool:
-        """Return whether the board's animation has not ended yet. It plays before the animation of the clusters."""
+        """Return whether the board's animation is still playing. The clusters' animation comes after it."""
         return self.board is not None and self.board.telling
 
     @property
     def front(self) -> int:
-        """Return the number of the cluster whose beat is playing, or else of the cluster in focus."""
+        """Return the number of the cluster whose beat is playing. If no beat plays, use the cluster in focus."""
         return self.play.session.focus if self._now is None else self._now.cluster
 
     def tables(self, *, headings: bool = False) -> Rows:
-        """Return the rows of the step's tables for the cluster `front`. They change when a beat's movement ends."""
+        """Return the rows of the step's tables for the cluster `front`. The rows change with each beat's result."""
         tables = self.play.step.tables
         if not tables:
             return ()
@@ -139,7 +139,7 @@ class LessonShow:
         line = StoryLine(at_us=at_us, say=status(lane.state()))
         show = Show(timeline, lines=(line,), only_lines=True)
         if self.play.allowed and lane.state().leader() is not None and show.act(0).end.bars:
-            # The sentence is about the leader. So the bar must not count votes, but the nodes that the leader reaches.
+            # The caption is about the leader, not about votes. So the bar must count the nodes that the leader reaches.
             show = Show(timeline, only_lines=True, lines=(line,), beats=[replace(show.beats[0], kind="stays")])
         player = Player(lane, show)
         player.go(0)
@@ -290,7 +290,7 @@ class LessonShow:
         return None
 
     def _begin(self, shows: Sequence[Show | None], lost_us: int | None = None) -> None:
-        """Start to play the beats. If the try would fail at `lost_us`, stop earlier, so the learner has time to act."""
+        """Start to play the beats. Stop before the try fails at `lost_us`, so that the learner has time to act."""
         lanes = self.play.session.lanes
         self._queue, self._now = [], None
         for number, (lane, show) in enumerate(zip(lanes, shows, strict=True)):
@@ -310,8 +310,8 @@ class LessonShow:
     def _worth_telling(self, show: Show) -> Iterator[int]:
         """Yield the numbers of the beats to play.
 
-        During a task, skip the beats in which nothing happens. Before the lesson on elections, a task also skips
-        the lost elections that follow the first result of an action, because they only repeat this result.
+        During a task, skip the beats in which nothing happens. If elections come later in the course, a task
+        also skips some lost elections. It shows them only until the learner has seen a first result of the action.
         """
         is_brief = bool(self.play.allowed and number_if_later("elections", self.play.lesson.name))
         won = {(it.facts["node"], it.facts["term"]) for it in show.beats if it.kind == "elect.win"}
@@ -323,7 +323,7 @@ class LessonShow:
             has_result |= beat.is_about("elect.lost", "elect.split", "entry.wait", "entry.commit")
 
     def _name_later_lesson(self, show: Show) -> None:
-        """Explain the exception of Figure 8 to a learner who knows only that a majority commits an entry."""
+        """If a majority isn't enough to commit an old entry (Figure 8), name the later lesson that explains why."""
         for beat in show.beats:
             if beat.kind == "entry.old" and (number := number_if_later("commit", self.play.lesson.name)):
                 beat.reason = tr(
@@ -348,7 +348,7 @@ class LessonShow:
         player.begin()
 
     def _catch_up(self) -> None:
-        """Run the lesson's clusters up to the time of the current beat. The beats were made from copies of them."""
+        """Run the lesson's clusters up to the current beat. So far, only their copies have run that far."""
         at_us, now_us = self._shown_us(), self.play.session.now_us
         if at_us > now_us:
             self.play.let_pass(at_us - now_us)
@@ -407,6 +407,6 @@ class LessonShow:
 
 
 def _last_committed(player: Player) -> int:
-    """Return the highest index that the picture shows as committed at the end of its beat."""
+    """Return the highest committed index in the last picture of the player's current beat."""
     rows = player.show.act(player.beat).end.rows
     return max((cell.index for row in rows for cell in row.log if cell.state == "committed"), default=0)

@@ -1,4 +1,4 @@
-"""Ask the questions that lead to a command, such as "Which node should crash?". A display only shows the questions."""
+"""Ask the questions that lead to a command, such as "Which node should crash?". A `Display` shows them."""
 
 from __future__ import annotations
 
@@ -190,7 +190,7 @@ class Menus:
             self._display.give(command)
 
     def _ask_node(self, name: str) -> None:
-        """Ask for a node, and say why some nodes can't be chosen. A read or a watch can leave the node open."""
+        """Ask for a node, and say why some nodes can't be chosen. A read or a watch can also go to "the leader"."""
         cluster, place = self._cluster, 0
         if ACTIONS[name].word in ("read", "watch"):
             options = [*node_options(cluster, lambda node: True), Option("", "  " + tr("whichever node is the leader"))]
@@ -271,7 +271,7 @@ class Menus:
             self._display.ask(Choice(tr("Which parameter should change?"), options, then=self._ask_value))
 
     def _ask_value(self, word: str) -> None:
-        """Ask for the new value of a parameter. If the value is true or false, switch it without a question."""
+        """Ask for the new value of a parameter. If it is only on or off, switch it without asking."""
         change = partial(parameter_change, self._cluster.parameters, word)
         value = parameter_text(self._cluster.parameters, word)
         if value in ("true", "false"):

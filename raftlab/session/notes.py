@@ -1,15 +1,15 @@
 """Keep bookmarks and notes on the events of a trace in a small YAML file.
 
 The file is TRACE.notes.yaml, beside the trace's first file. If raftlab can't write there, it uses the user's data
-directory. If both files have a note, the newer file wins. A newer file in the user's directory also replaces a
-read-only file as a whole, so that deleted notes stay deleted.
+directory. If both files have a note for an event, the newer file wins. If the file beside the trace is read-only and
+older, raftlab uses only the user's file. So deleted notes stay deleted.
 
 No note gets lost. raftlab writes a file completely or not at all, and keeps the notes of other raftlab processes. It
 renames a damaged file, and never overwrites it.
 
 Positions count from 0. They can change, for example when the user opens more log files. So a note also stores the time
-and the kind of its event, and raftlab uses them to find the event again. Two notes in a file can have the same
-position and different events. In memory, each position has at most one note.
+and the kind of its event, and raftlab uses them to find the event again. In a file, notes for two different events can
+have the same position. In memory, each position has at most one note.
 """
 
 from __future__ import annotations
@@ -67,8 +67,8 @@ class Notes:
     Args:
         trace: the trace's first file. With None, the notes are lost when the user leaves the debugger.
 
-    `problem` says why a file of notes couldn't be read. raftlab never overwrites such a file. `where` is the file for
-    new notes.
+    `problem` says why a file of notes couldn't be read. raftlab never overwrites such a file. New notes go into the
+    file `where`.
     """
 
     def __init__(self, trace: Path | None) -> None:
@@ -77,7 +77,7 @@ class Notes:
         self._all: dict[int, Note] = {}
         self._new: dict[int, Note] = {}  # These notes are not in the file yet.
         self._gone: set[Note] = set()  # These notes are deleted, but still in the file.
-        self._seen: dict[int, Note] = {}  # These are the notes of `_all`, as the file had them.
+        self._seen: dict[int, Note] = {}  # This has the saved version of the notes in `_all`.
         self._had: dict[Path, list[Note]] = {}  # Each file had these notes when raftlab last read or wrote it.
         self._files: tuple[Path, ...] = ()
         if trace is None:
@@ -130,7 +130,7 @@ class Notes:
                 continue
             if place not in moves or fits(note, timeline, place) > fits(moves[place], timeline, place):
                 moves[place] = note
-        # A note for another event makes room for the event's own note.
+        # If the note at the new position belongs to another event, move that note to a free position.
         for place, note in list(moves.items()):
             other = self._all.get(place)
             if other and other not in moves.values() and fits(note, timeline, place) > fits(other, timeline, place):
@@ -147,7 +147,7 @@ class Notes:
     # -- writing ---------------------------------------------------------------------------------------------
 
     def put(self, position: int, at_us: int, text: str = "", what: str = "", stamp: str = "") -> str:
-        """Add a note, or replace the note of the same event. Return a message about the file for the user, or "".
+        """Add a note, or replace the note of the same event. Return a message for the user, or "".
 
         Raises:
             TraceError: no file can be written. The note stays in memory.
@@ -205,12 +205,12 @@ class Notes:
             self._all[at], self._seen[at] = replace(note, position=at), note
 
     def _forget(self, deleted: Container[Note]) -> None:
-        """Take the notes that another debugger has deleted out of memory. A note with unsaved changes stays."""
+        """If another debugger has deleted a note, forget it here, too. But keep a note that has unsaved changes."""
         for at in [at for at, note in self._seen.items() if note in deleted and at not in self._new]:
             del self._all[at], self._seen[at]
 
     def _notice_moves(self, found: list[Note]) -> None:
-        """Find the known notes that another debugger has saved with a new position."""
+        """Notice if another debugger has saved one of our notes with a new position."""
         known = {*self._seen.values(), *self._gone}
         moved = {replace(it, position=0): it for it in found if it.what and it not in known}
         now = {it: moved.pop(replace(it, position=0), it) for it in known.difference(found)}
@@ -238,7 +238,7 @@ class Notes:
         return told
 
     def _follow(self, file: Path) -> None:
-        """Take the notes that the owner of a read-only file has added or changed. The next save would hide them."""
+        """Load the new and changed notes from a read-only file. Otherwise our newer file would hide them."""
         with suppress(TraceError):
             found, had = _read(file), self._had.get(file, [])
             self._adopt([it for it in found if it not in had])
@@ -258,7 +258,7 @@ class Notes:
         return tr("raftlab can't write in {parent}. Your notes are in {where}", parent=beside.parent, where=self.where)
 
     def _write(self, file: Path) -> str:
-        """Merge the new and the deleted notes into one file. Return a message for the user, or ""."""
+        """Add the new notes to a file, and remove the deleted notes. Return a message for the user, or ""."""
         if os.path.lexists(file) and not os.path.isfile(file):
             # A stranger's trace can come with a symbolic link here. Writing through it could create a file anywhere.
             raise OSError(errno.EINVAL, tr("this is not a normal file"))
@@ -334,7 +334,7 @@ def fits(note: Note, timeline: Timeline, position: int) -> bool:
 
 
 def _free(position: int, taken: Container[int]) -> int:
-    """Return the first position from `position` on that isn't taken."""
+    """Return the first free position at or after `position`."""
     while position in taken:
         position += 1
     return position

@@ -46,7 +46,7 @@ class Opened(Struct):
     ids: tuple[str, ...] = ()
 
     def is_same_cluster(self, other: Opened) -> bool:
-        """Return whether both sets of log files mention the same node at about the same time.
+        """Return whether these log files and those of `other` name a common node, and cover about the same time.
 
         The time matters, because a new cluster at the same addresses gets the same IDs.
         """
@@ -95,7 +95,7 @@ def open_traces(
     Raises:
         TraceError: a file isn't there, can't be read, or can't be understood.
     """
-    paths = [path for path in paths if not is_notes(path)] or paths  # `logs/*` also matches the notes.
+    paths = [path for path in paths if not is_notes(path)] or paths  # `logs/*` also matches a file of notes.
     try:
         return _open(paths, kind, progress, whole, skip, copies)
     except OSError as error:
@@ -207,7 +207,7 @@ def refuse_scenario(name: str) -> None:
 def has_events(name: str) -> bool:
     """Return whether `name` is a trace, a log file or a folder with log files.
 
-    Only such a file comes before a built-in scenario or lesson with the same name.
+    If a built-in scenario or lesson has the same name, raftlab prefers the file only in this case.
     """
     if not os.path.isfile(name) and not os.path.isdir(name):
         return False
@@ -241,7 +241,7 @@ def shipped_scenarios() -> list[Scenario]:
 
 
 def open_scenario(name: str) -> Scenario:
-    """Load a scenario by its name, or from a file. A built-in name never means a file: for that, write ./NAME.
+    """Load a scenario by its name, or from a file. For a file with a built-in scenario's name, write ./NAME.
 
     Raises:
         ScenarioError: there is no such scenario, or its file has mistakes.

@@ -28,7 +28,7 @@ class PlayedStep:
     - `boards` has the states that the step's board has had in this try.
     - `passed` means that the learner can go on from here.
     - `begun` means that the step's setup has run.
-    - `showing` means that the clusters run to the verdict, while the learner only watches.
+    - `showing` means that the learner only watches, while the clusters run until there is a verdict.
     - `kept` means that the result is saved in the learner's progress.
     """
 
@@ -81,7 +81,7 @@ class PlayedStep:
 
     @property
     def start(self) -> tuple[list[int], int]:
-        """Return the position of each cluster, and the time in microseconds, at which each try begins."""
+        """Return where each try begins: the position of each cluster, and the time in microseconds."""
         return [position for _, position, _ in self._start], self._start_us
 
     def restart(self, session: Session) -> None:

@@ -45,7 +45,7 @@ def _others_work(show: Show) -> bool:
 
 
 def _why_repeated(cluster: Cluster) -> str:
-    """Return a sentence if the end of a log, which the picture shows, has the same request twice. Otherwise ""."""
+    """If the last 5 entries of a log have the same request twice, return a sentence that says why. Else return ""."""
     for node in cluster.nodes.values():
         for one, other in combinations(node.log.tail(5), 2):
             if one.client and (one.client, one.sequence) == (other.client, other.sequence):
@@ -56,12 +56,12 @@ def _why_repeated(cluster: Cluster) -> str:
 class Player:
     """Plays the beats of one cluster.
 
-    `beat` is the number of the current beat, and `at_ms` is the time within this beat. With `playing`, the beats follow
-    each other automatically. Otherwise the player stops at the result of each beat.
+    `beat` is the number of the current beat, and `at_ms` is the time within this beat. If `playing` is true, the beats
+    play automatically. Otherwise the player stops at the result of each beat.
 
-    With `is_live`, a question from the lecture can also appear after the user's own action, but only once. The question
-    appears when the number of crashed nodes is the same as in its picture. All other nodes must be running and
-    connected. If the user crashes one more node before the question has appeared, it comes before this crash.
+    With `is_live`, the user's own actions can bring up each question of the lecture once. A question needs as many
+    crashed nodes as its original picture has. All other nodes must be running and connected. If the user crashes one
+    node too many, the question appears just before that crash.
     """
 
     def __init__(self, lane: Lane, show: Show, *, is_live: bool = False) -> None:
@@ -140,7 +140,7 @@ class Player:
     @property
     def can_act(self) -> bool:
         """Return whether the user can give a command at this beat. A run from log files can't change."""
-        if "members" in self.show.hidden:  # A picture that hides membership may hide an action's result.
+        if "members" in self.show.hidden:  # If membership changes are hidden, an action's result may be, too.
             return False
         return self.show.moment(self.beat) is not None and self.lane.can_fork
 
@@ -240,7 +240,7 @@ class Player:
         self.at_ms = float(self._result_ms())
 
     def finish_step(self) -> bool:
-        """Show the result of the current beat, in a state that a command can meet. Return whether the beat changed.
+        """Show the result of the current beat, so that the user can give a command. Return whether the beat changed.
 
         A command can't interrupt a node's step. So if later beats show the rest of the step, go to the last of them.
         """
@@ -268,7 +268,7 @@ class Player:
             self._begin(0, by_key=True)
 
     def begin(self) -> None:
-        """Play the current beat from its beginning, with the same timing as in `playing` mode."""
+        """Play the current beat from its beginning, at the speed of automatic playing."""
         self._begin(self.beat, by_key=False)
 
     def _begin(self, beat: int, *, by_key: bool) -> None:
@@ -283,7 +283,7 @@ class Player:
         """
         timeline, position = self._moment()
         lane = type(self.lane)(timeline, title=self.lane.title)
-        lane.position, lane.scripted = position, False  # Stop the script: it could hide the command's effect.
+        lane.position, lane.scripted = position, False  # The scenario's script could hide the command's effect.
         at_us = timeline.time_of(position)
         if command is None:
             lane.fork()
@@ -303,7 +303,7 @@ class Player:
             if down == _down(self.show, self.show.beats[-1]):
                 self.show.ask_at_end(beat)
             elif isinstance(command, Crash) and down + 1 == _down(self.show, self.show.beats[0]):
-                self.show.ask_first(beat, position)  # This crash would give the answer away.
+                self.show.ask_first(beat, position)  # This crash would reveal the answer.
         self._begin(0, by_key=True)
 
     def undo(self) -> bool:

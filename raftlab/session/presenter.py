@@ -1,7 +1,7 @@
 """Handle the teacher's keyboard and remote control. The window and the browser only draw the presenter's `view`.
 
-PageDown plays the next beat and stops at its result. PageUp goes back. A digit chooses a node, and the next key
-crashes, pauses or cuts off this node. The simulation goes on from there. Escape never ends a lecture: it only cancels a
+PageDown plays the next beat and stops at its result. PageUp goes back. A digit chooses a node. The next key can crash
+this node, pause it, or cut it off. The simulation goes on from there. Escape never ends a lecture: it only cancels a
 choice, or opens or closes the list of scenes.
 """
 
@@ -46,7 +46,7 @@ KEYS: Final[tuple[Key, ...]] = (
 class Part(Struct):
     """A part is one scene of a lecture. Students should remember its `rule`. Only the teacher sees its `notes`.
 
-    With `is_live`, the lecture doesn't return to the scene's own beats after the teacher has changed the cluster.
+    After the teacher's own actions, the lecture returns to the scene's prepared beats, unless `is_live` is true.
     `without` is the same scene with a rule switched off.
     """
 
@@ -108,7 +108,7 @@ class Presenter:
 
     @property
     def _with_rule(self) -> Part | None:
-        """Return the original scene if the teacher has switched its rule off, or None."""
+        """If the teacher has switched this scene's rule off, return the scene with the rule on. Else return None."""
         return next((part for part in self.parts if part.without is self.part), None)
 
     @property
@@ -282,7 +282,7 @@ class Presenter:
         )
 
     def _node_for(self, key: str) -> str | None:
-        """Return the node that a digit chooses, or None. "3" chooses n3, or the third row if nodes have no numbers."""
+        """Return the node that a digit chooses, or None. "3" chooses n3, or the third node if names have no numbers."""
         names = self._names()
         numbered = {name.lstrip(ascii_letters): name for name in names}
         if len(numbered) < len(names) or not set(numbered) <= set("123456789"):
@@ -331,7 +331,7 @@ class Presenter:
             self._repair()
 
     def _act(self, key: str) -> None:
-        """Handle the keys that work without a chosen node: write, repair the network, undo, and cut the network."""
+        """Handle the keys that need no chosen node: w (write), x (repair), u (undo) and / (cut the network)."""
         if key == "u":
             self.player.undo()
         elif not self.player.can_act:

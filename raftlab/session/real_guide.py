@@ -1,6 +1,6 @@
 """List what has happened in a real cluster, and suggest what to try next.
 
-The picture replays each change slowly, and its captions disappear. This list shows each change at once, and keeps it.
+The animation is slow, and its captions disappear. This list shows each change at once, and the change stays visible.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ class RealGuide:
         """Each item has a time in microseconds since the start, and a sentence."""
         self._timeline, self._seen = timeline, 0
         self._commands: dict[int, str] = {}  # The key is the number of a request.
-        self._hopeless: Counter[str | None] = Counter()  # This counts the elections that each node can't win.
+        self._hopeless: Counter[str | None] = Counter()  # For each node: its elections without a majority in reach.
         self._has_cut = self._has_written = self._has_crashed = False
 
     def catch_up(self) -> None:
@@ -102,7 +102,7 @@ class RealGuide:
         return describe(event)
 
     def next_try(self) -> str:
-        """Return the next step of a first experiment: cut, write, repair, crash, restart. Return "" if none fits."""
+        """Suggest a beginner's next action, or return "". The order is: cut, write, repair, crash, restart."""
         cluster = self._timeline.state(len(self._timeline) - 1)
         leader, names = cluster.leader(), members(cluster)
         if any(cluster.nodes[name].status is CRASHED for name in names):

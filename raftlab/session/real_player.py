@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 LOOK_MS: Final = 200
 SETTLE_MS: Final = 400
-"""The picture waits this long for the effects of new events, because a beat depends on later events."""
+"""After new events, the player waits this long before it makes beats. A beat also depends on the next events."""
 LONGEST: Final = 10_000
 """If the picture is more than this many events behind, it leaves out the oldest events."""
 _NEWS: Final = (
@@ -33,7 +33,7 @@ _OWN_ENTRY: Final = re.compile(r"`(n\d+ addr|v\d+\.\d+)`")  # not for people
 
 
 def _show(timeline: Timeline, start: int) -> Show:
-    """Return the beats from position `start` on. Leave out the beats about entries such as `n1 addr`."""
+    """Return the beats from position `start` on. Leave out beats about etcd's own entries, such as `n1 addr`."""
     show = Show(timeline, start=start)
     beats = [it for it in show.beats if not _OWN_ENTRY.fullmatch(str(it.facts.get("what")))]
     return show if len(beats) == len(show.beats) else Show(timeline, start=start, beats=beats)
@@ -95,7 +95,7 @@ class RealPlayer(Player):
             self._look_ms = 0
         self._news_ms = self._news_ms + elapsed_ms if self._has_news() else 0
         if self._news_ms >= SETTLE_MS and (self._action or self.shows_now):
-            # Without PreVote, a node that is cut off starts elections for ever. If nothing else happens, skip them.
+            # Without PreVote, a node that is cut off starts elections for ever. Don't animate only such elections.
             is_story = self._has_news(but="BecameCandidate")
             self.skip_to_now()
             if is_story:
@@ -132,7 +132,7 @@ class RealPlayer(Player):
         self.show = _show(timeline, self._start)
 
     def _add_news(self) -> None:
-        """Rebuild the beats to include the new events. But keep the old beats if the current one would disappear."""
+        """Rebuild the beats to include the new events. If the current beat would disappear, keep the old beats."""
         if self._action or self.shows_now or not self._has_news():
             return
         before, beat = (self.show, self._start, self._stop), self.show.beats[self.beat]

@@ -58,10 +58,10 @@ class Track:
         self.looked_at = 0
         self.blocks: dict[int, array[int]] = {}
         self.times: dict[int, array[int]] = {}
-        self.seen: dict[int, int] = {}  # This counts the checked events of each block.
+        self.seen: dict[int, int] = {}  # This is the number of checked events in each block.
 
     def knows(self, number: int, length: int) -> bool:
-        """Return whether the track has checked all `length` events of a block."""
+        """Return whether all `length` events of a block are checked for this track."""
         return self.seen.get(number) == length
 
     def put(self, number: int, length: int, found: list[tuple[int, int]]) -> None:
@@ -100,7 +100,7 @@ class Tracks:
         self.version_of_tracks = 0
         # `catch_up` last ran with these values: the centre block, the number of events, and `version_of_tracks`.
         self._around = (0, 0, 0)
-        self._distance = 0  # All blocks that are nearer to the centre than this distance are checked.
+        self._distance = 0  # `catch_up` has checked the blocks within this distance of the centre block.
 
     def add(self, looker: Looker) -> Track:
         """Return a new `Track` that collects the events that `looker` matches."""
@@ -172,7 +172,7 @@ class Tracks:
         return track.in_block(min(later) if way > 0 else max(later), position, way)
 
     def surely(self, track: Track, position: int, way: int) -> int | None:
-        """Return the same as `nearest`, but None if an unchecked block could have a nearer hit."""
+        """Return the result of `nearest`. But if an unchecked block could have a nearer hit, return None."""
         found = self.nearest(track, position, way)
         if found is None:
             return None

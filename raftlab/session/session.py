@@ -57,7 +57,7 @@ class Session:
         return self.lane.position
 
     def state(self) -> Cluster:
-        """Return the state of the cluster in focus. The caller can change it."""
+        """Return a copy of the state of the cluster in focus."""
         return self.lane.state()
 
     def event(self) -> Event | None:

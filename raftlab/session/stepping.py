@@ -1,8 +1,8 @@
-"""Step over the direct effects of an event, or into its cause.
+"""Skip the direct effects of an event ("step over"), or go to its cause ("step into").
 
 A simulated step is atomic: a message arrives or a timer fires, and all effects happen at that instant. An imported
-trace doesn't mark its steps. In such a trace, a step is one event plus the effects and state reports that have the same
-node and time.
+trace doesn't mark its steps. There, a step is an event with its effects and reports of the state, all on one node and
+at one time.
 
 Positions count from 0; -1 is before the first event.
 """
@@ -38,7 +38,7 @@ def over(timeline: Timeline, position: int) -> int | None:
 
 
 def back_over(timeline: Timeline, position: int) -> int:
-    """Return the start of this step, or of the previous step if `position` is a start. Return -1 if there is none."""
+    """Return the last position before `position` at which a step begins, or -1 if there is none."""
     if position <= 0:
         return -1
     begin = step_begin(timeline, position)
@@ -81,7 +81,7 @@ class Trail:
         self._places.append((start, end))
 
     def move(self, place: Callable[[int], int]) -> None:
-        """Replace each remembered position with its new `place`."""
+        """Replace each remembered position with `place(position)`."""
         self._places = [(place(start), place(end)) for start, end in self._places]
 
     def back(self, position: int) -> int | None:
@@ -97,7 +97,7 @@ def _is_ours(timeline: Timeline) -> bool:
 
 
 def _together(timeline: Timeline, position: int) -> set[int]:
-    """Return the positions of an event and its causes on the same node at the same time."""
+    """Return the positions of an event and of those causes that have the event's node and time."""
     found = {position}
     at = position
     while (cause := into(timeline, at)) is not None and _same_place(timeline, cause, at):

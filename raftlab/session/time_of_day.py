@@ -84,13 +84,13 @@ def _of_day(found: re.Match[str]) -> int:
 
 
 def _on_its_day(text: str, of_day_us: int, timeline: Timeline) -> int:
-    """Add a date to a time of day, and return the microseconds since 1970. Prefer a moment inside the trace."""
+    """Add a date to a time of day, and return the microseconds since 1970. Prefer a time that the trace covers."""
     first, last = (timeline.time_of(0), timeline.time_of(len(timeline) - 1)) if len(timeline) else (0, 0)
     days = range(first // _DAY_US, last // _DAY_US + 1)
     moments = [day * _DAY_US + of_day_us for day in days]
     if len(moments) == 1:
         return moments[0]
-    # Screens show only whole milliseconds. Round `first` down, so that the first event's shown time is accepted.
+    # Screens show only whole milliseconds. Round `first` down, so that a user can type the time on the screen.
     within = [moment for moment in moments if first - first % 1000 <= moment <= last]
     if len(within) > 1:
         whole = tr_as("list", " or ").join(

@@ -1,4 +1,4 @@
-"""Watches show the value of an expression, and its last change.
+"""A watch shows the value of an expression, and where this value last changed.
 
 A value can go up and down, so a binary search can't find its last change. The search checks every event
 instead (see `search`).

@@ -1,6 +1,6 @@
 """Repeat a simulation with one command added or removed, and compare the two runs.
 
-A random value depends on what it is for, such as one node's timeout. It doesn't depend on earlier random values. So the
+Each random value depends on its purpose, such as one node's timeout, and not on earlier random values. So the
 two runs differ only in the effects of the change.
 """
 
@@ -80,7 +80,7 @@ def instead(lane: Lane, position: int, command: AnyCommand) -> Lane:
 
 
 def first_difference(one: Timeline, other: Timeline) -> int | None:
-    """Return the first position at which two runs differ, or None if they are equal until one of them ends."""
+    """Return the first position at which two runs differ. Return None if they are equal up to the shorter run's end."""
     shared = min(len(one), len(other))
     return next((place for place in range(shared) if one.event(place) != other.event(place)), None)
 

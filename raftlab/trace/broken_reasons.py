@@ -26,7 +26,7 @@ _STORING: Final = (e.EntryAppended, e.EntriesAppended, e.CommitAdvanced, e.Entry
 
 
 def broken(past: Past, event: e.InvariantBroken) -> list[Reason]:
-    """Find the events that explain a broken invariant, for each node that the checker's sentence names."""
+    """Find the events that explain a broken invariant. Use the checker's proof, or else the nodes in its sentence."""
     if event.proofs:
         return [Reason(at, tr("this is part of the proof"), True) for at, _ in event.proofs if at != event.cause]
     named = [name for name in past.timeline.header.nodes if re.search(rf"(?<!\w){re.escape(name)}(?!\w)", event.text)]
@@ -43,7 +43,7 @@ def broken(past: Past, event: e.InvariantBroken) -> list[Reason]:
 
 
 def _of_terms(past: Past, name: str, kinds: tuple[type[e.Event], ...], terms: list[int]) -> list[Reason]:
-    """Find the last four events of these kinds that the node `name` had in these terms."""
+    """Find the last four events of the node `name` that have one of these `kinds` and one of these `terms`."""
     meant = (position for position, it in past.back(*kinds, node=name) if getattr(it, "term", None) in terms)
     return [
         Reason(position, tr("this is part of the problem"), True) for position, _ in zip(meant, range(4), strict=False)

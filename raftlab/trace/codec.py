@@ -35,15 +35,15 @@ EVERYTHING = (
     "roles", "terms", "votes", "leaders", "entries", "commits", "messages", "timers", "config", "progress", "clients",
     "disk",
 )  # fmt: skip
-"""A simulated trace records all these subjects. The header's field `knows` can list fewer for an imported trace."""
+"""A simulated trace covers all these topics. The header's field `knows` can list fewer for an imported trace."""
 
 
 class TraceHeader(Struct, frozen=True, omit_defaults=True):
     """The header is the first line of a trace, and describes the whole run.
 
     `unit` is "us" (microseconds since the start), "clock" (microseconds since the Unix epoch) or "step" (`at_us` counts
-    events). `modified` lists the rules that the run breaks on purpose. `clocks` says by how many microseconds each real
-    node's clock was ahead, before raftlab corrected the times.
+    events). `modified` lists the rules that the run breaks on purpose. `clocks` says how many microseconds each real
+    node's clock was ahead. raftlab has corrected the times by this much.
 
     `events` is the number of events in the trace, so that a reader can notice a missing end. It is None for a gzip file
     and for a pipe. If this trace was made from an incomplete file, `cut_short` says what is missing. If a search for
@@ -64,11 +64,11 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     cut_short: str = ""
     found: str = ""
     group: str = ""
-    """If the log files name their Raft groups, such as the regions of TiKV, the trace shows this group."""
+    """Log files can cover several Raft groups, such as the regions of TiKV. This is the group that the trace shows."""
 
 
 class _WithOrigin(Struct, frozen=True):
-    """This class reads only "origin" from an event's line. In a ReadStarted, "origin" is the name of a follower."""
+    """This class reads only "origin" from an event's line. A ReadStarted uses this key for a follower's name."""
 
     origin: Origin | str | None = None
 

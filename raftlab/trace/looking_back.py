@@ -1,6 +1,6 @@
 """Find the latest events of some kinds before a position in a trace.
 
-A search gives up after 3,000 events of these kinds, because an older event is rarely a useful explanation.
+A search checks at most 3,000 events of these kinds, because an older event rarely explains anything.
 """
 
 from __future__ import annotations

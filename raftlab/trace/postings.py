@@ -151,8 +151,8 @@ class Postings:
     def leap(self, required: Iterable[Alternatives], start: int, stop: int, way: int) -> int | None:
         """Return the next position in `range(start, stop)` that could match, or None if nothing can match.
 
-        `way` is 1 for a forward search and -1 for a backward search. The search can skip all events up to this
-        position, because they lack a key from at least one group.
+        `way` is 1 for a forward search and -1 for a backward search. The search can jump to the returned position,
+        because the events on the way can't match.
         """
         at = start if way > 0 else stop - 1
         for alternatives in required:
@@ -164,7 +164,7 @@ class Postings:
 
 
 def _telling_part(kind: type[Event]) -> str:
-    """Return the name of the field that has the term in this kind of event: "" for no term, "all" for several terms."""
+    """Name the field that has the term in this kind of event. Return "" for no term, and "all" for several terms."""
     fields = [name for name in ("term", "message", "entry", "entries") if hasattr(kind, name)]
     if fields == ["entries"] or len(fields) > 1:
         return "all"

@@ -14,9 +14,9 @@ or None) and event_terms (the terms in the event, its message or its entries). T
 event.term and so on.
 
 These names describe the cluster: nodes, up (the running nodes), leader (of the highest term, or None), leaders, term
-and commit (the highest of all nodes), quorum (the size of a majority), seconds, cut (whether any link is cut) and
-logs_equal. Each node is available by its name. A node and its name are interchangeable: `leader == n1`,
-`leader == "n1"` and `leader.term` all work.
+and commit (each the highest value on any node), quorum (the size of a majority), seconds, cut (whether any link is cut)
+and logs_equal. Each node is available by its name. A node and its name are interchangeable: `leader == n1`, `leader ==
+"n1"` and `leader.term` all work.
 
 A node has name, status, role, up, leads, term, vote, leader, commit, applied and reads (the number of open reads).
 - Its log gives last_index, last_term, snapshot_index, disk_index (the last index on disk), log_has(text),
@@ -80,7 +80,7 @@ FAILURES = (ArithmeticError, ValueError, LookupError, RecursionError, MemoryErro
 _NODES_IN_EVENTS = frozenset(
     {"node", *(f"event.{it}" for it in ("node", "to", "sender", "candidate", "voter", "leader", "peer", "target"))}
 )
-"""These parts of an event name a node. To read a field of this node, a query needs the state."""
+"""These fields of an event contain a node's name. A query such as `node.term` also needs the cluster's state."""
 
 
 class Query:
@@ -146,7 +146,7 @@ class Query:
         return sorted(self.asks_for.difference(nodes, EVENT_NAMES, CLUSTER_NAMES))
 
     def unknown_quoted_nodes(self, nodes: Collection[str]) -> list[str]:
-        """Return the names in quotes that should be one of these nodes but aren't, as in `leader == "n9"`."""
+        """Return the quoted node names in the query that are not in `nodes`, such as "n9" in `leader == "n9"`."""
         return [it for it in quoted_nodes(self._tree) if it not in nodes]
 
     def unknown_fields(self) -> list[str]:
@@ -172,7 +172,7 @@ class Query:
         return self.asker()(event, cluster)
 
     def has_answer(self, cluster: Cluster) -> bool:
-        """Return False if the query is false only because it can't be calculated, like `leader.up` with no leader."""
+        """Return whether the query can be calculated in this state. For example, `leader.up` needs a leader."""
         scope = Scope(self._describe)
         scope.cluster = cluster
         try:
@@ -217,7 +217,7 @@ class Query:
 
 
 def _with_nodes_for_names(text: str) -> ast.Expression:
-    """Parse a query, and make it look up the node wherever it may read a field of a name, as in `leader.term`.
+    """Parse a query. `leader` is only a name, so add a look-up of the node to expressions such as `leader.term`.
 
     `n1.term`, `event.term` and loops over `nodes` need no look-up, so they stay fast.
     """
@@ -245,7 +245,7 @@ def _check(tree: ast.AST, text: str) -> None:
                     name=type(found).__name__,
                 )
             )
-        # A loop variable with the name of a function would let a query call anything.
+        # If a loop variable had the name of an allowed function, a query could call anything through it.
         # Through a generator's `gi_frame`, the query could then reach all of Python.
         if isinstance(found, ast.GeneratorExp | ast.ListComp) and not _have_new_names(found.generators):
             raise QueryError(
@@ -286,7 +286,7 @@ def _check(tree: ast.AST, text: str) -> None:
 
 
 def _have_new_names(loops: list[ast.comprehension]) -> bool:
-    """Return whether each loop variable is a plain name that no function or earlier loop uses."""
+    """Return whether each loop variable has a new, plain name. The names of functions and earlier loops are not new."""
     used = set(FUNCTIONS)
     for number, loop in enumerate(loops):
         if number:  # Skip the first loop: Python calculates its list before any loop variable exists.

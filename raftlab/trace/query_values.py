@@ -29,7 +29,7 @@ _NODE_LISTS: Final = frozenset({"nodes", "leaders", "config", "outgoing", "learn
 _NAMES: Final = frozenset(
     {"term", "commit", "quorum", "leader", "leaders", "nodes", "node", "seconds", "cut", "logs_equal"}
 )
-"""A query can read these fields without a node before them."""
+"""A query can use these names alone, without a prefix such as `n1.`."""
 
 
 def check_values(tree: ast.AST) -> None:
@@ -61,7 +61,7 @@ def quoted_nodes(tree: ast.AST) -> list[str]:
 
 
 def _comparisons(tree: ast.AST) -> Iterator[tuple[str, str, object, bool]]:
-    """For each comparison with a constant, yield the field, its source text, the constant, and True for == and `in`."""
+    """Yield (field, its source text, constant, is `==` or `in`) for each comparison of a field with a constant."""
     loop_variables = {ast.unparse(it.target) for it in ast.walk(tree) if isinstance(it, ast.comprehension)}
     for found in [it for it in ast.walk(tree) if isinstance(it, ast.Compare)]:
         for sign, (left, right) in zip(found.ops, pairwise([found.left, *found.comparators]), strict=True):
@@ -78,7 +78,7 @@ def _comparisons(tree: ast.AST) -> Iterator[tuple[str, str, object, bool]]:
 
 
 def _constant(part: ast.expr) -> object:
-    """Return the text or the number that an expression is, or None. Python parses -1 as a sign and a constant."""
+    """Return the value of a text or number constant, or else None. Python parses -1 as a sign and a constant."""
     if isinstance(part, ast.UnaryOp) and isinstance(part.op, ast.USub):
         value = _constant(part.operand)
         return -value if isinstance(value, int | float) else None
@@ -86,7 +86,7 @@ def _constant(part: ast.expr) -> object:
 
 
 def _field(part: ast.expr) -> str:
-    """Return the field or method that an expression reads, or "". Events have fields of their own, and give ""."""
+    """Return the field or method that an expression reads. Return "" if it reads none, or a field of `event`."""
     part = part.func if isinstance(part, ast.Call) else part
     if isinstance(part, ast.Name):
         return part.id if part.id in _NAMES else ""

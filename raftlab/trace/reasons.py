@@ -1,4 +1,4 @@
-"""Find the direct reasons for an event: its cause, and what its node knew.
+"""Find the direct reasons for an event: its cause, and the earlier events that shaped its node's state.
 
 Some events depend not only on their cause, but also on the node's state. `_MORE` has a function for each such kind of
 event. These functions give only reasons that the trace shows.
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 _ROUND_AND_ROUND = ("heartbeat", "quorum", "batch", "lease")
 """A leader sets each of these timers again whenever the timer runs out."""
 _STEPS = 8
-"""At most this many events lie between a timeout and the restart of the same timer."""
+"""`_tried_again` follows at most this many causes, from the start of a timer back to the previous timeout."""
 
 
 def reasons(timeline: Timeline, position: int) -> list[Reason]:
@@ -60,7 +60,7 @@ def _cause(timeline: Timeline, event: e.Event) -> int | None:
 
 
 def _tried_again(timeline: Timeline, event: e.Event) -> bool:
-    """Return whether the node set this election timer at its previous timeout, when it started an election."""
+    """Return whether this is an election timeout whose timer was started by the previous timeout."""
     if not isinstance(event, e.TimerFired) or event.timer != "election" or event.cause is None:
         return False
     at_us, cause = timeline.event(event.cause).at_us, event.cause
@@ -79,7 +79,7 @@ def _timer(past: Past, event: e.TimerFired) -> list[Reason]:
 
 
 def _election(past: Past, event: Any) -> list[Reason]:
-    """Find what stopped the leader's heartbeats, if the trace has no timer event before the election."""
+    """If the trace names no cause for an election, find out what stopped the leader's heartbeats."""
     return heard_nobody(past, event.node) if event.cause is None else []
 
 
@@ -121,7 +121,7 @@ def _sent(past: Past, event: e.MessageSent) -> list[Reason]:
 
 
 def _received(past: Past, event: e.MessageReceived) -> list[Reason]:
-    """If the trace shows that a leader's message arrived but not that it was sent, find this leader's election."""
+    """If a leader's message arrives and the trace has no event that sent it, find this leader's election."""
     if event.cause is not None or not from_leader(event):
         return []
     elected = past.last(e.BecameLeader, node=event.sender)
@@ -145,7 +145,7 @@ def _leader(past: Past, event: e.BecameLeader) -> list[Reason]:
 
 
 def _counted(past: Past, event: e.VoteCounted) -> list[Reason]:
-    """Find the event in which the voter answered, if the trace doesn't show the message with the answer."""
+    """If the trace lacks the message with a voter's answer, find the event in which the voter decided."""
     if event.cause is not None:
         return []
     granted = past.last(

@@ -144,7 +144,7 @@ def _voters(cluster: Cluster) -> Collection[str]:
 
 
 def _same_log(one: Log, other: Log) -> bool:
-    """Return whether two logs have the same end, and agree on the entries that neither log has compacted."""
+    """Return whether two logs end at the same entry and have equal entries. Don't compare compacted entries."""
     start = max(one.snapshot_index, other.snapshot_index) + 1
     same_end = (one.last_index, one.last_term) == (other.last_index, other.last_term)
     if one.snapshot_index == other.snapshot_index or not same_end or one.last_index is UNKNOWN:
@@ -186,12 +186,12 @@ class NodeView:
 
     @property
     def hears(self) -> list[str]:
-        """Return the other nodes whose link to this node isn't cut."""
+        """Return the other nodes that have an uncut link to this node."""
         return [it for it in self._cluster.nodes if it != self.name and not self._cluster.is_cut(it, self.name)]
 
     @property
     def reaches(self) -> list[str]:
-        """Return each other node for which the link from this node isn't cut."""
+        """Return the other nodes to which this node has an uncut link."""
         return [it for it in self._cluster.nodes if it != self.name and not self._cluster.is_cut(self.name, it)]
 
     def __getattr__(self, name: str) -> Any:
@@ -260,7 +260,7 @@ class NodeView:
     def progress(self, peer: str) -> str | None:
         """Return how this leader sends to `peer`: "probe", "replicate" or "snapshot".
 
-        Return None for an unknown peer.
+        Return None if that is unknown.
         """
         progress = self._node.progress.get(peer)
         return None if progress is None else progress.state

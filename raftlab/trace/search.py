@@ -118,7 +118,7 @@ def sweep(timeline: Timeline, matcher: Matcher, start: int, stop: int, way: int)
     """Search `range(start, stop)` one block at a time. `way` is 1 for forward and -1 for backward.
 
     Yields:
-        Each pair has the position that the search has reached, and the block's matches in the order of the search.
+        Each pair has the position that the search has reached, and the matches in the last searched block.
         A forward search has checked everything before this position. A backward search has checked the position
         itself and everything after it.
     """

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from raftlab.core.events import Event
 
 _MOST_BYTES: Final = 64 << 20
-"""The cache keeps about this many bytes. If a block does not fit, each search makes its sentences again."""
+"""The cache keeps about this many bytes. When it is full, each search must describe the remaining events again."""
 
 
 class Sentences:

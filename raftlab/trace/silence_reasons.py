@@ -1,7 +1,7 @@
 """Find out why a node didn't hear its leader, or why a leader didn't hear a majority.
 
-A node starts an election because no message came, but the trace has no event for such a silence. So this module finds
-the last message that arrived. Then it looks for a later crash, pause, cut link or lost message.
+A node starts an election when no message comes from a leader. But a trace has no event for such a silence. So this
+module finds the last message that arrived. Then it looks for a later crash, pause, cut link or lost message.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ def from_leader(event: e.MessageReceived) -> bool:
 
 
 def _leader_of(past: Past, name: str | None) -> tuple[int | None, str | None]:
-    """Return the position at which a node learned of its last leader, and that leader. Both can be None."""
+    """Return (position, leader) for the last event that gave this node a leader, or (None, None)."""
     for position, event in past.back(e.LeaderLearned, e.BecameFollower, e.BecameLeader, node=name):
         leader = name if isinstance(event, e.BecameLeader) else event.leader
         if leader is not None:
@@ -69,7 +69,7 @@ def _kept_away(past: Past, leader: str, name: str | None, learned: int, heard: i
 def _down(past: Past, name: str, since: int, heard: int) -> list[Reason]:
     """Find a node's last crash, pause or removal.
 
-    Ignore it if the node ran again later and one of its messages arrived.
+    Ignore this event if the node ran again later, and one of its messages arrived.
     """
     down = past.last(e.NodeCrashed, e.NodePaused, e.NodeRemoved, node=name, since=since)
     back = past.last(e.NodeRestarted, e.NodeResumed, node=name, since=down or 0)
@@ -79,7 +79,7 @@ def _down(past: Past, name: str, since: int, heard: int) -> list[Reason]:
 
 
 def _notes(past: Past, name: str | None, other: str, since: int) -> list[Reason]:
-    """Find up to 3 notes in the log file of the node `name` that mention the node `other`."""
+    """Look in the log file of the node `name`, and find up to 3 lines that mention the node `other`."""
     notes = (at for at, note in past.back(e.SourceNoted, node=name, since=since) if _names(note.text, other))
     return [
         Reason(at, tr("this line mentions {other}, so it can show the cause", other=other), True)

@@ -30,7 +30,7 @@ _MOST_AHEAD = 1 << 26
 _LONGEST_LINE = 1 << 26
 _FEW = 1 << 12
 _MOST_EMPTY = 10_000
-"""A block can have this many empty lines. A small gzip file can have a billion, and counting them takes minutes."""
+"""A block can have this many empty lines. A small gzip file can have a billion, which would take minutes to count."""
 
 
 class Store(Protocol):
@@ -172,7 +172,7 @@ class FileStore:
         return bool(lines)
 
     def forget_from(self, position: int) -> None:
-        """Remove the events from `position` on from the index. `index_some` can find them again."""
+        """Forget the event at `position` and all later events. `index_some` can find them again."""
         if position < self._length:
             number, place = divmod(position, BLOCK)
             self._start, self._ahead = self._offsets[number], b""
@@ -249,7 +249,7 @@ class FileStore:
             self._decode(self._end, end, lines)
         else:
             self._offsets.append(self._end)
-        # Set the end before the length, because a reader in another thread asks for the length first.
+        # Set `_end` first. Otherwise another thread could see the new `_length` with the old `_end`.
         self._end = end
         self._length += lines
 

@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
 
 def event_terms(event: Event) -> tuple[int, ...]:
-    """Return each term that an event, its message or its entries have. For entries, the newest term comes first."""
+    """Return each term that an event, its message or its entries have. For entries, the highest term comes first."""
     entries = getattr(event, "entries", ())
     holders = (event, getattr(event, "message", None), getattr(event, "entry", None), *reversed(entries))
     found = (getattr(holder, "term", None) for holder in holders)

@@ -101,7 +101,7 @@ class Timeline:
             self._keep(tail)
 
     def follow(self, live: Cluster) -> None:
-        """Copy each keyframe from `live`, the caller's cluster. Then the timeline doesn't apply each event again.
+        """Copy each keyframe from `live`, the caller's cluster. This is faster than applying each event a second time.
 
         The caller must apply every appended event to `live`, and must not change `live` in any other way.
         """
@@ -323,7 +323,7 @@ class Timeline:
         return number * BLOCK + bisect_right(block, time_us, key=_at_us) - 1
 
     def step_start(self, position: int) -> int:
-        """Return the position of the last event at or before `position` that has `starts_step`, or 0."""
+        """Return the last position at or before `position` where an event has `starts_step`. Return 0 if none has."""
         while position > 0 and not self.event(position).starts_step:
             position -= 1
         return max(position, 0)
@@ -331,11 +331,11 @@ class Timeline:
     # -- searching -------------------------------------------------------------------------------------------
 
     def next(self, query: Query | str, position: int) -> int | None:
-        """Return the first position after `position` that matches a query or a key such as "node:n1", or None."""
+        """Return the first match after `position`, or None. `query` can also be an index key such as "node:n1"."""
         return nearest(self, _matcher(query), position + 1, len(self), 1)
 
     def prev(self, query: Query | str, position: int) -> int | None:
-        """Return the last position before `position` that matches a query or a key such as "node:n1", or None."""
+        """Return the last match before `position`, or None. `query` can also be an index key such as "node:n1"."""
         return nearest(self, _matcher(query), 0, position, -1)
 
     def postings(self, key: str) -> array[int]:

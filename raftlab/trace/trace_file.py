@@ -102,7 +102,7 @@ class TraceFile:
         return True
 
     def part(self, offset: int) -> float:
-        """Return which fraction of the file lies before an offset, from 0 to 1. For gzip, this is an estimate."""
+        """Return the fraction of the file that lies before an offset, from 0 to 1. For gzip, this is an estimate."""
         if self._stream is not None:
             return min(0.99, self._unpacked / max(1, self._whole))
         return min(1.0, offset / max(1, self.size))

@@ -1,11 +1,11 @@
-"""Find the events that led to one event, oldest first, with words that link them.
+"""Find the chain of events that led to one event. Say in a few words why each of them matters.
 
 The search follows each event's `cause`. There are two exceptions:
 
 - Each heartbeat timer of a leader is caused by the previous one, which makes a long chain. So the search jumps from
   this timer to the leader's election.
-- Some events follow from what a node knew, such as a refused vote or a commit. `reasons` finds the events that gave the
-  node this knowledge.
+- Some events, such as a refused vote or a commit, depend on a node's state. `reasons` finds the events that led to this
+state.
 
 A chain has at most 60 events, because nobody reads a longer one. Positions count from 0.
 """
@@ -37,7 +37,7 @@ class Reason(Struct, frozen=True, gc=False):
 
 
 def explain(timeline: Timeline, position: int) -> list[Reason]:
-    """Return the events that led to an event, oldest first, each with the words that link it to its effect.
+    """Return a `Reason` for each event that led to the event at `position`, oldest first.
 
     The event itself comes last. Raise IndexError if there is no such event.
     """
@@ -56,7 +56,7 @@ def explain(timeline: Timeline, position: int) -> list[Reason]:
 
 
 def _command(timeline: Timeline, position: int) -> list[Reason]:
-    """Return the command that caused an event, if any. An explanation always includes such a command."""
+    """Return the command that caused an event, if any. Even a reason with `ends` gets this command."""
     cause = timeline.event(position).cause
     if cause is None or type(timeline.event(cause)).__name__ != "CommandGiven":
         return []

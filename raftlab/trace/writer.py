@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 
 def is_ours(path: str) -> bool:
-    """Return whether a file begins like a raftlab trace, packed or not."""
+    """Return whether a file begins like a raftlab trace. The file can be compressed."""
     try:
         with open(path, "rb") as file:
             start = file.read(len(_BEGINNING))

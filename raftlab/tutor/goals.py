@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class WatchedGoal:
-    """Checks one goal from the moment at which it was set.
+    """Checks one goal, beginning at `now_us`.
 
     Args:
         goal: the goal to check.

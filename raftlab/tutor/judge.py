@@ -33,7 +33,7 @@ FULL_CREDIT = 3
 
 
 class Verdict(Struct, frozen=True):
-    """Says whether a try was right. `name` names the wrong answer or the failure. The learner sees the `words`."""
+    """Says whether a try was right. `name` identifies the mistake or the failure. The learner sees the `words`."""
 
     right: bool
     words: str
@@ -43,9 +43,9 @@ class Verdict(Struct, frozen=True):
 class Judge:
     """Judges one step.
 
-    `tries` counts the wrong tries, and `hints_shown` the hints. `solution_shown` means that the learner asked for the
-    solution before the step was done. `chosen` is the last answer. `verdict` is None until something is decided.
-    `open` means that the judge is checking the goal, so the next event or a deadline can bring a verdict.
+    `tries` counts the wrong tries, and `hints_shown` counts the hints. `solution_shown` means that the learner asked
+    for the solution before the step was done. `chosen` is the last answer. `verdict` is None until something is
+    decided. `open` means that the judge is checking the goal, so the next event or a deadline can bring a verdict.
     """
 
     def __init__(self, step: Step, words: StepWords) -> None:
@@ -61,7 +61,7 @@ class Judge:
         self._fails: list[tuple[str, WatchedGoal]] = []
 
     def begin(self, clusters: Mapping[str, Cluster], now_us: int) -> None:
-        """Begin a new try. Wrong tries and hints stay counted."""
+        """Begin a new try. Earlier wrong tries and hints still cost points."""
         self.verdict = self.chosen = None
         self._fails = [(fail.name, WatchedGoal(fail.goal, clusters, now_us)) for fail in self.step.fails]
         self._watch_goal(clusters, now_us)

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from raftlab.tutor.steps import Step
 
 GENERAL = ""
-"""This is the key of the default text for a wrong try. That text appears if the mistake has no text of its own."""
+"""If a wrong try has no text of its own, the learner sees the text with this name."""
 
 LATE = "late"
 NOT_YET = "not-yet"
@@ -89,7 +89,7 @@ class WrongPath(Struct, frozen=True):
 
 
 class Lesson(Struct, frozen=True):
-    """Each of a lesson's `steps` shows one or two of its `clusters` and `boards`. `name` identifies the lesson."""
+    """A lesson has `steps`. Each step shows some of the `clusters` and `boards`. `name` identifies the lesson."""
 
     name: str
     minutes: int

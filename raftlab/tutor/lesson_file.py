@@ -101,7 +101,7 @@ def _cluster(name: str, reader: Reader) -> Scenario:
 
 
 def _grown(cluster: Scenario, commands: list[AnyCommand]) -> Scenario:
-    """Return a copy of the cluster that also has the nodes that these commands add."""
+    """Return a copy of the cluster. If the commands add nodes, the copy has these nodes, too."""
     new = [name for it in commands if isinstance(it, ChangeMembers) for name in (*it.voters, *it.learners)]
     return replace(cluster, nodes=tuple(dict.fromkeys((*cluster.nodes, *new))))
 
@@ -146,8 +146,8 @@ def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Boar
 class StepFields:
     """Reads the values of one step. Each kind of step calls the methods that it needs.
 
-    `show` names the clusters and the board of this step, and `focus` names the one that gets the commands. If the step
-    doesn't set them, they come from the previous step.
+    `show` names the clusters and the board of this step, and `focus` names the cluster or board that gets the commands.
+    Both default to the values of the previous step.
     """
 
     def __init__(
@@ -216,7 +216,7 @@ class StepFields:
         return names
 
     def fails(self, name: str) -> tuple[Fail, ...]:
-        """Read the YAML key `name`. The YAML value maps each way to fail the task to its condition."""
+        """Read the ways to fail a task from the YAML key `name`. Each way has a name and a condition."""
         found = self._fields[name].pairs() if name in self._fields else {}
         for fail, value in found.items():
             if not NAME.fullmatch(fail) or fail in (LATE, NOT_YET):

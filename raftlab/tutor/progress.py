@@ -73,7 +73,7 @@ class LessonRecord(Struct):
             self.steps[name] = max(self.steps.get(name, step), step, key=lambda it: it.credit)
 
     def loses_by(self, other: LessonRecord) -> bool:
-        """Return whether `add(other)` would spoil a right first try, with a wrong answer or a hint from `other`."""
+        """Return whether a right first try would be lost in `add(other)`, because `other` has a mistake or a hint."""
         wrong = {name for name, first in other.first_tries.items() if not first.right}
         return any(
             self.first_tries[name].right for name in (wrong | (other.hinted - self.hinted)) & self.first_tries.keys()
@@ -183,7 +183,7 @@ class Progress:
         return copy
 
     def add(self, path: Path) -> Path | None:
-        """Merge in the records of an exported file. If this lowers an exam's result, save a backup and return its path.
+        """Add the records of an exported file. If this lowers an exam's result, save a backup and return its path.
 
         Raises:
             LessonError: the file is not a progress file.
@@ -195,7 +195,7 @@ class Progress:
 
     @property
     def is_saved(self) -> bool:
-        """Whether the file has all changes."""
+        """Return whether the file has all changes."""
         return self.path is not None and not self._unsaved
 
     def keep_copy(self, before: str) -> Path | None:
@@ -271,12 +271,12 @@ def write_records(lessons: dict[str, LessonRecord]) -> bytes:
 
 
 def loses_answers(lessons: dict[str, LessonRecord], others: dict[str, LessonRecord]) -> bool:
-    """Return whether merging `others` into `lessons` would spoil a right first try in an exam."""
+    """Return whether merging `others` into `lessons` would lose a right first try in an exam."""
     return any(record.loses_by(others[name]) for name, record in lessons.items() if name in others)
 
 
 def _keep_copy(lessons: dict[str, LessonRecord], beside: Path, before: str) -> Path:
-    """Write a backup to a new file, and return its path. Reusing an older backup could lose an exam's first tries."""
+    """Write a backup to a new file, and return its path. An older backup can have the only copy of a first try."""
     paths = (beside.with_suffix(f".before-{before}-{number}.json") for number in count(1))
     copy = next(path for path in paths if not os.path.lexists(path))
     with whole_file(copy) as file:

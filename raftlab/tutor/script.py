@@ -1,4 +1,4 @@
-"""A script is a list of actions from lesson.yaml. It returns each action when it is due, for the caller to run."""
+"""A script is a list of actions from lesson.yaml. It returns each action when it is due, and the caller runs it."""
 
 from __future__ import annotations
 

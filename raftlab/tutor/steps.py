@@ -44,7 +44,7 @@ class Step(Struct, frozen=True, kw_only=True):
 
     `tables` are shown below the cluster. `offer` has commands that the learner can choose instead of typing them.
 
-    A question with `taught_in` belongs to an exam. The lesson of that name teaches the answer.
+    A question with `taught_in` belongs to an exam. `taught_in` names the lesson that teaches the answer.
 
     `lessons --check` plays the `solution` and the `wrong` paths.
     """
@@ -102,7 +102,7 @@ class Step(Struct, frozen=True, kw_only=True):
         raise CommandError(tr("this step asks no question"))
 
     def type_key(self, typed: str, key: str) -> str:
-        """Return the typed answer after one more key: a digit, or " " at the end of a number."""
+        """Add a pressed key to the typed answer, and return the result. `key` is a digit, or " " to end a number."""
         return (typed + key).strip()[-6:]
 
     def missing(self, typed: str) -> str:
@@ -343,7 +343,7 @@ class NumbersStep(AskStep, frozen=True, kw_only=True):
         return self.form(self.answer if solved else " ".join("_" * len(self.parts)), labels, "")
 
     def mistake(self, answer: str) -> str:
-        """Return the name of the first wrong number."""
+        """Return the name of the first part for which the learner typed a wrong number."""
         numbers = zip(self.parts, answer.split(), self.answer.split(), strict=False)
         return next((name for name, number, right in numbers if number != right), "")
 

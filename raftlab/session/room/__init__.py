@@ -29,7 +29,7 @@ class Room:
         self.open(name)
 
     def open(self, name: str) -> None:
-        """Open the page `name`: "game", a famous mistake, a rule, or "" for the list. Else raise RaftlabError."""
+        """Open a page: "game", a famous mistake, a rule, or "" for the list. Another `name` raises RaftlabError."""
         if famous := content().famous.get(name):
             self.trial = Trial(famous.variant, famous.title, famous.about)
         elif rule := content().rules.get(name):

@@ -16,7 +16,7 @@ class Switch(Struct, frozen=True):
 
     The user can repeat the search with the rule on. `on_limits` changes the limits of this second search, for example
     to allow one more command. `on_note` explains this change to the user.
-    `also_breaks` has guarantees that a search can break, although the scenario of the variant doesn't break them.
+    `also_breaks` lists more guarantees that can break without the rule. The variant's own scenario doesn't show them.
     """
 
     title: str
@@ -29,7 +29,7 @@ class Switch(Struct, frozen=True):
 
 
 class Safe(Struct, frozen=True):
-    """Says `why` no run breaks the `guarantees` if one of the `rules` is off."""
+    """The `guarantees` stay true even if one of the `rules` is off. `why` explains this."""
 
     rules: tuple[str, ...]
     guarantees: tuple[str, ...]
@@ -45,10 +45,10 @@ class Famous(Struct, frozen=True):
 
 
 class Experiment(Struct, frozen=True):
-    """Describes a prepared experiment in the game of the secret mistake.
+    """Describes a prepared experiment in the game in which the player must find a secret mistake.
 
     `finds` names a variant. If that variant is the secret mistake, the `moves` break a guarantee. If nothing breaks,
-    the player sees `answer`. `about` says what the moves are for. The solution shows `damage`.
+    the player sees `answer`. `about` says what the moves are for. After a right guess, the player sees `damage`.
     """
 
     title: str

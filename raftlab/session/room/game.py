@@ -30,7 +30,7 @@ _NEEDS: Final = {
     "forget-vote-at-restart": (Restart, tr("No node restarts in this experiment.")),
     "read-at-once": (Read, tr("No client reads in this experiment.")),
 }
-"""Each of these variants needs one kind of command to do harm. The sentence says that an experiment lacks it."""
+"""Each of these variants is harmless without one kind of command. The sentence says that this command is missing."""
 _OWN: Final = Experiment(tr("Your own experiment"), tr("You decide everything. Can you make something go wrong?"))
 _LEAVE: Final = Button(tr("Leave"), "", "L")  # The key isn't `escape`: players could press that by accident.
 
@@ -125,7 +125,7 @@ class Game:
             self._news = sentences(tr("**Not yet.**"), self._evidence_against(variant))
 
     def _evidence_against(self, variant: str) -> str:
-        """Name an experiment that the player has finished, and that would end differently with this variant."""
+        """Say why a guess is wrong. If possible, name an experiment that would end differently with `variant`."""
         fits = ""
         for number, experiment in enumerate(content().experiments, 1):
             seen = self._results.get(experiment)
@@ -246,7 +246,7 @@ def _explained(guarantee: str) -> str:
 
 
 def _why_harmless(variant: str, experiment: Experiment) -> str:
-    """Return a reason for the player, if `experiment` goes well with `variant`."""
+    """Tell the player why `variant` does no harm in `experiment`."""
     if variant in _NEEDS:
         kind, sentence = _NEEDS[variant]
         if not any(isinstance(command, kind) for _, command in moves_of(experiment)):

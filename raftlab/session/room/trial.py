@@ -137,7 +137,7 @@ class Trial:
         """Return the prediction, what raftlab knows about it, and what the run shows."""
         if self._broken == self._guess:
             return sentences(prediction, tr("**You were right.**"))
-        # These lists don't have every possible effect. So if no list has the prediction, we don't judge it.
+        # The lists below don't have every possible effect. So a prediction that isn't listed can still be right.
         verdict = tr("Perhaps that can happen in another run.")
         if self._guess in (*VARIANTS[self._variant].breaks, *self._rule.also_breaks):
             verdict = tr("**That can happen, too.**")
@@ -149,7 +149,7 @@ class Trial:
 
 
 def _not_tried(search: Exploration) -> str:
-    """Say why a search that has found nothing is no proof."""
+    """Say why the nodes can still go wrong, although the search has found no bad run."""
     if not search.done:
         return tr("But it stopped early, because there are too many runs. So this is no proof.")
     if isinstance(search, AllRuns):
