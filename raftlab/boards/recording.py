@@ -35,7 +35,7 @@ _ROLES: Final = {
 WIDTH: Final = 58
 """How many characters of a log line fit into 80 columns, beside the time and the node's name."""
 PLAYED: Final = 7
-"""How many rows below the picture show the lines that were played last."""
+"""The table below the picture has this many rows for the latest lines."""
 
 
 class Files(Struct, frozen=True, dict=True):
@@ -211,7 +211,7 @@ class Recording(Board, frozen=True):
         return [replace(self, at=at, picked=self.files.lines[at], only="" if rest else self.only)]
 
     def _next_place(self, way: str) -> int:
-        """Return the cursor's next index in `lines`. "earlier" and "later" stop only where a new second begins."""
+        """Return the cursor's next index in `lines`. "earlier" and "later" skip lines of the same second."""
         places = self._places()
         if way in ("earlier", "later"):
             places = [*{self.files.lines[it].time[:8]: it for it in reversed(places)}.values(), places[-1]]

@@ -1,9 +1,9 @@
 """The elections of etcd, where they differ from ours.
 
 A candidate counts its own vote when that vote is on disk. If a majority refuses, the candidate becomes a follower
-again. A node that knows the leader of its term doesn't vote for a new candidate in that term. A PreVote changes no
+again. If a node knows its term's leader, it gives no new vote in that term. A PreVote changes no
 term, and asks about the candidate's next term. Nodes answer an old leader only if PreVote or CheckQuorum is on.
-Otherwise the old leader learns the higher term from a vote request.
+Otherwise the old leader must learn the higher term in another way.
 """
 
 from __future__ import annotations
@@ -18,13 +18,13 @@ from raftlab.language import stored
 
 
 def is_promotable(step: Step) -> bool:
-    """Return whether a node can start an election: it is a voter, and has no snapshot that it must still write."""
+    """Return whether a node can start an election. It must be a voter, and all its snapshots must be on disk."""
     name, config = step.node.name, step.node.config
     return name in (*config.voters, *config.outgoing) and member_of(step).restored is None
 
 
 def begin_election(step: Step, *, transfer: bool = False) -> None:
-    """Start an election or a PreVote (etcd's MsgHup). Do nothing if a committed configuration is not yet applied."""
+    """Start an election or a PreVote (etcd's MsgHup). Do nothing until all committed configurations are applied."""
     node, member = step.node, member_of(step)
     if node.role is LEADER or not is_promotable(step):
         return
@@ -85,7 +85,7 @@ def keep_to_leader(step: Step, candidate: str, request: m.RequestVote | m.PreVot
 
 
 def grant_pre_vote(step: Step, candidate: str, request: m.PreVote) -> None:
-    """Answer a PreVote (dissertation 9.6). A refusal has this node's term. A "yes" has the candidate's term."""
+    """Answer a PreVote (dissertation 9.6). A refusal has this node's term. A "yes" repeats the request's term."""
     node = step.node
     term, asked = node.current_term, request.term + 1
     if asked > term and step.rules.keep_to_leader(step, candidate, request):
@@ -144,7 +144,7 @@ def is_lost(config: Config, cast: dict[str, bool]) -> bool:
 
 
 def reject_stale_term(step: Step, sender: str, message: m.Message) -> None:
-    """Ignore a message from an older term (§5.1). With PreVote or CheckQuorum, tell an old leader the new term."""
+    """Ignore a message with a lower term (§5.1). With PreVote or CheckQuorum, tell an old leader the new term."""
     options = member_of(step).options
     if (options.check_quorum or options.pre_vote) and isinstance(message, m.AppendEntries | m.Heartbeat):
         step.send(sender, m.AppendEntriesReply(step.node.current_term, True), "reject_stale_term")

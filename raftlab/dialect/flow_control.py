@@ -16,7 +16,7 @@ from raftlab.engine import Step, leadership, progress, replication, snapshots
 
 
 def become_leader(step: Step) -> None:
-    """Become the leader (§5.2). etcd counts the leader's own copy of its whole log, even if that is not yet on disk."""
+    """Become the leader (§5.2). For commits, etcd counts the new leader's whole log, even entries not yet on disk."""
     node, member = step.node, member_of(step)
     storage, last = member.storage, node.log.last_index
     member.own_match = last
@@ -28,7 +28,7 @@ def become_leader(step: Step) -> None:
 def after_commit(step: Step) -> None:
     """Send the new commit index to all followers at once.
 
-    Don't continue a membership change here. In etcd, its next step waits until the entry is applied.
+    Don't continue a membership change here. In etcd, the change continues only after its entry is applied.
     """
     if step.node.role is LEADER:
         for peer in list(step.node.progress):
@@ -40,7 +40,7 @@ def apply_committed(step: Step) -> None:
 
 
 def wants_proof(step: Step) -> bool:
-    """Return False, because etcd only counts ticks. Its leader doesn't put a time into messages."""
+    """Return False: etcd's leader puts no time into its messages, because it only counts ticks."""
     return False
 
 
@@ -48,7 +48,7 @@ def wants_proof(step: Step) -> bool:
 
 
 def handle_append_entries(step: Step, leader: str, message: AppendEntries) -> None:
-    """Handle an AppendEntries (§5.3). If it starts before the commit index, only confirm the committed entries."""
+    """Handle an AppendEntries (§5.3). If prevLogIndex is below the commit index, only confirm that index."""
     node, prev = step.node, message.prev_log_index
     if node.role is LEADER:
         return
@@ -67,7 +67,7 @@ def handle_append_entries(step: Step, leader: str, message: AppendEntries) -> No
 
 
 def last_fitting(log: Log, index: int, term: int) -> int:
-    """Return the last index up to `index` whose term is at most `term`. Later entries can't match the other log."""
+    """Find the last entry up to `index` with at most this `term`, and return its index. Later entries can't match."""
     while index > log.snapshot_index and (log.term_at(index) or 0) > term:
         index -= 1
     return index

@@ -190,8 +190,8 @@ class Member(Struct):
 
     - `soft` is (leader, role), and `hard` is (term, vote, commit index), as Readys last reported them.
     - `sends` are the messages for the next Ready. `promises` are messages that must also wait for the disk.
-    - Readys have asked to write the log up to the index `handed`. The disk has it up to `stable`.
-    - Readys have asked to apply the log up to the index `applying`. It is applied up to `applied`.
+    - Entries up to the index `handed` were in a Ready, to be written. Entries up to `stable` are on disk.
+    - Entries up to the index `applying` were in a Ready, to be applied. Entries up to `applied` are applied.
     - `restored` is a received snapshot (index, term, configuration) that is not written yet.
     - `restored_handed` says whether a Ready has asked to write that snapshot.
     - A leader counts its own entries up to `own_match`. A candidate counts its own vote if `own_vote` is true.

@@ -1,7 +1,7 @@
 """The membership changes of etcd, where they differ from ours.
 
-A change takes effect when it is applied. By default, a leader that is removed from the cluster doesn't step down. A
-forbidden change is not refused: the leader adds an empty entry instead.
+A change takes effect when it is applied. By default, a leader that is removed from the cluster doesn't step down. The
+leader doesn't refuse a forbidden change. By default, it stores an empty entry instead.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ def use_config(step: Step, entry: Entry) -> None:
 
 
 def _follow_config(step: Step, config: Config) -> None:
-    """Start sending entries to new nodes, beginning with the leader's last entry. Send no more to removed nodes."""
+    """Start sending entries to new nodes, beginning with the leader's last entry. Stop sending to removed nodes."""
     node = step.node
     members, following = config.members(), max(node.log.last_index, 1)
     for peer in [peer for peer in node.progress if peer not in members]:
@@ -72,7 +72,7 @@ def propose_change(step: Step, text: str, transition: str) -> None:
         return
     changes = read_changes(text)
     joint = bool(node.config.outgoing)
-    # etcd forbids a new change until the previous change is applied, and during a joint configuration.
+    # etcd forbids a new change in two cases: the previous change isn't applied, or the configuration is joint.
     # It also forbids ending a joint configuration when there is none.
     forbidden = member.pending_config_index > member.applied or joint == bool(changes)
     if forbidden and member.options.validates_changes:

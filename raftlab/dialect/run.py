@@ -77,7 +77,7 @@ def run_script(text: str, file: str, *, only_agreeing: bool = False) -> Outcome:
 
 
 def _carry_out(world: World, block: Block) -> list[str]:
-    """Run a command and the commands in its body. Return the nodes whose Readys etcd prints without a node's name."""
+    """Run a command and the commands in its body. Return the node of each Ready that etcd prints without a name."""
     handlers = []
     commands = (block,) if block.command == "propose-conf-change" else (block, *block.subblocks)
     for command in commands:

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
 SLACK_US: Final = 20_000
-"""We ignore a difference between two clocks if it is at most this time plus the resolution of their stamps."""
+"""We ignore a difference between two clocks if it is at most SLACK_US plus the resolution of their stamps."""
 
 _NO_BOUND: Final = 1 << 62
 
@@ -84,7 +84,7 @@ def _spread(root: str, edges: Sequence[_Edge], offsets: dict[str, int]) -> None:
 
 
 def _near(edge: _Edge, known: int) -> int:
-    """Return the offset of one clock of the edge, given the `known` offset of the other. Prefer 0 if possible."""
+    """Return one clock's offset from the `known` offset of the other clock. Return 0 if the limits allow that."""
     may_be_right = edge.least - edge.slack <= -known <= edge.most + edge.slack
     return 0 if may_be_right else known + edge.guess
 

@@ -120,7 +120,7 @@ S = TypeVar("S", bound=TimedLine)
 
 
 class TraceBuilder:
-    """Collects the events of a trace. `now_us` and `origin` are the time and the place of the current line."""
+    """Collects the events of a trace. `now_us` and `origin` give the time and the source of the current line."""
 
     def __init__(self) -> None:
         self.events: list[Event] = []

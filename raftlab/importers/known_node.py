@@ -27,7 +27,7 @@ class KnownNode:
         self.reason = ""
         self.next_leader: str | None = None
         self._counted_itself = False
-        self._last_yes: int | None = None  # If the node wins, this vote is the cause, and not a later refusal.
+        self._last_yes: int | None = None  # The cause of a win is the last vote, even if a refusal follows it.
 
     def __getitem__(self, field: str) -> Any:
         return self.known.get(field, UNKNOWN)
@@ -48,7 +48,7 @@ class KnownNode:
             self.emit(e.NodeObserved, unknown=tuple(lost))
 
     def hear_term(self, term: int, *, just_now: bool = False) -> None:
-        """Record the node's term. If the term is new and didn't begin `just_now`, vote and leader become unknown."""
+        """Record the node's term. In a new term, its vote and its leader are unknown, unless `just_now` is true."""
         if term is UNKNOWN or term == self["term"]:
             return
         if self["term"] is UNKNOWN or term < self["term"]:

@@ -77,7 +77,7 @@ def read_prefix(prefix: str) -> tuple[str, str]:
 
 @lru_cache(maxsize=1024)
 def _prefix_places(shape: bytes) -> tuple[tuple[int, int], tuple[int, int]]:
-    """Return the spans of the host and the time in a prefix. `shape` has 0 for every digit, so it is easy to cache."""
+    """Return the spans of the host and the time in a prefix. In `shape`, all digits are 0, to help the cache."""
     prefix = shape.decode()
     if stamps := list(STAMP.finditer(prefix)):
         found = _SYSLOG_HOST.match(prefix, stamps[0].end()) or _FIRST_WORD.match(prefix, 0, stamps[0].start())
@@ -111,7 +111,7 @@ def _clean(line: bytes) -> bytes:
 
 
 def _newest_first(lines: Iterable[bytes]) -> bool:
-    """Return whether the lines are in reverse order. The time must go back at least twice: once may be midnight."""
+    """Return whether the lines are in reverse order. One jump back isn't enough, because midnight also causes one."""
     stamps = (STAMP.search(line[:200].decode("latin-1")) for line in lines)
     times = [at_us for stamp in stamps if stamp and (at_us := micros_without_date(stamp[0])) is not None]
     falls = sum(later < earlier for earlier, later in pairwise(times))

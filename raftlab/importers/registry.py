@@ -249,7 +249,7 @@ def _read_cluster(parts: Sequence[tuple[Source, Part]], progress: Progress | Non
 
 
 def _check_one_cluster(names: Names) -> None:
-    """Raise an error if the files come from several clusters: mixed, they could show two leaders in one term.
+    """Raise an error if the files come from several clusters. Together, they could show two leaders in one term.
 
     But accept all files if one of them has two cluster ids. This can happen after a node is reinstalled.
     """
@@ -262,10 +262,10 @@ def _check_one_cluster(names: Names) -> None:
     )
     raise SeveralClustersError(
         tr(
-            "these files are from {count} clusters. Name the files of one cluster only: {told}. If you meant "
-            "these nodes to be one cluster, they may have different data now. Stop the clients, and delete no "
-            "data. Then "
-            "compare `--initial-cluster` and `--initial-cluster-token` on all nodes",
+            "these files are from {count} clusters ({told}). Name the files of only one cluster. "
+            "If these nodes should be one cluster, they may have different data now. "
+            "In that case, stop the clients, and delete no data. "
+            "Then compare `--initial-cluster` and `--initial-cluster-token` on all nodes",
             count=len(clusters),
             told=told,
         ),

@@ -84,7 +84,7 @@ def _records(source: Source, number: int, report: FileReport, progress: Progress
     if begin:
         report.skip(stored("describes the format of the log"), bisect_right(starts, begin) - 1)
     end = len(text)
-    opening = pattern.search(text, begin)  # Start at the first record: a delimiter before it ends no run.
+    opening = pattern.search(text, begin)  # Ignore a delimiter that comes before the first record.
     if cut and opening and (delimiter := cut.search(text, opening.end())):
         end = delimiter.start()
         report.skip(stored("not from the first run in this file"), report.lines - (bisect_right(starts, end) - 1))

@@ -52,9 +52,9 @@ class Source:
     """One input file. The constructor raises TraceError if the file is empty or can't be read.
 
     `name` is the path as the user gave it. `segments` has all files of a WAL, or else only this file. `binary` is true
-    if the file has a zero byte near its start. `found_in_directory` is true if the user named only a folder. After
-    reading, `cut_short` says why a compressed file ends too early, or is "". With `copy`, the bytes come from that
-    file instead.
+    if the file has a zero byte near its start. `found_in_directory` is true if the user named only the file's folder.
+    After reading, `cut_short` says why a compressed file ends too early, or is "". If `copy` is given, we read that
+    file instead of `path`.
     """
 
     def __init__(

@@ -28,7 +28,7 @@ class Line(Struct, eq=False):
     """One line of a log. `source` is the index of its file, and `line` is its number in that file.
 
     `needs` has the lines that must come first. `shows` is a key for what happens in this line, such as an election.
-    `awaits` has the keys of the lines that must come first. `clock` is the line's vector clock, if it has one.
+    `awaits` names more lines that must come first, by their `shows`. `clock` is the line's vector clock, if it has one.
     `position` is the position of its last event in the trace.
     """
 
@@ -77,7 +77,7 @@ def _delay(cause: Line, effect: Line) -> Delay:
 
 
 def in_order(lines: Sequence[L]) -> Iterator[L]:
-    """Yield the lines by time, but each cause before its effect. One node's lines in a file keep their order."""
+    """Yield the lines in time order, but each cause before its effect. A node's lines in one file keep their order."""
     shown = {line.shows: line for line in reversed(lines)}
     streams: dict[tuple[int, str], list[L]] = {}
     for place, line in enumerate(lines):

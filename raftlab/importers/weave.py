@@ -1,7 +1,7 @@
 """Merge the lines of several nodes in the order of time, but put each cause before its effect.
 
-Each stream keeps its order. At equal times, the first stream goes first. A stream pauses until the causes (`needs`) of
-its next item are done. So a wrong clock can't make a message arrive before it was sent.
+Each stream keeps its order. At equal times, the order of the streams decides. A stream pauses until the causes
+(`needs`) of its next item are done. So a wrong clock can't make a message arrive before it was sent.
 """
 
 from __future__ import annotations

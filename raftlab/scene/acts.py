@@ -139,7 +139,7 @@ class Director:
         return Act(picture, picture)
 
     def proof(self, beat: Beat) -> Act:
-        """Show a line of a recording that proves a broken rule. If a node votes twice, animate its second vote."""
+        """Show a recorded event that proves that a rule is broken. If a node votes twice, animate its second vote."""
         end = evidence(self.stage, beat.facts["broken"], beat.position)
         bar = end.bars[-1] if end.bars else None
         if bar is None or bar.twice in ("", bar.node) or beat.kind != "proof" or end.row(bar.node) is None:
@@ -374,7 +374,7 @@ class Director:
             near = [it for it in near if cluster.nodes[it].stalled_us <= beat.at_us]
             end = replace(end, bars=self._entry_bars(cluster, node, (node, *near), index))
             flights += _answers(near, node, end.bars[0].term, ROUND_TRIP_MS)
-            if facts["client"] and len(end.bars) == 1:  # Two bars leave no room.
+            if facts["client"] and len(end.bars) == 1:  # Two bars leave no room for the client.
                 client = _client(beat, tr_as("client", "waits"))
                 start, end = replace(start, client=client), replace(end, client=client)
         return Act(start, end, flights)
@@ -593,7 +593,7 @@ class Director:
 
 
 def _client(beat: Beat, words: str) -> Client:
-    """Return the client of a beat. It has a name only if this is the name of a person."""
+    """Return the client of a beat. A person such as "Ann" keeps the name, and every other client is called "client"."""
     who = str(beat.facts.get("client", ""))
     return Client(who if is_person(who) else tr("client"), words, beat.facts["node"])
 
@@ -619,7 +619,7 @@ def _short(entry: Entry) -> str:
 def landed(picture: Picture, flight: Flight) -> Picture:
     """Return the picture after one message has arrived: its vote is counted, or its entry is stored.
 
-    If the message replaces entries, they are only crossed out.
+    If the message replaces entries, cross out the old entries, and don't store the new ones yet.
     """
     if flight.is_late:
         return picture
@@ -703,7 +703,7 @@ _CLIENT_WORDS: Final = {
     "client.lost": (tr("must wait"), "", False),
     "watch": (tr("watches {key}"), "{key}", True),
 }
-"""Each value has the text beside the client, the message's label, and whether the message goes to the client."""
+"""Each value has three parts: the client's text, the message's label, and whether the message goes to the client."""
 
 _ACTS: Final[dict[str, Callable[[Director, Beat], Act]]] = {
     **dict.fromkeys(("elect.start", "elect.again", "pre.ask", "pre.again"), Director.ask_votes),

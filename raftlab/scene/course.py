@@ -1,7 +1,7 @@
 """Keep the pictures of a simulated run in the order of time.
 
-The `Director` draws each beat alone, and guesses what its messages will do. But a person can act after any beat.
-So each beat must end with a state that the run really has, and the next beat must not begin before this state.
+The `Director` draws each beat alone, and guesses what its messages will do. But a user can give a command after any
+beat. So each beat must end with a state that the run really has, and the next beat must not begin before this state.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ class Stop(Struct, frozen=True):
     """The animation of a beat, and the place in the run at which the beat stops.
 
     Attributes:
-        last: The beat stops after the event at this position. A person's command comes next.
+        last: The beat stops after the event at this position. A command of the user would come next.
         shown: The last picture shows the cluster at this position.
             It is lower than `last` only if a later beat shows the rest of a node's step.
     """
@@ -75,7 +75,7 @@ class Course:
         if beat.is_about(*_SENDING):
             last = max(last, self._arrival(beat, following))
         elif following is not None and following.position <= last:
-            # One step of a node makes two beats, such as the last vote and the win.
+            # Here one step of a node is split into two beats, such as the last vote and the win.
             shown = max(earlier.shown, min(act.end.position, director.before(beat.position)))
             end = self._moved(act.end, shown) if act.end.position < shown else act.end
             if self._moved(end, last).rows != end.rows:
@@ -91,7 +91,7 @@ class Course:
         limit = timeline.index_at(beat.at_us + ARRIVED_US)
         if following is not None:
             begin = following.facts["start"] if following.kind == "log.drop" else following.position
-            # A refusal shows only in the answer. So all requests of that moment can arrive before its beat.
+            # A refused request changes no picture. So all requests of that moment can arrive before the refusal's beat.
             is_refusal = following.kind == "elect.no"
             limit = min(limit, timeline.index_at(following.at_us) if is_refusal else director.before(begin))
         flights = [it for it in director.act(beat).flights if not it.is_late]
@@ -121,14 +121,14 @@ class Course:
 
 
 def _origin(beat: Beat) -> Beat:
-    """Return the beat whose picture an author's line or question uses. Other beats have their own picture."""
+    """Return the beat that owns this beat's picture. An author's beat can reuse the picture of another beat."""
     while beat.facts.get("of") is not None:
         beat = beat.facts["of"]
     return beat
 
 
 def _styled(row: Row, drawn: Row | None, old_role: str | None) -> Row:
-    """Return `row` in the style of `drawn`. A role that the director has chosen stays until the real role changes."""
+    """Return `row` with the dimming and crosses of `drawn`. Also copy the role, unless the real role has changed."""
     if drawn is None:
         return row
     lost = {(it.index, it.term) for it in drawn.log if it.state == "lost"}
@@ -137,7 +137,7 @@ def _styled(row: Row, drawn: Row | None, old_role: str | None) -> Row:
 
 
 def _checked(flight: Flight, start: Picture, end: Picture) -> Flight:
-    """Return the flight. Mark it as late if its receiver doesn't have the sender's entries at the end of the beat."""
+    """Return the flight. Mark it as late if its receiver still lacks the sent entries when the beat ends."""
     source, target = start.row(flight.source), end.row(flight.target)
     if flight.kind != "entry" or flight.replaces or source is None or target is None:
         return flight

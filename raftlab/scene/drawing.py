@@ -298,7 +298,7 @@ class Painting:
         return self.places.line_x if row.role == "follower" else self.places.forward_x
 
     def size(self, row: Row) -> float:
-        """Return a node's radius. A leader or candidate is larger than a follower, unless another one is too close."""
+        """Return a node's radius. A leader or candidate is larger than a follower, unless two of them are too close."""
         if row.role == "follower":
             return self.radius
         return self.radius * (1.0 if self._neighbours(row) else 1.22)
@@ -464,7 +464,7 @@ class Painting:
         return []
 
     def _crown_on(self, row: Row, x: float, y: float, radius: float, gap: float) -> Path:
-        """Draw a crown `gap` above a node's circle, or beside it if a leader or candidate is directly above."""
+        """Draw a crown above a node. If a leader or candidate is directly above, draw it beside the node."""
         if self._neighbours(row, above=True):
             return self._crown(row, x + radius + 46, y - 12 - gap, 72)
         return self._crown(row, x, y - radius - gap, radius)
@@ -493,7 +493,7 @@ class Painting:
         return [ground, *moved(sign, x, y)]
 
     def _pill(self, row: Row, x: float, y: float) -> list[Shape]:
-        """Draw a node with round ends, so that it doesn't look like an entry, in a row too low for a circle."""
+        """Draw a node in a row that is too low for a circle. Round ends keep it from looking like an entry."""
         theme, key, (width, height) = self.theme, row.name, PILL
         crashed = row.status == "crashed"
         left, top = x - width / 2, y - height / 2
@@ -522,7 +522,7 @@ class Painting:
     # -- bars -----------------------------------------------------------------------------------------------------
 
     def _bars(self) -> list[Shape]:
-        """Draw all majority bars. They are thinner if two are close, or if a client and a partition need room."""
+        """Draw all majority bars. They are thinner if two are close, or if the picture has a client and a partition."""
         bars, found = self.picture.bars, list[Shape]()
         if self.places.bars_on_top:
             for place, bar in enumerate(bars[:2]):
@@ -547,14 +547,14 @@ class Painting:
         return found
 
     def _bar_y(self, bar: Bar) -> float:
-        """Return the y of a bar's node. If the node has two bars, return the average y of the bar's voters."""
+        """Return a bar's y, normally that of its node. With two bars for a node, use the average y of the voters."""
         if sum(other.node == bar.node for other in self.picture.bars) > 1:
             rows = [self.y[name] for name in bar.voters if name in self.y]
             if rows:
                 return sum(rows) / len(rows)
         y = self.y.get(bar.node, self.places.top + 67)
         if self.picture.client is not None and self.picture.client.node == bar.node:
-            # The client has the place beside the node.
+            # The client is already beside the node, so the bar must go above or below it.
             if self.picture.cuts and y < 800:
                 return y + 110
             return y + 170 if y < 650 else y - 180

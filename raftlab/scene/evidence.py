@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 
 def first_proven(timeline: Timeline) -> tuple[int, e.InvariantBroken] | None:
-    """Return the position and the event of the first broken rule. Return None if there is none, or it has no proofs."""
+    """Return the first InvariantBroken event with its position. Return None unless this event exists and has proofs."""
     for position in timeline.postings("InvariantBroken")[:1]:
         event = timeline.event(position)
         if isinstance(event, e.InvariantBroken) and event.proofs:

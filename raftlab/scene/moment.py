@@ -63,7 +63,7 @@ class Moments:
         ends = (timeline.index_at(timeline.time_of(position)) for position in partitions[:PARTITIONS])
         last = timeline.state(len(timeline) - 1).nodes
         names = list(last) or list(timeline.header.nodes)
-        if timeline.header.unit == "clock":  # In log files, nodes appear in any order. A voter can lack a file.
+        if timeline.header.unit == "clock":  # Log files name nodes in any order, and some files can be missing.
             configs = (node.config for node in last.values() if node.config is not UNKNOWN)
             names = sorted({*names, *(name for config in configs for name in config.voters)})
         order = side_by_side(names, [sides(timeline.state(position)) for position in ends])
@@ -83,7 +83,7 @@ class Moments:
         broken = self._proven_by(position, event)
         if broken is not None:
             picture = evidence(self._stage, broken, position)
-            # `cluster` can have crashes that no event has reported yet. We show them, unless the node is in the proof.
+            # `cluster` can have crashes that no event has reported yet. We show them only for nodes outside the proof.
             usual = self._stage.rows(cluster, position, picture.columns)
             about = {self.timeline.event(at).node for at, _ in broken.proofs}
             about |= {bar.node for bar in picture.bars}
@@ -117,7 +117,7 @@ class Moments:
                 bars = ()  # The number of voters is unknown, because no log line has listed them yet.
             # A starting node logs its voters one by one. So a node that isn't in the list yet can still be a voter.
             learners = {name for node in cluster.nodes for name in config_of(cluster, node).learners}
-            if cluster.leaders():  # The leader can belong to another cluster, so we also check the node's own list.
+            if cluster.leaders():  # The leader can be from another cluster, so we also check each node's own voters.
                 known = (node for node in cluster.nodes.values() if node.config is not UNKNOWN)
                 learners |= {node.name for node in known if node.name not in voters_of(node.config)}
             rows = tuple(replace(row, is_learner=row.is_learner and row.name in learners) for row in rows)

@@ -67,7 +67,7 @@ class Row(Struct, frozen=True):
         last: If no entry is visible, this text says where the log ends, such as "16 (term 4)".
         is_cut: If true, a link between this node and the leader or candidate is cut.
         words: A screen reader says this text for a node that doesn't run Raft.
-        snapshot_term: This is 0, unless the picture is about the snapshot's term.
+        snapshot_term: If the picture must show the snapshot's term, this is that term. Otherwise it is 0.
         is_role_unknown: If true, the node runs and is drawn among the followers, but the trace doesn't show its role.
     """
 
@@ -129,7 +129,7 @@ class Picture(Struct, frozen=True):
         faint_logs: If true, the logs are pale, because the beat isn't about them.
         without_terms: If true, the terms are hidden, because the lesson hasn't explained them yet.
         is_asked: If true, the options of a question need room at the left.
-        longest: At the end of the run, the longest of the last commands has this many characters.
+        longest: This is the length of the longest command among the last entries of the run.
         only_ends: If true, a row shows no entries. It only says where the log ends.
         refused: These nodes have refused to vote for the candidate.
         marked: The entries with these commands get a red frame.
@@ -279,7 +279,7 @@ class Stage:
         return tuple(range(max(1, last - self.width + 1), last + 1))
 
     def cuts(self, cluster: Cluster) -> tuple[int, ...]:
-        """Return the numbers of the rows that get a partition line above them. One crashed node alone gets no line."""
+        """Return the numbers of the rows that get a partition line above them. Ignore a single crashed node."""
         side_of = {name: number for number, side in enumerate(sides(cluster)) for name in side}
         present = [name for name in self.order if name in side_of]
         side = [side_of[name] for name in present]
@@ -380,8 +380,7 @@ def _row_order(timeline: Timeline, end: Cluster) -> list[str]:
 def side_by_side(names: list[str], groups: Sequence[list[list[str]]]) -> list[str]:
     """Sort the nodes so that the nodes on the same side of a partition are neighbours.
 
-    If no order works for all partitions, use an order that works for the newest partition. More than 7
-    nodes keep their order.
+    If no order suits all partitions, prefer the newest partition. With more than 7 nodes, don't sort at all.
     """
     if not groups or len(names) > 7:
         return names

@@ -79,7 +79,7 @@ def groups(config: Config) -> list[tuple[str, tuple[str, ...]]]:
 
 
 def weakest(config: Config, names: Collection[str]) -> tuple[int, int, str]:
-    """Return how many of `names` are voters, the number of all voters, and the name of this group of voters.
+    """Return three values for a group of voters: how many of them are in `names`, the group's size, and its name.
 
     The name is normally "". During joint consensus, count only the group with the worse result: "old" or "new".
     """
@@ -117,9 +117,9 @@ def reached(cluster: Cluster, name: str) -> list[str]:
 
 
 def longer_logs(cluster: Cluster, *, in_conflict: bool = False) -> list[str]:
-    """Return the followers whose extra entries stay only because their leader has no new entry to send them.
+    """Return the followers that have the leader's last entry and more. Only a new entry makes them delete the rest.
 
-    With `in_conflict`, return the other followers with a longer log: those that lack the leader's last entry.
+    With `in_conflict`, return the followers that have a longer log but lack the leader's last entry.
     The leader repairs their logs without a new entry.
     """
     leader = cluster.leader()

@@ -74,7 +74,7 @@ class Scene(Struct, frozen=True):
 class Show:
     """Plays the beats of a run, or of a part of a run. It returns the scene for any time in a beat."""
 
-    _course: Course | None = None  # Only a simulated run has a course. Log files don't show every state.
+    _course: Course | None = None  # This is None for log files, because they don't show every state.
     _asks_first = False
 
     def __init__(
@@ -211,9 +211,9 @@ class Show:
         return self.timeline, self.last_of(number)
 
     def stepping_ms(self, number: int) -> int:
-        """Return how long the previous beat's picture needs to turn into the first picture of this beat.
+        """Return how long the change from the previous beat's last picture to this beat's first picture takes.
 
-        This happens at once. Otherwise people would read "n1 wins" beside an old bar with 1 of 3 votes.
+        It begins without delay. Otherwise people would read "n1 wins" beside an old bar with 1 of 3 votes.
         """
         return STEP_MS if self.shown_before(number) != self.act(number).start else 0
 
@@ -254,7 +254,7 @@ class Show:
         """Return how long a beat takes, including the pause at its end."""
         beat = self.beats[number]
         words = words_to_read(beat.sentence)
-        if self.lead_in(number):  # People haven't seen the reason during the movement.
+        if self.lead_in(number):  # The lead-in has hidden the reason, so people need time to read it now.
             words += words_to_read(beat.reason)
         rest = max(LEAST_REST_MS, WORD_MS * words)
         question = beat.question

@@ -1,4 +1,4 @@
-"""Describe a sheet as plain data. With a sheet, a lesson can show a table or nodes although no cluster runs."""
+"""Describe a sheet as plain data. A sheet is a page of a lesson that shows a table or nodes without a simulation."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ class Sheet(Struct, frozen=True):
     """A sentence and its reason, then animated nodes (`act`), then a table. The nodes or the table can be missing.
 
     `cursor` is the row that the user has selected. A long table scrolls to keep this row visible.
-    `moves` has a command for each row. This command puts the cursor on the row.
+    For each row, `moves` has the command that puts the cursor there.
     """
 
     sentence: str = ""

@@ -17,7 +17,7 @@ _WORD: Final = re.compile(r"""("[^"]*"|'[^']*'|[^\s,:=(){}\[\]]+)([:=]?)""")
 
 
 class ShortCommands:
-    """Shortens a command. It removes the names of fields, and the values that are equal in all early commands."""
+    """Shortens a command. It removes field names, and values that are the same in all of the run's first commands."""
 
     def __init__(self, timeline: Timeline) -> None:
         self._is_recording = timeline.header.source == OWN_RAFT
@@ -32,7 +32,7 @@ class ShortCommands:
         self._shared = samples[0].intersection(*samples) if samples else set()
 
     def __call__(self, text: str) -> str:
-        """Shorten "{'op': 'put', 'key': 'x', 'value': 7}" to "x 7" if all commands are puts. Keep a plain command."""
+        """Shorten "{'op': 'put', 'key': 'x', 'value': 7}" to "x 7" if all commands are puts. Other texts stay."""
         values = _values(text) if self._is_recording else []
         own = [it for place, it in enumerate(values) if (place, it) not in self._shared]
         return " ".join(own or values).strip() or text

@@ -246,7 +246,7 @@ def test_two_clusters_are_not_mixed(mixed: tuple[str, str]) -> None:
     folders = [COPY.parent / name for name in mixed]
 
     with pytest.raises(
-        TraceError, match=r"2 clusters\. Name the files of one cluster only: cluster [0-9a-f]+: .*; cluster"
+        TraceError, match=r"2 clusters \(cluster [0-9a-f]+: .*; cluster .*\)\. Name the files of only one cluster"
     ):
         read([log for folder in folders for log in sorted(folder.glob("n?.log*"))])
 

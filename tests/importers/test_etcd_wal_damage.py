@@ -214,7 +214,7 @@ def test_entries_that_are_left_out_are_said(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("record", "says"),
     [
-        ((7, b""), "no record of type 7"),
+        ((7, b""), "its type 7 is unknown"),
         ((3, number(1, 1) + number(2, 0) + number(3, 0)), "the term or the commit index goes down"),
         ((1, number(1, 0xB)), "it belongs to b"),
         ((2, number(1, 0) + number(2, 3) + number(3, 5)), "overwrites entry 5, which is committed"),
@@ -258,7 +258,7 @@ def test_a_length_that_lies_costs_no_memory(tmp_path: Path) -> None:
 
     imported = read([path])
 
-    assert "claims a length of 36,028,797,018,963,968 bytes" in _said(imported)
+    assert "gives a length of 36,028,797,018,963,968 bytes" in _said(imported)
 
 
 def test_a_checksum_of_more_than_32_bits_is_damage(tmp_path: Path) -> None:

@@ -195,7 +195,7 @@ def _not_arrived(later: Picture, before: Paxos, name: str) -> Picture:
 
 
 def _waiting(whole: Picture, value: str) -> Picture:
-    """Return the picture with `value` dashed. As in Raft, the box is filled only after a majority has answered."""
+    """Return the picture with `value` dashed. As in Raft, its box is filled only after a majority accepts it."""
     rows = (
         replace(row, log=tuple(replace(it, state="waiting") if it.text == value else it for it in row.log))
         for row in whole.rows

@@ -32,7 +32,7 @@ class Round(Struct, frozen=True):
 class Node(Struct, frozen=True):
     """One node. A node that `wants` a value can be a proposer. In a crash, the node forgets only its `round`.
 
-    A real node stores only its last accepted value. `history` keeps all of them, to find out which were ever chosen.
+    A real node stores only its last accepted value. `history` keeps all values, so we can see which were chosen.
     """
 
     name: str

@@ -85,7 +85,7 @@ def _tapped(placed: Sequence[Placed], sendings: Passing, arrivals: Passing) -> I
 
 
 def _polled(placed: Sequence[Placed]) -> Iterator[tuple[Placed, Placed]]:
-    """Find each line in which a node reaches a term. Pair it with the poll before it and the poll after it."""
+    """Pair each line in which a node reaches a new term with the status polls just before and after this change."""
     polls: dict[str, list[tuple[int, Placed]]] = {}
     for each in placed:
         fact = each[0]

@@ -32,10 +32,10 @@ class Member(KnownNode):
     """A node of etcd, with everything that the files have shown about it so far. None means unknown.
 
     `wal` and `logged` say whether we have its WAL and its log file. `saved` is the (term, vote) in its WAL. `timed`
-    says whether the times of its commits are known. `unplaced` is true if the trace has times, but this WAL can't be
-    dated. `last` is the last index of its log, and `end` the last known (term, index). `tail_known` says whether the
-    trace shows that end now. `led_at` is the last term in which the node had a leader after `end` was seen. `trigger`
-    is the position of the event that causes the node's next lines.
+    says whether the times of its commits are known. `unplaced` is true if the trace has times, but we can find none for
+    this WAL. `last` is the last index of its log, and `end` the last known (term, index). `tail_known` says whether the
+    trace shows that end now. `led_at` is the last term with a leader since `end` was seen. `trigger` is the position of
+    the event that causes the node's next lines.
     """
 
     up: bool = False
@@ -108,7 +108,7 @@ class Member(KnownNode):
 
 
 TAIL = ("commit", "applied", "last_index", "last_term")
-"""etcd logs these values only sometimes. While there is a leader, they can grow without a new line."""
+"""etcd logs these values only sometimes. While a node has a leader, they can grow without a line in its log file."""
 
 
 class Builder:
@@ -203,7 +203,7 @@ class Builder:
             member.emit(e.NodeObserved, **observed)
 
     def follows(self, member: Member, leader: str | None) -> None:
-        """Record the node's leader. Some values can now grow without a log line, so mark them as unknown."""
+        """Record the node's leader. With a leader, indices can grow without a log line, so mark them as unknown."""
         member.known["leader"] = leader
         if leader is None:
             return
@@ -222,7 +222,7 @@ class Builder:
         return self.observer is not None and member.id in self.observer.peers
 
     def lose_applied(self, member: Member) -> None:
-        """Mark the applied index as unknown if there are captured messages, but no polls."""
+        """If there are captured messages but no polls, mark the applied index as unknown. Messages don't show it."""
         observer = self.observer
         if observer is None or observer.is_polled or observer.state(member).last_applied is UNKNOWN:
             return

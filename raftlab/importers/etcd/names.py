@@ -29,7 +29,7 @@ class Names:
             self.clusters[cluster].append(file)
 
     def say(self, identifier: str, name: str) -> None:
-        """Record the name of an id. Keep an earlier name, unless two ids share it because disks were swapped."""
+        """Record the name of an id. Replace an old name only if another id also has it, as after a disk swap."""
         if identifier and name and not self.bearer(self._said.get(identifier, "")):
             self._said[identifier] = name
 
@@ -55,7 +55,7 @@ class Names:
                 self._name_at_url.setdefault(url, name)
 
     def separate(self, stream: Stream) -> None:
-        """Change the node's id to `ID@NAME` if two nodes with different names both have etcd's default id."""
+        """If two nodes with different names both have etcd's default id, change the second node's id to `ID@NAME`."""
         if stream.node != DEFAULT_ID:
             return
         own = [it.args[0] for it in stream.facts if it.form == "process_started" and it.args[0]]
@@ -90,7 +90,7 @@ class Names:
         return Config(voters, outgoing, learners, learners_next, config.auto_leave)
 
     def label(self, identifier: str) -> str:
-        """Return the node's name for a note. Unlike a `key`, this name can belong to two ids with one address."""
+        """Return the node's name for a note. Two ids with the same address can share this name, but never a `key`."""
         key = self.key(identifier)
         return key if key != identifier else self._name_by_url(identifier) or key
 
@@ -99,7 +99,7 @@ class Names:
         return [*self._said, *(each for each in self._urls if each not in self._said)]
 
     def unique_ids(self) -> tuple[str, ...]:
-        """Return all ids that the files mention, without the default id: many clusters have it."""
+        """Return the ids that the files mention. Leave out the default id, because many clusters share it."""
         return tuple(sorted(it for it in {*self._keys, *self.identifiers()} if DEFAULT_ID not in it))
 
     def identifier(self, word: str) -> str:

@@ -73,7 +73,7 @@ def _link(arrival: Fact, key: Key, sendings: Sequence[Fact]) -> None:
     if latest >= 0:
         sending = sendings[latest]
     elif key[3] and key[0] in ONCE_A_TERM and sendings and sendings[0].arrival is None:
-        # A node sends this message to another node only once in a term. So we can ignore the times.
+        # In one term, a node sends this message only once to each node. So we can ignore the times.
         sending = sendings[0]
     else:
         return

@@ -20,7 +20,7 @@ _POSITION = r"\[logterm: (\d+), index: (\d+)\]"
 _TAIL = r"\[commit: \d+(?:, lastindex: \d+, lastterm: \d+)?\]"
 _OWN = r"\[logterm: (\d+), index: (\d+), vote: ([0-9a-f]+)\]"
 
-# These messages begin with the node's id, which the patterns leave out. The first matching pattern wins.
+# These messages begin with the node's id. The patterns match only the rest. The first matching pattern wins.
 _OF_A_NODE: Final = (
     ("became_follower", r"became follower at term (\d+)"),
     ("became_candidate", r"became candidate at term (\d+)"),

@@ -37,7 +37,7 @@ def process_started(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 
 def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> str | None:
-    """Emit a note for each setting that is risky, or whose value is not the same in all lines of the files."""
+    """Emit a note for each risky setting, and for each setting that has several values in the files."""
     for text in fact.args[first:]:
         values = (builder.names.settings.get((text[2:].partition("=")[0], it), ()) for it in ("", member.id))
         if not text.startswith("--") or max(map(len, values)) > 1:
@@ -169,9 +169,9 @@ def leader_lost(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 
 def first_leaders(streams: Sequence[Sequence[Fact]]) -> dict[Fact, int]:
-    """Find the nodes that already lead when their files begin. Map the first line of each such node to its term.
+    """Find the nodes that already lead when their files begin. Return the first line and the term of each.
 
-    The proof is that the node's first change of role is to a follower, and that it then logs "lost leader ITSELF".
+    Such a node first becomes a follower, and then logs "lost leader" with its own id.
     """
     found = {}
     for facts in streams:
@@ -193,7 +193,7 @@ def leader_forgotten(builder: Builder, member: Member, fact: Fact) -> None:
 
 
 def election_due(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """Emit that the election timer runs out. Skip the line after a MsgTimeoutNow, where etcd 3.5 also logs it."""
+    """Emit that the election timer runs out. etcd 3.5 also logs this after a MsgTimeoutNow, so skip that line."""
     before = member.previous
     if before is not None and before.form == "timeout_now_received" and member.because(fact) is not None:
         return REPEATS
@@ -209,7 +209,7 @@ def quorum_not_active(builder: Builder, member: Member, fact: Fact) -> None:
 
 
 def removed(builder: Builder, member: Member, fact: Fact) -> str | None:
-    """Emit that a node is removed. If the node's own log file has later lines, wait until it shows the removal."""
+    """Emit that a node is removed. If its own log file continues, wait until that file shows the removal."""
     gone = builder.member(fact.args[0] if fact.args else fact.node)
     if gone.removed or (builder.last_us.get(gone.id, -1) >= fact.at_us and gone.id != member.id):
         return REPEATS

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 _SLACK_US: Final = 10_000
 """We allow two rotated files to overlap by this much, because threads can write their lines out of order."""
 
-NO_OWNER: Final = stored("a line about a node with an unknown id")
+NO_OWNER: Final = stored("a line that doesn't show which node wrote it")
 
 _CUT: Final = re.compile(r"(?<=\.log)[.-]\d+(?=\.|$)|[.-]\d{4}-?\d\d-?\d\d(?:[T_-][\d.:-]*\d)?|\.(?:gz|zst)$")
 """Matches what rotation adds to a file name: a number, a date with an optional time, or `.gz` or `.zst`."""

@@ -1,4 +1,4 @@
-"""Import a test script of etcd's Raft library. We run the script until a state differs from the script's output."""
+"""Import a test script of etcd's Raft library. We run the script until a state differs from its expected output."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def recognises(head: bytes) -> bool:
 
 
 def read(sources: Sequence[Source], progress: Progress | None = None) -> Imported:
-    """Return the trace of one script. If our run differs from the script's output, the last event says where.
+    """Return the trace of one script. If our run differs from the expected output, the last event says where.
 
     Raise TraceError if there are several files, if a command is wrong, or if the script creates no nodes.
     """

@@ -123,7 +123,7 @@ def _known(builder: Builder, logged: set[str], has_clock: bool, has_wal: bool) -
 
 
 def boot_first(stream: list[Fact]) -> list[Fact]:
-    """Move each `newRaft` line (a node's start) before the new process's lines about its configuration and role."""
+    """Move each `newRaft` line, which shows a start, before the lines about the node's first configuration and role."""
     ordered: list[Fact] = []
     for fact in stream:
         if fact.form != "new_raft":

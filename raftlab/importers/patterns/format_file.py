@@ -72,7 +72,7 @@ class Sample(Struct, frozen=True):
 
 
 class Format(Struct, frozen=True):
-    """A whole format file. `patterns_have_places` is true if a pattern in `events` finds a time, node or Raft group."""
+    """A whole format file. `patterns_have_places` says if a pattern in `events` gives a time, node or Raft group."""
 
     file: str
     name: str

@@ -64,7 +64,7 @@ class Log:
             report.lines += 1
             text = raw[:_LONGEST].decode("utf-8", "replace")
             if new_run and new_run.search(text.rstrip("\r\n")):
-                for earlier in () if run else self.lines[first:]:  # Lines before the first start are a run, too.
+                for earlier in () if run else self.lines[first:]:  # The earlier lines form their own run.
                     earlier.group = earlier.group or stored("the run from line {number}", number=1)
                 run = stored("the run from line {number}", number=number)
             for word in words:
@@ -152,7 +152,7 @@ class Log:
         counts = Counter(line.group for line in self.lines if line.about_raft and line.group)
         chosen = max(counts, key=lambda group: (counts[group], group), default="")
         reason = stored("not from {chosen}, the group with the most lines", chosen=chosen)
-        self.group = chosen if chosen.isdecimal() else ""  # A run in a file with several runs is no real group.
+        self.group = chosen if chosen.isdecimal() else ""  # A group can also be one run of a program.
         notable, kept = self.format.other_groups, []
         for line in self.lines:
             if not chosen or line.group in (chosen, ""):
@@ -202,7 +202,7 @@ class Log:
 
 
 def groups_of(found: re.Match[str]) -> dict[str, str]:
-    """Return the named groups that took part in a match."""
+    """Return the named groups that have matched."""
     groups = found.groupdict()
     return {name: text for name, text in groups.items() if text is not None} if None in groups.values() else groups
 

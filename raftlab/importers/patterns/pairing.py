@@ -35,7 +35,7 @@ def pair_votes(messages: list[Planned]) -> None:
 
 
 def pair_by_time(messages: list[Planned]) -> None:
-    """Pair each remaining arrival with the latest equal message that was sent before it. Start at the end."""
+    """Pair each remaining arrival with the last earlier sending of the same message. Begin with the last arrival."""
     free = sorted((it for it in messages if it.partner is None), key=lambda it: it.line.at_us)
     for sent, arrived in _equal(free, by_term=False):
         alone = len(sent) == len(arrived) == 1  # With only one possible pair, the times don't matter.

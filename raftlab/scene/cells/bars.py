@@ -63,9 +63,9 @@ class Bars:
         self.canvas.text(MARGIN, y, f"{label} " if label else "", self.palette.ink, style=BOLD)
 
     def _bar_y(self, bar: Bar) -> int:
-        """Return the y of a bar's node. If the node has two bars, return the average y of the bar's voters.
+        """Return a bar's y, normally that of its node. If the node has two bars, use the average y of the bar's voters.
 
-        During a partition, the two bars stay on their node's side if there is enough room.
+        During a partition, both bars stay on the same side of the partition line as their node, if they fit there.
         """
         if sum(other.node == bar.node for other in self.picture.bars) > 1:
             places, y = self.places, self.y.get(bar.node, 0)

@@ -320,7 +320,7 @@ def client_end(client: Client, *, high: bool) -> int:
 def _wrapped(text: str, width: int, most: int) -> list[str]:
     """Wrap a command into at most `most` lines. If a word is too long, break it after its "="."""
     if most == 1 and width < len(text) <= LONGEST and text.isascii() and " " not in text:
-        return ["…" + text[1 - width :]]  # We keep the end of the command, because "x=10" and "x=11" differ only there.
+        return ["…" + text[1 - width :]]  # Keep the end: only the end tells "x=10" from "x=11".
     if most > 1:
         text = " ".join(re.sub("(=+)", r"\1 ", word) if cells(word) > width else word for word in text.split())
         text = " ".join(_with_number_apart(word, width) for word in text.split())

@@ -28,8 +28,8 @@ KINDS: Final = ("true", "256", "16", "none")
 class Palette(Struct, frozen=True):
     """All colours that a drawing uses.
 
-    `fills` has the colour of each term. `ends` has darker versions, and `lines` has versions for outlines. Each tuple
-    has 7 colours: one for "no term", and then one for each of the terms 1 to 6.
+    `fills` has the colour of each term. `ends` has the same colours but darker, and `lines` has colours for outlines.
+    Each tuple has 7 colours: one for "no term", and then one for each of the terms 1 to 6.
     """
 
     ground: str

@@ -124,7 +124,7 @@ def tell(
     elif not teaches and timeline.header.source == "raftlab":
         rest = [_no_majority(cluster) or _why_logs_differ(cluster)]
     facts = {"text": text, "because": "".join(rest), "is_summary": bool(teaches) and not cluster.off}
-    # After a broken rule, the usual last sentence could sound like a success, unless it names rival leaders.
+    # The usual last sentence could hide that a rule is broken. We keep it only if it names rival leaders.
     for position in () if _rivals(cluster) else timeline.postings("InvariantBroken"):
         if position <= end and isinstance(broken := timeline.event(position), e.InvariantBroken):
             text = tr("This run has broken {invariant}.", invariant=shown(broken.invariant))
@@ -140,10 +140,10 @@ def tell(
 
 
 def _no_majority(cluster: Cluster) -> str:
-    """Return a text if the network is cut, and the running nodes are a majority in no part. Otherwise return ""."""
+    """Return a text if no part of a partitioned network has a majority of running voters. Otherwise return ""."""
     if cluster.off or len(sides(cluster)) < 2:
         return ""
-    # Each node counts with its own list of voters, because it may have missed a membership change.
+    # We use each node's own list of voters, because a node may have missed a membership change.
     if any(is_quorum(config_of(cluster, name), part) for part in sides(cluster, only_running=True) for name in part):
         return ""
     return tr("No part of the network has a majority.")
@@ -182,7 +182,7 @@ def _why_it_leads(cluster: Cluster) -> str:
 
 
 def _whole_elections(found: list[Beat], kept: list[Beat]) -> list[Beat]:
-    """Return `kept` with the missing beats of its elections, so that each election has a start and a result.
+    """Return `kept` and the beats that complete its elections, so that each election has a start and a result.
 
     Before a win, also add the last election that a candidate lost because its log was behind.
     """
@@ -200,7 +200,7 @@ def _whole_elections(found: list[Beat], kept: list[Beat]) -> list[Beat]:
 
 
 def _explain_terms(beats: list[Beat], timeline: Timeline) -> list[Beat]:
-    """Explain in some beats what a Raft term means. A user of `etcd up` has perhaps seen no lesson."""
+    """Explain in some beats what a Raft term means. Perhaps a user of `etcd up` hasn't done the lessons."""
     for number, win in enumerate(it for it in beats if it.kind == "elect.win"):
         leaders = timeline.state(win.position).leaders()
         if old := next((it for it in leaders if it.current_term < win.facts["term"]), None):
@@ -312,7 +312,7 @@ def _without_shutdown(found: list[Beat], end: int) -> tuple[list[Beat], int]:
 
 
 def _merge_unrest(found: list[Beat], actions: Sequence[int]) -> list[Beat]:
-    """If 4 or more elections are won between two faults, merge all but the first two into one beat."""
+    """If nodes win 4 or more elections between two faults, show the first two, and merge the others into one beat."""
     for start, stop in zip([0, *actions], [*actions, 1 << 62], strict=True):
         wins = [beat for beat in found if beat.kind == "elect.win" and start <= beat.position < stop]
         if len(wins) < 4:
@@ -333,7 +333,7 @@ def _merge_unrest(found: list[Beat], actions: Sequence[int]) -> list[Beat]:
 def _weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> None:
     """Give each beat a weight. It depends on the beat's kind and on the topic, and it falls with each repetition.
 
-    With `has_setup`, the first election is only an introduction and gets few beats. Pass False if the user started it.
+    With `has_setup`, the first election is only an introduction and gets few beats. Pass False if a user started it.
     """
     action = next((beat.position for beat in found if not beat.is_about(*_BY_ITSELF)), None)
     contested = any(

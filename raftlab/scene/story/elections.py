@@ -72,7 +72,7 @@ class Elections:
         self.walk = walk
         self._all: list[Election] = []
         self._running: dict[str, Election] = {}
-        # For each node, `_tries` has the position and the term of all its elections.
+        # For each node, `_tries` has the position and the term of each election that it starts.
         self._tries: dict[str, list[tuple[int, int]]] = defaultdict(list)
         self._leads: dict[str, int] = {
             name: node.current_term for name, node in walk.cluster.nodes.items() if node.role is LEADER
@@ -122,11 +122,11 @@ class Elections:
         self._running[name] = election
 
     def _is_forced(self, event: e.Event) -> bool:
-        """Return whether a command such as "Start an election" has ended the timer that caused this election."""
+        """Return whether a command such as "Start an election" has caused this election, and not a normal timeout."""
         timeline = self.walk.timeline
         if timeline.header.source != "raftlab":
             return False
-        while not isinstance(event, e.TimerSet) and event.cause is not None:  # A PreVote round can lie between them.
+        while not isinstance(event, e.TimerSet) and event.cause is not None:  # Go back past any PreVote round.
             event = timeline.event(event.cause)
         given = None if event.cause is None else timeline.event(event.cause)
         return isinstance(given, e.CommandGiven) and isinstance(given.command, SetTimer) and not given.command.after_us
@@ -271,7 +271,7 @@ class Elections:
             rivals = [it for it in group if it is not election]
             last = tries.get(election.node)
             if last is not None and last.kind == "elect.held":
-                last = None  # The node hasn't sent its requests yet, so it doesn't ask "again".
+                last = None  # The earlier requests never left the node, so the beat must not say "again".
             if self.walk.timeline.header.source == LIVE_ETCD and any(it.reason == "log" for it in election.no):
                 last = None  # A beat that says "again" would hide why the node loses.
             if election.won:
@@ -382,7 +382,7 @@ class Elections:
             text = tr("{node} asks the others for their votes, too.", node=election.node)
         because = sentences(election.cause, tr("{node} needs {needs} votes.", node=election.node, needs=needs))
         start = self._note("elect.start", election.position, election, text=text, because=because)
-        # We skip nodes that voted for a rival who won, because the rival's beats already show these votes.
+        # If a rival won, its beats already show who voted for it. So we skip the refusals of these nodes.
         won = max((rival.won for rival in rivals), default=0)
         names = [rival.node for rival in rivals]
         no = [it for it in election.no if it.node not in names and (it.reason != "voted" or it.position > won)]
@@ -414,7 +414,7 @@ class Elections:
         self._note("elect.lost", position, election, text=text, because=because, voters=election.yes)
 
     def _refusals(self, election: Election, no: list[Refusal]) -> None:
-        """Add one beat for each reason why nodes refused to vote. For a winner, skip the reasons "voted" and "term"."""
+        """Add one beat for each reason for refusing a vote. If the candidate wins, skip "voted" and "term"."""
         for reason in dict.fromkeys(it.reason for it in no):
             if election.won and reason in ("voted", "term"):
                 continue

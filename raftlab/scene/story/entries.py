@@ -91,7 +91,7 @@ class Entries:
             self._catch_up(node)
 
     def _blocked(self, leader: Node, entry: Entry) -> None:
-        """Add a beat if a leader reaches no majority, and so can't commit its new entry."""
+        """Add a beat if a leader can't commit its new entry, because it reaches too few voters."""
         walk, name = self.walk, leader.name
         near, config = reached(walk.cluster, name), config_of(walk.cluster, name)
         near = [it for it in near if it == name or walk.cluster.nodes[it].stalled_us <= walk.now_us]
@@ -163,7 +163,7 @@ class Entries:
         done = [key for key in self._waiting if key[0] <= event.index and leader.log.term_at(key[0]) == key[1]]
         for key in sorted(done):
             _, entry, position = self._waiting.pop(key)
-            # An entry of an older term from before the story gets no beat if a newer entry explains its commit.
+            # Skip an entry from before the story if it is committed together with an entry of a higher term.
             if position >= walk.start or entry.term == max(done)[1]:
                 self._tell_commit(leader, entry, position)
 
@@ -246,7 +246,7 @@ class Entries:
             self._more = walk.note("entry.more", count=1, text=tr("One more entry follows in the same way."), **facts)
 
     def apply(self, event: e.EntryApplied | e.EntriesApplied) -> None:
-        """Add a beat the first time that a leader skips an entry, because the log has the same request earlier."""
+        """Add a beat when a leader first skips an entry that repeats an earlier request in its log."""
         node = self.walk.cluster.nodes[event.node]
         if node.role is not LEADER or self.walk.timeline.header.source != "raftlab":
             return
@@ -283,7 +283,7 @@ class Entries:
             dropped = any(
                 event.peer in it.facts["nodes"] and it.facts["index"] <= index for it in walk.noted("log.drop")
             )
-            if term == leader.current_term and not dropped:  # A "log.drop" beat would already show this copy.
+            if term == leader.current_term and not dropped:  # A "log.drop" beat already shows the entry's arrival.
                 walk.note(
                     "entry.copy", stored_at, node=leader.name, to=event.peer, nodes=[event.peer],
                     what=entry_name(entry), index=index, term=leader.current_term,

@@ -132,7 +132,7 @@ class Faults:
     def _nodes(self, now: list[tuple[e.Event, Role | None]]) -> tuple[list[str], str]:
         """Return sentences that say what happened to nodes, and a reason that says what this means for the majority."""
         cluster, said, because = self.walk.cluster, [], ""
-        about_them = ""  # This text begins with "It" or "They", so it must be about the nodes of the last sentence.
+        about_them = ""  # This text begins with "It" or "They", so it must follow the sentence that names the nodes.
         kinds: list[type[e.Event]] = list(_DONE_TO_NODES)
         if any(isinstance(event, _BACK) and not runs(cluster, str(event.node)) for event, _ in now):
             # A node has restarted and then stopped again, so the sentence about the restart comes first.
@@ -247,7 +247,7 @@ class Faults:
         return text, "" if joint else sentences(side, end)
 
     def _some_links(self, links: list[e.LinkChanged]) -> tuple[str, str]:
-        """Return a sentence and a reason for cut links that separate no node from the others."""
+        """Return a sentence and a reason for cut links that don't create a new partition."""
         cluster = self.walk.cluster
         new = [(event.source, event.target) for event in links if event.cut]
         sources, targets = (list(dict.fromkeys(ends)) for ends in zip(*new, strict=True))
@@ -393,7 +393,7 @@ def _cuts(event: e.LinkChanged, name: str, others: list[str]) -> bool:
 
 
 def _repaired(cluster: Cluster, links: list[e.LinkChanged]) -> str:
-    """Return a sentence about repaired links. If they all belong to one node, name the nodes that it reaches again."""
+    """Return a sentence about repaired links. If all of them end at one node, name the nodes that it reaches again."""
     common = set.intersection(*({event.source, event.target} for event in links))
     name = next((event.source for event in links if event.source in common), None)
     links = [event for event in links if not loses_all(cluster.link(event.source, event.target))]

@@ -1,4 +1,4 @@
-"""Make the beats for a run that a search has found. No shorter run exists, so every step and lost message matters."""
+"""Make the beats for a run that a search has found. Such a run is short, so each step and lost message matters."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def found_beats(timeline: Timeline, stop: int) -> list[Beat]:
     steps = _steps(timeline, 1, stop)
     beats = _told(steps)
     findings = [broken for step in steps for broken in step.all(e.InvariantBroken)]
-    if findings:  # Otherwise we can't say which difference from the true rules matters.
+    if findings:  # Without a broken invariant, we can't say which mistake matters.
         _add_mistakes(steps, beats)
     # One step can break several invariants. The story ends with the invariant that the search has reported.
     for broken in ([it for it in findings if it.invariant == timeline.header.found] or findings)[-1:]:
@@ -82,7 +82,7 @@ def _old_answer(timeline: Timeline, position: int) -> str:
 
 
 def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[str]:
-    """Find logs that share this node's last entry. Yield a sentence for each earlier command that differs."""
+    """Compare logs that have this node's last entry. Yield a sentence for each earlier index with another command."""
     nodes = timeline.state(position).nodes
     log = nodes[name].log
     for other in [it for it in nodes.values() if it.log.entry(log.last_index) == log.entry(log.last_index)]:
@@ -385,13 +385,13 @@ def _results(step: NodeStep) -> Iterator[Beat]:
 
 
 def _commits_and_lists(step: NodeStep) -> Iterator[Beat]:
-    """Yield a leader's commits in their order with the list of voters that it stores because of a commit."""
+    """Yield beats for a leader's commits, and for the lists of voters that it stores after them, in their order."""
     name, old, new = step.name, step.before, step.after
     is_commit = any(it.rule == "advance_commit" for it in step.all(e.CommitAdvanced))
     entries = list(new.log.between(old.commit_index + 1, new.commit_index)) if is_commit else []
     lists = [it.entry for it in step.all(e.EntryAppended) if it.rule == "change_members"]
     arrivals = [step.start] if step.all(e.MessageReceived) else []
-    for stored in lists[1:] if step.all(e.CommandGiven) else lists:  # `_own_step` tells what a command stores.
+    for stored in lists[1:] if step.all(e.CommandGiven) else lists:  # `_own_step` shows a command's list.
         if earlier := [it for it in entries if it.index < stored.index]:
             yield _commit(step, earlier, arrivals)
         entries, arrivals = entries[len(earlier) :], []
@@ -412,7 +412,7 @@ def _commit(step: NodeStep, entries: list[Entry], arrivals: list[int]) -> Beat:
     nodes = step.timeline.state(step.last).nodes
     notes = []
     for entry in entries[-1:]:
-        # With a broken rule, two different entries can have the same index and term. None is a snapshot.
+        # With a broken rule, different entries can share an index and a term. None means that a snapshot has the entry.
         have = [
             it.name
             for it in nodes.values()
@@ -464,7 +464,7 @@ def _add_mistakes(steps: list[NodeStep], beats: list[Beat]) -> None:
 
 
 def _wrong_steps(steps: list[NodeStep], off: tuple[str, ...], variant: str) -> dict[NodeStep, list[e.Event]]:
-    """Return the important steps in which a variant makes its mistake, each with its events under the correct rule."""
+    """Find the important steps in which a variant makes its mistake. Map each to the events of correct Raft."""
     correct = {step: _played(step, tuple(it for it in off if it != variant)) for step in steps}
     wrong = [it for it in steps if _differ(_played(it, off), correct[it])]
     restarts = {it.name: it.start for it in steps if it.all(e.NodeRestarted)}
@@ -474,7 +474,7 @@ def _wrong_steps(steps: list[NodeStep], off: tuple[str, ...], variant: str) -> d
 
 
 def _differ(played: list[e.Event], correct: list[e.Event]) -> bool:
-    """Return whether two replays of a step differ. More heartbeats are no mistake."""
+    """Return whether two replays of a step differ. Ignore extra heartbeats in `played`."""
     one, other = (
         [type(it) for it in events if not (isinstance(it, e.MessageSent) and is_heartbeat(it.message))]
         for events in (played, correct)
@@ -483,7 +483,7 @@ def _differ(played: list[e.Event], correct: list[e.Event]) -> bool:
 
 
 def _matters(step: NodeStep, correct: list[e.Event]) -> bool:
-    """Return whether a mistake gives a wrong leader, commit or membership change. Other mistakes can be harmless."""
+    """Return whether a mistake causes a wrong leader, commit or membership change. Other mistakes can be harmless."""
     kinds = set(map(type, correct))
     return e.ConfigRefused in kinds or any(
         step.all(it) and it not in kinds for it in (e.BecameLeader, e.CommitAdvanced)

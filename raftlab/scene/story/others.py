@@ -58,7 +58,7 @@ class Members:
         n, need = len(config.voters), majority(len(config.voters))
         if _has_two_lists(config):
             old = config.outgoing
-            # In etcd, this entry is already committed, and only the old voters counted for that.
+            # In etcd, this entry is already committed, and that needed only a majority of the old voters.
             kind = "conf.both" if walk.cluster.parameters.config_on == "apply" else "conf.joint"
             walk.note(
                 kind, node=event.node, n=len(old), need=majority(len(old)), n2=n, need2=need, old=old,
@@ -107,7 +107,7 @@ class Members:
         walk.situation += 1
 
     def finish(self) -> None:
-        """After the last event, correct each beat whose result doesn't happen in the run, or happens much later."""
+        """After the last event, correct each beat that announces a result that comes much later, or never."""
         walk, timeline = self.walk, self.walk.timeline
         if timeline.header.source != "raftlab":
             return  # Log files don't show every commit.
@@ -292,7 +292,7 @@ class Clients:
         self._asked[event.client, event.sequence] = event
 
     def _sent_on_to(self, asked: e.ClientAsked) -> str | None:
-        """Return the node to which the asked node sends the client at once, or None."""
+        """If a node forwards the request at once, return the node that gets it. Otherwise return None."""
         timeline, position = self.walk.timeline, self.walk.position
         for event in timeline.events(position + 1, min(position + 3, len(timeline))):
             if isinstance(event, e.ClientAsked) and event.cause == position and event.sent_by == asked.node:
@@ -320,7 +320,7 @@ class Clients:
             self.walk.once("read.log", node=event.node, index=event.index, key=asked.text)
 
     def begin_term(self, event: e.EntryAppended) -> None:
-        """Add a beat if a read makes a new leader store an empty entry. It must commit this entry first (section 8)."""
+        """Add a beat if a read makes a new leader store an empty entry. The read waits for its commit (§8)."""
         cause = event.cause if event.entry.kind == "noop" else None
         if cause is None or not event.node or is_quorum(config_of(self.walk.cluster, event.node), [event.node]):
             return
@@ -504,7 +504,7 @@ class Others:
         return text, because
 
     def store_again(self, event: e.Event, entry: Entry) -> None:
-        """Add a beat if a disabled rule makes a follower store an entry again that is already in its snapshot."""
+        """Add a beat if a disabled rule makes a follower store an entry that is already in its snapshot."""
         if "append-compacted-again" not in self.walk.cluster.off or event.cause is None:
             return
         arrival = self.walk.timeline.event(event.cause)

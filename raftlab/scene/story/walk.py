@@ -140,7 +140,7 @@ class Walk:
         return beat
 
     def once(self, kind: str, *same: str, **facts: Any) -> None:
-        """Add a beat, unless a beat of this kind exists that has the same values for the facts named in `same`."""
+        """Add a beat, unless an earlier beat has the same kind and equal values for the facts in `same`."""
         if not self.has(kind, **{name: facts[name] for name in same}):
             self.note(kind, **facts)
 

@@ -1,7 +1,7 @@
 """List the weight, the sentence and the reason for each kind of beat. The beat's facts fill the `{...}` fields.
 
-A sentence describes the action that the animation shows. The result is visible in the picture, and the next sentence
-can name it. A sentence has at most 57 characters, and a reason has at most 85.
+A sentence describes the action that the animation shows. The picture shows the result, and the next beat can name this
+result. A sentence has at most 57 characters, and a reason has at most 85.
 """
 
 from __future__ import annotations

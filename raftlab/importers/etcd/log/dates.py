@@ -46,7 +46,7 @@ def years_for(
 ) -> list[int]:
     """Return the time of each stamp in microseconds since 1970. Guess the years that are missing.
 
-    `stamps` and `dated_us` are pairs of a line number and a time. The nearest line in `dated_us` gives the year. If
+    Each item of `stamps` and `dated_us` is a line number and a time. The nearest line in `dated_us` gives the year. If
     that list is empty, the file's modification time gives the year. If the stamps jump back by more than half a year, a
     new year has begun.
     """
@@ -61,7 +61,7 @@ def years_for(
 
 
 def _turns(stamps: Sequence[Yearless]) -> list[int]:
-    """Return for each stamp how many years it is after the first one."""
+    """Return each stamp's year, counted from the year of the first stamp."""
     turns = []
     turn, before_us = 0, stamps[0].in_year(2000)
     for stamp in stamps:

@@ -24,7 +24,7 @@ _ISO: Final = rb"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:[.,]\d{1,9})?(?:Z|[+-]\d\d:?\d
 _MONTH: Final = rb"(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)"
 _WHO: Final = rb" (?P<who>\S+ [A-Za-z_/(][^\s\[:]*(?:\[\d+\])?): ?"
 _INNER: Final = rb'(?=\{"|\d{4}-\d\d-\d\d |raft\d{4}/|[A-Z]+: \d{4}/|panic: )'
-"""Matches the start of a line of etcd. A very simple prefix is removed only if such a start follows it."""
+"""Matches the start of etcd's own text. We remove a very simple prefix only if this text follows it."""
 
 _ENVELOPES: Final = tuple(
     re.compile(pattern)

@@ -27,7 +27,7 @@ SECOND_US: Final = 1_000_000
 
 
 class FactLine(Struct, eq=False):
-    """The fact of one line, with its writer (`key`) and what we need to complete its time.
+    """The fact of one line, and the data that we need to find its time. `key` names the line's host or container.
 
     `yearless` is set for a syslog stamp. If the stamp has only whole seconds, `fine` has each writer's latest stamp
     with microseconds. `channel` is the name of the Raft group in Hyperledger Fabric.
@@ -88,14 +88,14 @@ class FileFacts:
         if "" in by_node and len(by_node) > 1:
             several = len(by_node) > 2
             unowned = len(by_node.pop(""))
-            among_several = stored("a line about a node with an unknown id, in a file with several nodes")
+            among_several = stored("a line that doesn't show which of the file's nodes wrote it")
             self.report.skip(among_several if several else NO_OWNER, unowned)
-        # In a file with one node, we can also use the exact times of writers that have no lines about Raft.
+        # If the file has only one node, writers without lines about Raft can also give us exact times.
         silent = set(self.fine) - {each.key for each in said} if len(by_node) == 1 else set()
         return [self._stream(node, lines, silent) for node, lines in by_node.items()]
 
     def _of_one_group(self) -> list[FactLine]:
-        """Return the lines of one Raft group. For Hyperledger Fabric, choose the first file's busiest channel."""
+        """Return the lines of one Raft group. In Hyperledger Fabric, choose the largest channel of the first file."""
         counts: dict[str, int] = {}
         for each in self.said:
             if each.channel:
@@ -147,7 +147,7 @@ class FileFacts:
 
 
 def _start_first(facts: list[Fact]) -> None:
-    """Move the first start of etcd before the warnings about its flags, because they come from the same process."""
+    """Move the line about etcd's first start before the warnings about its flags: one process writes all of them."""
     place = next((place for place, fact in enumerate(facts) if fact.form not in ("note", "settings")), 0)
     if place and facts[place].form == "process_started" and facts[place].at_us - facts[0].at_us < SECOND_US:
         facts[place].at_us = facts[0].at_us
@@ -169,10 +169,10 @@ _PROCESS: Final = re.compile(r"\[\d+\]$| \d+$")
 
 
 def settle_owners(said: Sequence[tuple[Key, Fact]], names: Names) -> None:
-    """Set the node of each fact that has none, if the other lines show the node for certain.
+    """Add the missing node id to each fact, if other lines show this id for certain.
 
     Only the lines of the Raft library begin with a node's id. We treat each writer (a host or a container) separately.
-    If it has one id, all its lines get that id. If its id changes, we place the change at the start of a process. If
+    If a writer has one id, all its lines get that id. If its id changes, the new id begins where a process starts. If
     the ids alternate, only lines with a node's name get an id. A writer without an id gets the id of the other
     processes of the same program.
     """

@@ -65,7 +65,7 @@ ZAP_TEXTS: Final = (
     "Applying entry",
     *ZAP_NOTES,
 )
-"""Besides the messages of the Raft library, we read these messages, whatever their log level is."""
+"""We read these messages at every log level. They don't come from the Raft library."""
 
 
 class Text(NamedTuple):

@@ -1,8 +1,8 @@
 """Patterns that find the start of a line in etcd's log, and the lines that matter.
 
 The logger zap writes JSON. The logger capnslog writes `2026-11-23 19:14:15.476921 I | pkg: text`. In etcd 3.4, the Raft
-library writes `raft2026/11/23 19:14:17 INFO: text`. gRPC writes the level first, and then the time. Hyperledger Fabric
-also uses etcd's Raft library. It writes the level after the function, or in newer versions before the package.
+library writes `raft2026/11/23 19:14:17 INFO: text`. gRPC writes the level before the time. In Hyperledger Fabric, the
+level follows the function name. In its newer versions, the level comes before the package name.
 """
 
 from __future__ import annotations

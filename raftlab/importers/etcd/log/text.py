@@ -56,7 +56,7 @@ def take_bare(facts: FileFacts, number: int, line: bytes, wrapping: Wrapping) ->
 
 
 def _own_time(facts: FileFacts, wrapping: Wrapping) -> str:
-    """Return the previous line's time stamp, for use in a panic line. Return "" if `wrapping` has a time."""
+    """Return the previous line's time stamp, because a panic has none. Return "" if the line's prefix has a time."""
     if wrapping.stamp:
         return ""
     fine = facts.fine.get(wrapping.key)

@@ -29,7 +29,7 @@ def take(facts: FileFacts, number: int, fields: Fields, wrapping: Wrapping) -> s
     found = form_of(text)
     if fields.get("level") in ("fatal", "panic") or text == "failed to verify flags":
         return say("fatal", (_with_fields(text, fields),), found[1] if found is not None else "")
-    # Another warning of etcd can begin with the same word as a message of Raft, such as "found".
+    # A warning that isn't about Raft can begin with the same word as a Raft message, such as "found".
     if found is not None and (found[0] != "unknown" or fields.get("level") not in ("warn", "error")):
         form, node, args = found
         return say(form, args, node)

@@ -56,7 +56,7 @@ class Wire(Struct, frozen=True):
     def _entries(self, log: Sequence[Entry]) -> tuple[Entry, ...]:
         """Return the entries of the message from the sender's log.
 
-        If the log lacks some of them, all get the term of the message. This is a guess: their term can be lower.
+        If the log lacks some of them, we guess that all entries have the message's term. Their real terms can be lower.
         """
         first, last = self.index + 1, self.index + self.entries
         if len(log) >= last:
@@ -182,7 +182,7 @@ class TracedNode(KnownNode):
         return heard.sender if heard and heard.type in FROM_LEADER and heard.term == self["term"] else None
 
     def _store(self, line: Line) -> None:
-        """Store the entries of the last message, unless this line refuses them."""
+        """Store the entries of the last received message, unless this line shows that the node refuses them."""
         entries, self.pending = self.pending, ()
         if line.msg is not None and line.msg.reject:
             return

@@ -1,6 +1,6 @@
 """Read the trace of etcd-raft: one JSON object for each event, with the state of its node.
 
-A line about a received message shows the state before the node handles it. The state shows a vote one line late.
+A line about a received message shows the state before the node handles it. The state shows a vote one line later.
 """
 
 from __future__ import annotations

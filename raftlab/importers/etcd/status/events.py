@@ -111,7 +111,7 @@ def _vote(observer: Observer, member: Member, status: RaftStatus) -> None:
 
 
 def _indices(observer: Observer, member: Member, status: RaftStatus) -> None:
-    """Emit the commit index and the applied index. Accept lower values only if polls are our only source."""
+    """Emit the commit index and the applied index. They can go down only if we have no log file and no messages."""
     state = observer.state(member)
     alone = member.id not in observer.logged and not observer.is_wired
     commit, applied = state.commit_index, state.last_applied

@@ -18,7 +18,7 @@ def link_causes(records: Sequence[Fact], others: Sequence[Fact]) -> None:
             states.setdefault((fact.node, fact.payload.term), []).append(fact)
     for (node, term), facts in states.items():
         candidate, leader = facts[0].payload.state.vote, leaders.get(term, node)
-        if candidate != node:  # The candidate votes first.
+        if candidate != node:  # The candidate votes for itself before it gets other votes.
             facts[0].needs += tuple(states.get((candidate, term), [])[:1])
         if leader != node and not others:  # The leader commits first. We need this rule only if no file has times.
             commits = states.get((leader, term), [])

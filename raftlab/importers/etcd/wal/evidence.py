@@ -52,7 +52,7 @@ class Evidence:
         self.ends = {term: Rising(samples) for term, samples in ends.items()}
 
     def reached_us(self, term: int) -> int:
-        """Estimate when the node reached a term, or return 0. Without messages and polls, use other nodes' logs."""
+        """Estimate when the node reached a term, or return 0. If no message or poll helps, use the other log files."""
         if term in self._first_us:
             return self._first_us[term]
         earliest_us = self._terms.earliest_us(term)

@@ -62,7 +62,7 @@ class Frames:
         self._extend = fastest_extend()
 
     def records(self, progress: Progress | None = None) -> Iterator[Record | Trouble]:
-        """Yield all records, and a Trouble for each small problem. Raise Trouble if the rest can't be read."""
+        """Yield all records, and a Trouble for each small problem. If the rest can't be read, raise a Trouble."""
         before = None
         for path in self._segments:
             sequence = sequence_of(path)
@@ -113,7 +113,7 @@ class Frames:
         while any(word := file.read(8)):
             length, padding = int.from_bytes(word[:7], "little"), word[-1] & 7 if word[-1] & 128 else 0
             if not 0 < length <= _SEGMENT_BYTES:
-                raise self.damage(stored("it claims a length of {length:,} bytes", length=length))
+                raise self.damage(stored("its header gives a length of {length:,} bytes", length=length))
             frame = b"".join(_chunks(file, length + padding))
             if len(frame) < length + padding:
                 raise self.damage(stored("it is incomplete"), looks_torn=True)

@@ -21,8 +21,8 @@ _LOSES_LEADER = frozenset({"became_candidate", "became_pre_candidate", "leader_l
 class Landmarks:
     """Lookup tables for one node's log file. A position is an index into `facts`.
 
-    For each position, `terms` has the term, `led` says whether a leader is known, and `process` numbers the process.
-    `ends` maps a log end (term, index) to the last line that shows it. `boots` maps a start state to its last line.
+    For each position, `terms` has the term, `led` says whether a leader is known, and `process` identifies the process.
+    `ends` gives the last line that shows each `End`. `boots` gives the last start with each (term, commit index, End).
     """
 
     def __init__(self, facts: Sequence[Fact]) -> None:

@@ -71,7 +71,7 @@ def place(streams: list[list[Fact]], wals: list[list[Fact]]) -> set[str]:
 
 
 class _Wal:
-    """One node's WAL and log file. `places` maps each record to the index of the line before it, or to -1."""
+    """One node's WAL and log file. `places` gives the index of the log line before each record, or -1."""
 
     def __init__(self, records: list[Fact], others: Sequence[Fact]) -> None:
         self.records, self.node = records, records[0].node
@@ -146,7 +146,7 @@ class _Wal:
         streams[:] = [[each for fact in facts for each in groups.get(fact, (fact,))] for facts in streams]
 
     def _delay_commits(self) -> None:
-        """If a record only raises the commit index, move it to the end of its term or its process."""
+        """If a record only raises the commit index, move it to the end of its term, or to the next restart."""
         begun_us = {it.payload.state.term: it.at_us for it in reversed(self.records) if it.payload.state}
         ended_us = {term: begun_us[higher] for term, higher in pairwise(sorted(begun_us))}
         order: dict[Fact, tuple[int, bool]] = {}

@@ -36,7 +36,7 @@ def gather(
 ) -> list[Stream]:
     """Return the facts of one WAL. `number` is its index among all files.
 
-    If the WAL is unreadable, raise TraceError. If the user named only a folder around it, skip it instead.
+    If the user named the WAL and it is unreadable, raise TraceError. If we only found it in a folder, skip it.
     """
     reading = Reading(number, report, names)
     if purged := sequence_of(source.segments[0]):
@@ -44,7 +44,7 @@ def gather(
         many = stored("the WAL's first {count} segments were deleted, so the oldest records are unknown", count=purged)
         reading.notes.append(many if purged > 1 else one)
     frames = Frames(source.segments)
-    why = stored("no record names its node")
+    why = stored("no record says which node wrote the WAL")
     try:
         for record in frames.records(progress):
             reading.take(record)

@@ -34,7 +34,7 @@ class State(Struct):
 
 
 class Payload(Struct, kw_only=True):
-    """The content of a record. The base class itself marks the start of a new WAL. `notes` describe problems."""
+    """The content of a record. A plain `Payload` marks the start of a new WAL. `notes` describe problems."""
 
     state: State | None = None
     notes: tuple[str, ...] = ()
@@ -97,7 +97,7 @@ class Reading:
             case Record(kind=frames.SNAPSHOT):
                 self._snapshot(record)
             case _:
-                raise ValueError(stored("there is no record of type {kind}", kind=record.kind))
+                raise ValueError(stored("its type {kind} is unknown", kind=record.kind))
         self._report.lines += 1
 
     def _trouble(self, trouble: Trouble) -> None:
@@ -142,7 +142,7 @@ class Reading:
         entry_type, term, index, data = integer(found, 1), integer(found, 2), integer(found, 3), octets(found, 4)
         last = index - 1 if self._last is None else self._last
         if not index or not term:
-            raise ValueError(stored("there is no entry {index} of term {term}", index=index, term=term))
+            raise ValueError(stored("entry {index} of term {term} is impossible", index=index, term=term))
         if index <= self._commit and self._terms.get(index, term) != term:
             raise ValueError(stored("it overwrites entry {index}, which is committed", index=index))
         kind, text, member = describe(entry_type, data)

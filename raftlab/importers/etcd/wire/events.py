@@ -70,7 +70,7 @@ class Observer:
         self.replicas = Replicas(self, wires, {(entry.index, entry.term): entry for entry in stored})
 
     def _look_through(self, wires: Iterable[Fact]) -> int:
-        """Find the nodes, and where each leader stops sending for a while. Return the heartbeat interval in µs."""
+        """Find the nodes, and each leader's last message before a long silence. Return the heartbeat interval in µs."""
         last: dict[tuple[str, str], int] = {}
         gaps = []
         ordered = sorted(wires, key=attrgetter("at_us"))
@@ -96,7 +96,7 @@ class Observer:
         return heartbeat_us
 
     def fall_silent(self, leader: Member, fact: Fact) -> None:
-        """Mark the end of a leader's log as unknown if the leader sends nothing for a while after this message."""
+        """If a leader sends nothing for a while after this message, mark the end of its log as unknown."""
         if id(fact) in self._last_words:
             state = self.state(leader)
             if state.role is LEADER and state.log.last_index is not UNKNOWN:
@@ -149,7 +149,7 @@ class Observer:
                 self.hear(member, sender.id)
 
     def receive_later(self, member: Member, fact: Fact, receipt: int) -> None:
-        """Delay the effects of a message that a log line reports, until the node's next line has shown its new role."""
+        """Delay the effects of a logged arrival. The receiver's next line must first show its new role."""
         if fact.sending is not None and isinstance(fact.sending.payload, Wire):
             self._later[member.id] = fact, fact.sending, receipt
 

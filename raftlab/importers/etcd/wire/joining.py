@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from raftlab.importers.fact import Fact, Stream
 
 EARLIER_US: Final = 2_000_000
-"""A message is captured at most this long after its sending, and at most this long before its arrival."""
+"""We allow this much time between a message's capture and the log line about its sending or its arrival."""
 
 SLACK_US: Final = 3_000
 """Time stamps from one machine can be out of order by this much, because several threads write them."""
@@ -142,7 +142,7 @@ def _fits(line: Fact, passed: Fact) -> bool:
 
 
 def _wait_for_terms(wires: Iterable[Fact], logs: Iterable[Fact]) -> None:
-    """Put each message after the line in which its sender reaches the message's term, or wins that term."""
+    """Put each message after the line in which its sender reaches its term. A leader's message must follow the win."""
     reached: dict[tuple[str, str], Fact] = {}
     elected: dict[tuple[str, str], Fact] = {}
     for fact in logs:

@@ -125,7 +125,7 @@ class Replicas:
         offers.append(wire)
 
     def offer_snapshot(self, member: Member, leader: Member, wire: Wire) -> None:
-        """Keep a snapshot until the answer shows whether the follower installed it."""
+        """Keep a snapshot until the follower's answer shows whether the snapshot was installed."""
         if member.id not in self.observer.logged and wire.snapshot is not None:
             self.keep_offer(member, leader, wire)
 

@@ -41,7 +41,7 @@ def show_sender(observer: Observer, sender: Member, to: Member, wire: Wire) -> i
         case "MsgAppResp" if wire.index or wire.reject:
             return follow(observer, sender, to, term, None)
         case "MsgAppResp":
-            # The receiver may not be the leader: an answer without an index can tell an old leader the higher term.
+            # The receiver can be an old leader: an answer without an index only tells it the higher term.
             at_term(observer, sender, term, None)
         case kind if kind in BY_LEADER:
             return lead(observer, sender, term)
@@ -49,7 +49,7 @@ def show_sender(observer: Observer, sender: Member, to: Member, wire: Wire) -> i
 
 
 def at_term(observer: Observer, member: Member, term: int, cause: int | None) -> bool:
-    """Move the node to this term. In a new term, it becomes a follower. Return False if its own term is higher."""
+    """Raise the node's term to `term`, which makes it a follower. Return False if its term is already higher."""
     state = observer.state(member)
     now = state.current_term
     if now is UNKNOWN:
