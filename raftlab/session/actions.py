@@ -189,7 +189,7 @@ def why_not(cluster: Cluster, name: str) -> str:
     if name == "leave-joint" and not configuration(cluster).outgoing:
         return tr("there is only one list of voters")
     if name == "keep-alive" and not leases(cluster):
-        return tr("there is no lease. First write: lease grant L1 10s")
+        return tr("there is no lease. First send `lease grant L1 10s`")
     if not ACTIONS[name].question:
         return ""
     reasons = [node_refusal(cluster, name, node) for node in present(cluster)]

@@ -55,7 +55,7 @@ def parse_place(text: str, timeline: Timeline) -> int:
         return position
     advice = tr("Type the number of an event, or a time such as 2.5s or 250ms.")
     if unit == "clock":
-        advice = tr("Type the number of an event, or 19:50:36.070, or 2.5s since the first event.")
+        advice = tr("Type the number of an event, or a time such as 19:50:36.070 or 2.5s (after the start).")
     raise RaftlabError(sentences(tr("{text!r} is neither an event nor a time.", text=text), advice))
 
 

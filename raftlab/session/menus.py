@@ -234,7 +234,7 @@ class Menus:
         ]
         self._display.ask(
             Choice(
-                tr("The link between {one} and which node?", one=one),
+                tr("One end is {one}. Which node is at the other end?", one=one),
                 options,
                 then=lambda other: self._ask_link_change(one, other),
             )

@@ -190,7 +190,7 @@ class Presenter:
                 )
         elif not self.part.is_live and self.player.leave_actions():
             self._leaving = False
-            self._message = tr("Back to the moment before your first change. The story goes on from here.")
+            self._message = tr("Your changes are undone. The scene goes on from here.")
         elif self.at + 1 < len(self.parts):
             if self.player.has_acted:
                 self._message = tr("This scene starts with a new cluster.")
@@ -340,7 +340,7 @@ class Presenter:
             self.player.finish_step()
             self._cut = max(1, len(self._names()) // 2)
         elif self.player.finish_step():
-            self._message = tr("This happens at the same moment. Press your key again.")
+            self._message = tr("The last step had one more effect. Now press your key again.")
         elif key == "x":
             self._repair()
         else:

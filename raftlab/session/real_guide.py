@@ -78,7 +78,7 @@ class RealGuide:
                 self._has_written, self._commands[event.sequence] = True, event.text
                 text = tr("You send `{command}` to {node}.")
                 if runs(before, str(event.node)) and not _reaches_majority(before, str(event.node)):
-                    text = tr("You send `{command}` to {node}. But {node} can't reach a majority to store it.")
+                    text = tr("You send `{command}` to {node}. But {node} can't reach a majority of the nodes.")
                 return text.format(command=event.text, node=event.node)
             case e.ClientAsked(reads="serializable"):
                 return tr(
@@ -140,7 +140,7 @@ def _stepped_down(event: e.BecameFollower, before: Cluster) -> str:
     if before.nodes[str(event.node)].role.value != "leader":
         return ""
     if "higher term" in event.reason:  # not for people
-        return tr("{node} stops leading, because it hears of the higher term {term}.", node=event.node, term=event.term)
+        return tr("{node} steps down, because it sees the higher term {term}.", node=event.node, term=event.term)
     if "no majority" in event.reason:  # not for people
-        return tr("{node} stops leading, because no majority answers it.", node=event.node)
+        return tr("{node} steps down, because no majority answers it.", node=event.node)
     return describe(event)

@@ -105,7 +105,7 @@ def _follower(past: Past, event: e.BecameFollower) -> list[Reason]:
     cause = None if event.cause is None else past.timeline.event(event.cause)
     if cause is None:
         found += _reason(_near(past, event, e.TermAdvanced, e.NodeRestarted), tr("at the same time"), ends=False)
-        return found + _reason(_near(past, event, e.SourceNoted), tr("the source says this at the same time"))
+        return found + _reason(_near(past, event, e.SourceNoted), tr("the log file has this line at the same time"))
     raised = past.last(e.TermAdvanced, node=event.node, since=(event.cause or 0) + 1)
     if isinstance(cause, e.MessageReceived) and raised is not None:
         found += _term_begun(past, event.term, str(event.node), cause.sender)
@@ -215,7 +215,9 @@ def _answers(past: Past, name: str, index: int, cause: int | None) -> list[Reaso
             asked.add(belief.peer)
             if belief.match_index is not UNKNOWN and belief.match_index >= index:
                 found.append(
-                    Reason(position, tr("{name} counts the copy on {peer}", name=name, peer=belief.peer), True)
+                    Reason(
+                        position, tr("now {name} knows that {peer} has the entry", name=name, peer=belief.peer), True
+                    )
                 )
     return found
 

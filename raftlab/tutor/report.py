@@ -47,7 +47,7 @@ def report_page(progress: Progress, name: str, exams: Sequence[tuple[Lesson, Wor
         language=LANGUAGE,
         title=tr("raftlab report"),
         day=tr("Report of {day}", day=time.strftime("%Y-%m-%d")),
-        footer=tr("raftlab wrote this page on the learner's computer. Playing again doesn't change a first try."),
+        footer=tr("raftlab wrote this page on the learner's computer. In an exam, only the first try counts."),
         body="\n".join([*parts, *_course(progress)]),
     )
 
@@ -63,7 +63,7 @@ def _exam(lesson: Lesson, words: Words, record: LessonRecord) -> Iterator[str]:
     left = sum(it.mark == "open" for it in asked)
     yield f'<section><div class="top"><h2>{_text(words.title)}</h2>'  # not for people
     if record.was_reset:
-        yield _p(tr("The learner has reset this exam, and so has seen some questions before."))
+        yield _p(tr("The learner had seen some questions before, and then reset this exam."))
     if left == len(asked):
         yield _p(tr("No question is answered yet.")) + "</div></section>"
         return

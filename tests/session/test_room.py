@@ -52,7 +52,7 @@ def test_a_reader_predicts_watches_and_checks_the_true_rule(guess: str, verdict:
     reader.use("with the rule on")
     reader.wait()
     assert "found no run that goes wrong" in reader.view.text
-    assert all(it in reader.view.text for it in ("lets 3 nodes", "up to term 1", "no proof"))
+    assert all(it in reader.view.text for it in ("lets 3 nodes", "up to term 1", "not a proof"))
     reader.use("Back")
     assert "Why the rule exists" in reader.view.text
     reader.use("Back")

@@ -105,7 +105,7 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
     ),
     "a check of the quorum, by what the source says about a peer": (
         [LEADS, happens(e.SourceNoted, "n1", "n3 is slow"), happens(e.SourceNoted, "n1", "n33 is slow"), QUORUM],
-        [(1, "only a leader has this timer"), (2, "this line mentions n3, so it can show the cause")],
+        [(1, "only a leader has this timer"), (2, "this line mentions n3, so perhaps it shows the cause")],
     ),
     "a leader that steps down because of its quorum": (
         [LEADS, happens(e.NodePaused, "n3"), happens(e.BecameFollower, "n1", 2, None, "no quorum", cause=1)],
@@ -173,7 +173,7 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
         [FOLLOWS_N1, *(happens(e.SourceNoted, "n2", f"lost n1, {number}") for number in range(4)), TIMEOUT],
         [
             (1, "after this, n2 heard no leader for a while"),
-            *((at, "this line mentions n1, so it can show the cause") for at in (5, 4, 3)),
+            *((at, "this line mentions n1, so perhaps it shows the cause") for at in (5, 4, 3)),
         ],
     ),
     "the election timeout of an old leader": (
@@ -293,7 +293,7 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
             happens(e.TermAdvanced, "n2", 1), happens(e.TermAdvanced, "n2", 2, at_us=5),
             happens(e.SourceNoted, "n2", "so long", at_us=5), happens(e.BecameFollower, "n2", 2, at_us=5),
         ],
-        [(2, "at the same time"), (3, "the source says this at the same time")],
+        [(2, "at the same time"), (3, "the log file has this line at the same time")],
     ),
     "a follower without a cause and without a neighbour": (
         [happens(e.TermAdvanced, "n2", 1), happens(e.BecameFollower, "n2", 2, at_us=5)], [],
@@ -381,7 +381,7 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
             LEADS, STORED, happens(e.ProgressChanged, "n1", "n2", 2, 3), happens(e.ProgressChanged, "n1", "n3", 1, 2),
             happens(e.ProgressChanged, "n1", "n3", 2, 3), happens(e.CommitAdvanced, "n1", 2, cause=5),
         ],
-        [(5, ""), (2, "later, n1 commits entry 2"), (3, "n1 counts the copy on n2")],
+        [(5, ""), (2, "later, n1 commits entry 2"), (3, "now n1 knows that n2 has the entry")],
     ),
     "a leader's commit, by no copy from an older term": (
         [LEADS, happens(e.ProgressChanged, "n1", "n2", 2, 3), STORED, LEADS, happens(e.CommitAdvanced, "n1", 2)],
@@ -392,7 +392,7 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
             e.NodeObserved(1, "n1", None, None, role=LEADER), happens(e.ProgressChanged, "n1", "n2", 2, 3),
             happens(e.CommitAdvanced, "n1", 2),
         ],
-        [(2, "n1 counts the copy on n2")],
+        [(2, "now n1 knows that n2 has the entry")],
     ),
     "the commit of a node that nobody has named": ([happens(e.CommitAdvanced, "n9", 2)], []),
     "a follower's commit, by its leader's": (

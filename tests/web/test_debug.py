@@ -634,7 +634,7 @@ def test_a_voter_that_never_started_is_in_the_picture_the_table_and_the_reasons(
     reader.use("hears no majority and steps down")
 
     assert new in texts(reader, "picture")[0]
-    assert f"{new} also counted for the majority" in texts(reader, "panel")[0]
+    assert f"the voters also included {new}" in texts(reader, "panel")[0]
     assert texts(reader, "aside")[0].count("Otherwise:") == 2
     reader.use("Nodes")
     assert new in texts(reader, "tr")[0]

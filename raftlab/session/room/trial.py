@@ -100,7 +100,7 @@ class Trial:
             )
             count = tr("Situations checked so far: {count:,}", count=progress.distinct)
         else:
-            text, count = tr("raftlab needs clocks to test this rule, so it tries random faults."), progress.words()
+            text, count = tr("This rule depends on time, so raftlab tries runs with random faults."), progress.words()
         text = paragraphs(text, self._rule.on_note if self._is_on else "", count if result is None else "")
         if result is None:
             news = tr("**raftlab is searching.**") if self.is_searching else tr("**The search is paused.**")
@@ -151,10 +151,10 @@ class Trial:
 def _not_tried(search: Exploration) -> str:
     """Say why the nodes can still go wrong, although the search has found no bad run."""
     if not search.done:
-        return tr("But it stopped early, because there are too many runs. So this is no proof.")
+        return tr("But it stopped early, because there are too many runs. So this is not a proof.")
     if isinstance(search, AllRuns):
         return tr(
-            "But it tried only runs up to term {term}, and it limited the commands and faults. So this is no proof.",
+            "But it tried only runs up to term {term}, with few commands and faults. So this is not a proof.",
             term=search.limits.terms,
         )
     return ""
