@@ -1,8 +1,8 @@
 """Make random numbers ("draws") that are the same in every run and on every computer.
 
 A draw is a hash of four things: the seed, a purpose, an owner and a counter. The owner is a node or a link, for
-example. The counter is part of the cluster's state, such as the number of messages on a link. So a simulation can
-continue from any position of a trace. And an extra message on one link doesn't change the draws of other links.
+example. The counter can be the number of messages on a link. The cluster's state stores it, so a simulation can
+continue from any position of a trace. An extra message on one link doesn't change the draws of other links.
 
 One BLAKE2b hash gives a block of eight draws, each with 64 bits. Don't use a clock, `random` or `hash()` in this
 module: their results differ between runs.
@@ -19,7 +19,7 @@ WORD = 1 << 64
 
 
 class Stream:
-    """The random numbers for one purpose and one owner. `words` caches the eight numbers of block `number`."""
+    """The random numbers for one purpose and one owner. `words` caches the eight draws of one block (`number`)."""
 
     __slots__ = ("_begun", "number", "words")
 
@@ -48,7 +48,7 @@ class Chance:
         self._streams: dict[str, dict[str, Stream]] = {}  # The outer key is `purpose`, the inner key is `who`.
 
     def stream(self, purpose: str, who: str) -> Stream:
-        """Return the Stream for a purpose and an owner (`who`). For many draws, it is faster than `word`."""
+        """Return the Stream for a purpose and an owner (`who`). A Stream makes many draws faster than `word` does."""
         owners = self._streams.setdefault(purpose, {})
         found = owners.get(who)
         if found is None:

@@ -11,8 +11,8 @@ class Workload(Struct, frozen=True):
     In `text`, `{n}` stands for the number of the request, from 1. If `reads` is "linearizable" or "serializable", the
     client reads the key `text` instead of writing. The requests go to `node`, or to the leader if `node` is None.
 
-    If `retry_us` is set, the client has a session and sends one request at a time (dissertation 6.3). If a node names
-    the leader, the client asks that leader. Without an answer, the client repeats the request after `retry_us`.
+    If `retry_us` is set, the client has a session and sends one request at a time (dissertation 6.3). The client
+    follows a redirect to the leader. If no answer comes within `retry_us`, it asks again.
     """
 
     every_us: int

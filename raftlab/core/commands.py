@@ -125,7 +125,7 @@ class TransferLeadership(Command, frozen=True):
 
 
 class ChangeMembers(Command, frozen=True):
-    """Ask the leader for a membership change (section 6). A new name in the lists creates a new node.
+    """Ask the leader for a membership change (section 6). A new name in `voters` or `learners` creates a node.
 
     `mode` is "joint" (dissertation 4.3) or "single" (dissertation 4.1). If `mode` is None, the parameter `membership`
     decides. If `leave` is "explicit", a joint configuration stays until the command LeaveJoint.

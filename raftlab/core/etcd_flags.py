@@ -11,7 +11,7 @@ ON_COMMAND_LINE: Final = (
     "peer-trusted-ca-file", "peer-client-cert-auth", "peer-crl-file", "peer-auto-tls", "peer-cert-allowed-cn",
     "peer-cert-allowed-hostname", "auth-token-ttl", "strict-reconfig-check", "unsafe-no-fsync",
 )  # fmt: skip
-"""A log file shows these flags only if it contains the command line."""
+"""These flags appear only in log files that contain etcd's command line."""
 
 COMPARED: Final = frozenset({
     *SHARED, *ON_COMMAND_LINE, "name", "data-dir", "wal-dir", "listen-peer-urls", "listen-client-urls",

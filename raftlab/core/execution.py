@@ -4,8 +4,8 @@ The result depends only on the entry and on the state of the machine. That is wh
 (5.3). An invalid command raises no exception: it gives a result with the outcome "error".
 
 A client that gets no answer repeats its request, so the log can contain the request twice. So the machine remembers the
-last request of each client, and the answer. If that request appears a second time, the machine doesn't apply it again
-(dissertation 6.3).
+last request of each client, together with its answer. If that request appears a second time, the machine doesn't apply
+it again (dissertation 6.3).
 """
 
 from __future__ import annotations

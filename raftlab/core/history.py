@@ -7,10 +7,10 @@ the version at that revision.
 Positions in `results` count from 0. An empty store has revision 1. Each result that changes keys adds 1 to the
 revision.
 
-One thread can write while other threads read, because the writer appends to `results` as its last step. The list `pen`
-works as a lock: it contains one token, and a thread must take this token before it writes. A thread that finds no token
-continues with its own copy of the History. If Ctrl+C interrupts a writer, the token never comes back. So no thread can
-write after a half-written result.
+One thread can write while other threads read. This is safe because the writer appends to `results` as its last step.
+The list `pen` works as a lock: it contains one token, and a thread must take this token before it writes. A thread that
+finds no token continues with its own copy of the History. If Ctrl+C interrupts a writer, the token never comes back. So
+no thread can add to a History whose last result is incomplete.
 """
 
 from __future__ import annotations
@@ -75,8 +75,8 @@ NOTHING: Final = Result("nothing")
 class KeyValue(Struct, frozen=True, gc=False, array_like=True):
     """One version of a key, with the numbers that etcd gives it.
 
-    The key was created at `create_revision`, and last changed at `mod_revision`. `version` counts the writes since the
-    key was created, from 1. A deleted key has version 0.
+    The key was created at `create_revision`, and last changed at `mod_revision`. `version` is 1 for a new key, and
+    grows by 1 with each change. A deleted key has version 0.
     """
 
     value: str
@@ -98,7 +98,7 @@ class History:
     )  # fmt: skip
 
     def __init__(self, base: int = 1, versions: dict[str, list[KeyValue]] | None = None) -> None:
-        """Start at revision `base`. `versions` has the keys that exist then, with one version for each key."""
+        """Start at revision `base`. `versions` has one version of each key that exists at this revision."""
         self.pen = [True]
         self.base = base
         self.born_empty = True  # A history that begins with a snapshot sets this to False.
@@ -131,7 +131,7 @@ class History:
         return found if found.version else None
 
     def last(self, positions: list[int] | None, length: int) -> Result | None:
-        """Return the latest result among those at `positions`, or None. Only the first `length` results count."""
+        """Return the result at the highest of the `positions` that is below `length`, or None if there is none."""
         if not positions:
             return None
         place = positions[-1]
@@ -227,6 +227,6 @@ def _mod_revision(found: KeyValue) -> int:
 
 
 def _before(positions: dict[str, list[int]], length: int) -> dict[str, list[int]]:
-    """Return a copy of the table with only the positions below `length`. Leave out keys that have none left."""
+    """Return a copy of the table with only the positions below `length`. Leave out keys without such a position."""
     kept = {name: found[: bisect_left(found, length)] for name, found in list(positions.items())}
     return {name: found for name, found in kept.items() if found}

@@ -148,7 +148,7 @@ class Log:
         else:
             stands = held[length:end] == list(entries)
         if not stands:
-            # The shared list has different entries at these indexes. So this Log needs its own list from now on.
+            # The shared list has different entries at these indices. So this Log needs its own list from now on.
             self._entries = [*held[:length], *entries]
         self._length = end
         last = entries[-1]
@@ -166,7 +166,7 @@ class Log:
     def compact(self, index: int, term: int) -> None:
         """Delete the entries up to `index`, because a snapshot replaces them.
 
-        The later entries stay if the log matches the snapshot's last entry.
+        If the log has a different term at `index`, delete the later entries too.
         """
         kept = [entry for entry in self if entry.index > index]
         if self.last_index is UNKNOWN or self.last_index <= index or self.term_at(index) not in (term, None):

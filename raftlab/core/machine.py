@@ -2,7 +2,7 @@
 
 The machines of all nodes share one History. A Machine stores only its revision and its number of results.
 So copying a Machine with many keys is as fast as copying an empty one. All nodes apply the same entries, so the next
-result is usually in the History already, and the Machine only moves forward. If the History has a different result in
+result is usually in the History already. Then the Machine only moves forward. If the History has a different result in
 that place, the Machine continues with its own copy of the History.
 
 Applying entries takes two steps. First `plan` computes the results, and the engine puts them into an event. Then the
@@ -43,7 +43,7 @@ class Machine:
     """The state machine of one node. It starts at revision 1, and the first write makes revision 2.
 
     Two machines are equal if their keys, leases, sessions and revisions are equal. The values at older revisions aren't
-    compared, because a snapshot doesn't contain them.
+    compared, because a snapshot doesn't contain these values.
     """
 
     __slots__ = ("_history", "_length", "_text", "revision")
@@ -174,7 +174,7 @@ class Machine:
         return tuple(history.results[start:])
 
     def _write(self, start: int, results: Sequence[Result]) -> None:
-        """Add results to the history, or to a copy of it if it already has other results from position `start` on."""
+        """Add results to the history at position `start`. If the history has other results there, use a copy of it."""
         history = self._history
         if _take(history.pen):
             standing = history.results[start : start + len(results)]
@@ -286,7 +286,7 @@ class Machine:
     def install(self, text: str) -> None:
         """Replace the state of this machine with a snapshot (section 7). Only events can call this.
 
-        If a machine with the same History made the snapshot recently, the two machines keep sharing this History.
+        If the snapshot is still cached and comes from the same History, this machine keeps sharing that History.
 
         Raises:
             msgspec.MsgspecError: The text is not a snapshot.

@@ -2,7 +2,7 @@
 
 The paper has RequestVote and AppendEntries with their answers (Figure 2), and InstallSnapshot (Figure 13). The
 dissertation adds PreVote (9.6), TimeoutNow (3.10) and ReadIndex (6.4). etcd adds a separate heartbeat and a forwarded
-command. The event that carries a message knows the sender and the receiver.
+command. The sender and the receiver are stored in the event, not in the message.
 
 If a log file doesn't give the value of a field, the field is UNKNOWN. Log indices count from 1.
 """
@@ -112,7 +112,7 @@ class InstallSnapshotReply(Message, frozen=True, gc=False):
     """A follower's answer to InstallSnapshot (section 7).
 
     `stored` counts the characters of the snapshot that have arrived. When the follower needs no more pieces,
-    `match_index` says how far its log matches.
+    its log is equal to the leader's log up to `match_index`.
     """
 
     match_index: int = 0
@@ -174,7 +174,7 @@ class Proposal(Message, frozen=True, gc=False):
 
 
 class OtherMessage(Message, frozen=True, gc=False):
-    """A message of another system that raftlab has no class for. `name` is that system's name for the message."""
+    """An imported message for which raftlab has no class. `name` is the message's name in the real system."""
 
     name: str = ""
 

@@ -1,14 +1,14 @@
 """The state of a cluster: the nodes, the links between them, and the messages on their way.
 
 A Cluster contains everything that a simulation needs to continue. So you can start a different run from any position of
-a trace. Only an event's `evolve` changes a Cluster. Other modules get a copy (`Cluster.copy`), which never changes by
-itself.
+a trace. Only an event's `evolve` changes a Cluster. Other modules get a copy (`Cluster.copy`), which later events don't
+change.
 
 None and UNKNOWN are different. None means "nobody", as in no vote or no leader. UNKNOWN means that a log file doesn't
 give the value. UNKNOWN has the type Any, so that the engine needs no checks: in a simulation, every value is known.
 
-Times are integer microseconds since the start. Imported traces count from the Unix epoch, or count steps instead. Log
-indices count from 1, and positions in a trace count from 0.
+Times are integer microseconds since the start. An imported trace uses microseconds since the Unix epoch, or step
+numbers. Log indices count from 1, and positions in a trace count from 0.
 """
 
 from __future__ import annotations
@@ -101,7 +101,7 @@ class Node(Struct):
     - `config` is the configuration in use, and `first_config` is the configuration at the start.
     - `config_index` is the log index of `config`. It is 0 if `config` is the first one or comes from a snapshot.
     - `votes` has the answers that a candidate has counted, including its own vote.
-    - `committed_at_crash` is the commit index just before the last crash. It is used only for drawing.
+    - `committed_at_crash` is the commit index just before the last crash. Only pictures use it.
 
     Clients:
     - `reads` has the reads that wait for an answer, and `watches` has the watches. Both use IDs as keys.
@@ -110,7 +110,7 @@ class Node(Struct):
 
     Read leases (the times are on the leader's own clock):
     - `acked[peer]` is when the leader sent the latest message that `peer` has answered.
-    - Only messages that the leader sent after `lease_after_us` count for its lease.
+    - A lease can start only with a message that the leader sent after `lease_after_us`.
     - `lease_broken` is set if the leader has started a transfer in this term. A transfer makes a lease unsafe.
 
     Simulated times:
@@ -121,7 +121,7 @@ class Node(Struct):
 
     Timers, disk and network:
     - `timers` has the running timers by name: "election", "heartbeat", "quorum", "transfer", "batch" or "lease".
-    - `disk` is None if each write is on disk at once. `disk_model` is None if the cluster's parameters apply.
+    - `disk` is None if the disk has no delays. `disk_model` is None if the disk uses the cluster's parameters.
     - The disk hangs until `stalled_us`. `held` has the messages that wait for the disk.
     - `sent[peer]` has the number of messages to `peer`, the last arrival time, and the time when the link is free.
 
@@ -299,7 +299,7 @@ class Cluster:
         return f"Cluster(at {self.now_us}, before event {self.position}, {', '.join(map(repr, self.nodes.values()))})"
 
     def disk_model(self, node: Node) -> DiskModel | None:
-        """Return the speed of a node's disk, or None if each write is on disk at once."""
+        """Return the speed of a node's disk, or None if the disk has no delays."""
         if node.disk_model is not None:
             return node.disk_model
         it = self.parameters
@@ -308,7 +308,7 @@ class Cluster:
         return DiskModel(it.disk_write_us, it.disk_fsync_us, it.disk_fsync_jitter_us)
 
     def spin_up(self, node: Node) -> None:
-        """Create `node.disk` if it is missing and the node's disk has delays. The current state counts as saved."""
+        """Create `node.disk` if it is missing and the node's disk has delays. Treat the current state as saved."""
         if node.disk is None and (node.stalled_us or self.disk_model(node) is not None):
             node.disk = Disk(node.current_term, node.voted_for, node.log.last_index)
 

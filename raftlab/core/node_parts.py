@@ -127,9 +127,9 @@ class Disk(Struct, frozen=True, gc=False):
 
 
 class Held(Struct, frozen=True, gc=False):
-    """A message that waits until the data that it confirms is on disk.
+    """A message that a node sends only after its term, its vote and its log are on disk.
 
-    If `next` is set, the message waits for the fsync after the running one. Otherwise, it waits for the running fsync.
+    The message waits for the running fsync. If `next` is set, it also waits for the following fsync.
     """
 
     to: str

@@ -181,7 +181,7 @@ def parse(text: str) -> AnyOperation:
 
 
 def wrong_key(text: str) -> str:
-    """Return why a client can't read this key, or "" if it can. With `read-mode: log`, a read becomes `get KEY`."""
+    """Return why a client can't read this key, or "" if it can. The key must be valid in the command `get KEY`."""
     if _key.fullmatch(text):
         return ""
     return stored("{text!r} is not a key. Write one name with only letters, digits and `_./:#-`", text=text)

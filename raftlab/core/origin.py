@@ -7,9 +7,9 @@ from typing import Final
 from msgspec import Struct
 
 OWN_RAFT: Final = "state-lines"
-"""A trace has this source if it comes from a recording of a user's own Raft."""
+"""This is the source name of a recording of a user's own Raft."""
 LIVE_ETCD: Final = "etcd-live"
-"""A trace has this source if it comes from `raftlab etcd up`. etcd's log files are deleted when the cluster ends."""
+"""This is the source name of a trace from `raftlab etcd up`. Its log files are deleted when the cluster ends."""
 
 
 class Origin(Struct, frozen=True, gc=False):

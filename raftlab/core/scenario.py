@@ -1,6 +1,6 @@
 """A scenario: a cluster, a seed, and commands with their times. A simulation runs the scenario.
 
-The same scenario with the same seed gives the same trace, byte for byte, on every computer.
+The same scenario with the same seed gives exactly the same trace on every computer.
 """
 
 from __future__ import annotations
@@ -65,8 +65,8 @@ class Scenario(Struct, frozen=True):
     `teaches` says in two sentences what the run shows. `topic` is one of TOPICS, or "". Nodes can start with a term, a
     vote and a log (`histories`). `script` has the commands in the order of their times. The run ends at `end_us`, or
     never if `end_us` is None. `off` names the broken rules that the nodes use. `links`, `clocks` and `disks` list only
-    the links, clocks and disks with their own settings. `beats` has the author's changes to the story that raftlab
-    makes from the run.
+    the links, clocks and disks with their own settings. raftlab shows the run as pictures with captions, and `beats`
+    has the author's changes to them.
     """
 
     name: str = "scenario"

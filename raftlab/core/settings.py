@@ -21,7 +21,7 @@ class Parameters(Struct, frozen=True):
     """The parameters of a cluster. Scenarios and `--set` use other names and values: see `documents.settings`.
 
     The defaults follow the paper, with election timeouts of 150-300 ms (section 9.3). They differ from `PAPER` in one
-    point: `vote_heeds_leader` is off, so that a script can start an election at any time. `ETCD` has etcd's defaults.
+    point: `vote_heeds_leader` is off, so a script can start an election at any time. `ETCD` has etcd's defaults.
 
     Elections:
     - With `pre_vote`, a node starts an election only if a majority would vote for it (dissertation 9.6).
@@ -30,7 +30,7 @@ class Parameters(Struct, frozen=True):
     - With `vote_heeds_leader`, a node that hears from a leader ignores vote requests (dissertation 4.2.3).
       A leadership transfer is the exception.
     - With `check_quorum`, a leader steps down if it doesn't hear from a majority (dissertation 6.2). As in etcd, this
-      setting also has the effect of both `heeds_leader` settings.
+      setting also turns on both `heeds_leader` rules.
     - With `noop_on_election`, a new leader starts its term with an empty entry (section 8). Without this setting, a
       leader adds the entry only when a read, a lease or an unfinished membership change needs it.
 
@@ -49,7 +49,7 @@ class Parameters(Struct, frozen=True):
       If it is "apply", the node waits until it applies the entry, as in etcd.
 
     Reads:
-    - `read_mode` is "log", "read_index" or "lease". "lease" also has the effect of both `heeds_leader` settings.
+    - `read_mode` is "log", "read_index" or "lease". "lease" also turns on both `heeds_leader` rules.
     - A read lease is safe if the speeds of the clocks differ by at most `clock_drift_ppm`.
 
     Log:
@@ -61,7 +61,7 @@ class Parameters(Struct, frozen=True):
     Disk:
     - Writing one entry takes `disk_write_us`.
     - An fsync takes `disk_fsync_us`, plus a random time of up to `disk_fsync_jitter_us`.
-    - If all three are 0, each write is on disk at once.
+    - If all three times are 0, the disk saves all data at once.
     """
 
     election_timeout_min_us: int = 150_000
@@ -206,8 +206,8 @@ ETCD: Final = Parameters(
 `heartbeat-interval` is 100 ms and `election-timeout` is 1000 ms, so a follower waits for one to two seconds.
 `snapshot-count` is 10,000, but it was 100,000 in etcd 3.2 to 3.5.
 
-Two settings are raftlab's own choice. The first is the number of entries in a message, because etcd limits bytes
-instead. The second is the speed of the disk.
+Two settings are raftlab's own choice. The first is the number of entries in a message: etcd limits only the size in
+bytes. The second is the speed of the disk.
 """
 
 PRESETS: Final = {"paper": PAPER, "etcd": ETCD}

@@ -12,7 +12,7 @@ import re
 from raftlab.language import tr
 
 _UNITS = {"us": 1, "µs": 1, "ms": 1_000, "s": 1_000_000, "m": 60_000_000, "h": 3_600_000_000}
-# `typed` turns the micro sign into the Greek letter. The other two units are "ms" and "s" in Chinese.
+# These units are "us" with the Greek letter mu (see `typed`), and "ms" and "s" in Chinese.
 _UNITS |= {"\u03bcs": 1, "\u6beb\u79d2": 1_000, "\u79d2": 1_000_000}
 _DURATION = re.compile(r"\s*(\d{1,99}(?:\.\d{1,99})?)\s*(" + "|".join(_UNITS) + r")?\s*")
 

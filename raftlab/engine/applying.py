@@ -1,8 +1,8 @@
 """Apply committed entries to the state machine, and answer the waiting clients (§5.3; dissertation 6.3).
 
-The state machine (core.machine) is deterministic: the result of an entry depends only on the entries before it. So all
-nodes get the same state. As in etcd, a key can belong to a lease, and is deleted when the lease ends. Only the leader
-measures a lease's time. When the time is over, the leader appends an entry that ends the lease.
+The state machine (core.machine) is deterministic: each result depends only on its entry and on the earlier entries. So
+all nodes get the same state. As in etcd, a key can belong to a lease, and is deleted when the lease ends. Only the
+leader measures a lease's time. When the time is over, the leader appends an entry that ends the lease.
 """
 
 from __future__ import annotations
@@ -62,7 +62,7 @@ def apply_committed(step: Step) -> None:
 
 
 def _is_forgotten(node: Node, entry: Entry, result: Result) -> bool:
-    """Return whether the entry repeats a request whose answer the session has replaced with a newer one."""
+    """Return whether the entry repeats an old request whose answer is no longer stored."""
     if result.outcome != "repeated" or result.answer is not None:
         return False
     last = node.machine.last_result(entry.client or "")
@@ -93,7 +93,7 @@ def execute(step: Step, entries: tuple[Entry, ...]) -> tuple[Result, ...]:
 
 
 def follow_up(step: Step, entries: tuple[Entry, ...]) -> None:
-    """Do the work that waited for applied entries: membership changes (etcd), leases, reads and snapshots."""
+    """Handle membership changes (etcd), leases, reads and snapshots after the node has applied entries."""
     node, parameters = step.node, step.cluster.parameters
     if parameters.config_on == "apply":
         for entry in entries:
@@ -123,7 +123,7 @@ def notify_watches(step: Step, results: tuple[Result, ...]) -> None:
 
 
 def running_leases(node: Node) -> dict[str, Lease]:
-    """Return a node's leases by name. Leave out a lease if its revoke entry is in the log but not yet applied."""
+    """Return a node's leases by name. Leave out a lease if the log has an unapplied entry that revokes it."""
     leases = node.machine.leases()
     if not leases:
         return leases

@@ -1,8 +1,8 @@
 """Save a node's state before the node answers a message (Figure 2: "updated on stable storage before responding").
 
 After a crash, a node must still have its vote and the entries that it has confirmed. So it sends votes and
-confirmations only after the fsync. Writes that happen during an fsync wait for the next one, and share it (group
-commit). A leader can *send* entries at once. But the leader counts its own copy only when that copy is on disk
+confirmations only after the fsync. If a node writes data during an fsync, the next fsync saves all that data together
+(group commit). A leader can *send* entries at once. But the leader counts its own copy only when that copy is on disk
 (dissertation 10.2.1).
 """
 
@@ -28,7 +28,7 @@ def is_durable(node: Node) -> bool:
 
 
 def wait_for_disk(step: Step, to: str, message: Message, rule: str) -> None:
-    """Send a message now if all writes of the node are on disk (Figure 2). Otherwise send it after the fsync."""
+    """Send a message as soon as the node's term, vote and log are on disk (Figure 2)."""
     node = step.node
     if is_durable(node):
         step.send(to, message, rule)
@@ -41,16 +41,16 @@ def wait_for_disk(step: Step, to: str, message: Message, rule: str) -> None:
 
 
 def persist(step: Step) -> None:
-    """Start an fsync if the node has writes that are not on disk, and no fsync is running (Figure 2)."""
+    """Start an fsync if the node has unsaved data, unless an fsync is already running (Figure 2)."""
     node = step.node
     if node.disk is not None and node.disk.pending is None and not is_durable(node):
         step.fsync(step)
 
 
 def refuse_torn_disk(node: Node) -> bool:
-    """Return whether a node must not start, because its disk has lost data that an fsync had saved.
+    """Return whether a node's disk has lost data that an fsync had saved.
 
-    Such a node may have forgotten entries that it has confirmed to a leader.
+    Such a node must not start: it may have forgotten entries that it has confirmed to a leader.
     """
     return node.torn
 
@@ -73,7 +73,7 @@ def fsync_done(step: Step) -> None:
         ready = [held for held in node.held if not held.next]
         step.emit(HeldReleased(*step.stamp, "persist"))
         for held in ready:
-            if held.message.term == node.current_term:  # Nobody needs a message from an older term.
+            if held.message.term == node.current_term:  # Drop messages from an older term.
                 step.send(held.to, held.message, held.rule)
     if node.role is LEADER:
         if node.durable_index > node.commit_index:

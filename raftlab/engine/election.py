@@ -1,8 +1,8 @@
 """Leader election (§5.1, §5.2, §5.4.1).
 
-Terms are the clock of Raft: a node that sees a higher term moves to that term. A node that hears no leader for a random
-time asks for votes in a new term. A voter votes once in a term, and only for a candidate whose log is not behind its
-own. So the winner has every committed entry.
+Terms are the clock of Raft: a node that sees a higher term moves to that term. If a node hears from no leader before
+its random timeout ends, it asks for votes in a new term. A voter votes once in a term, and only for a candidate whose
+log is not behind its own. So the winner has every committed entry.
 """
 
 from __future__ import annotations
@@ -51,7 +51,7 @@ def randomize_timeout(step: Step) -> None:
     """Restart the election timer with a new random duration (§5.2)."""
     node, parameters = step.node, step.cluster.parameters
     shortest = parameters.election_timeout_min_us
-    # This line does the same as Chance.between, but faster. Speed matters, because each heartbeat runs this line.
+    # The next two lines are a faster Chance.between. Speed matters, because they run for each heartbeat.
     word = step.chance.word("election timeout", node.name, node.timeouts_drawn)  # not for people
     after_us = shortest + (word * (parameters.election_timeout_max_us - shortest + 1) >> 64)
     step.timer(step, "election", after_us, "randomize_timeout", True)
@@ -100,12 +100,12 @@ def time_out(step: Step) -> None:
 def can_start_election(step: Step) -> bool:
     """Return whether this node can start an election (dissertation 4.2.1, 4.2.2).
 
-    A voter can. A voter that is removed or becomes a learner can too, until this change is committed. The reason is
-    that its log may be the only one that is new enough to win. Such a node doesn't count its own vote.
+    A voter can start one. So can a node that is losing its vote, until this membership change is committed. Perhaps
+    only this node has a log that is new enough to win. Such a node doesn't count its own vote.
 
     With `config_on: apply`, there is one more case. A candidate that hasn't applied the change can still need this
-    node's vote. If this node has just refused that vote because its own log is newer, it can start an election too.
-    etcd doesn't allow such an election.
+    node's vote. Suppose that this node has just refused that candidate, because the candidate's log is behind. Then
+    this node can start an election too. etcd doesn't allow such an election.
     """
     node = step.node
     config, name = node.config, node.name
@@ -119,13 +119,13 @@ def can_start_election(step: Step) -> bool:
         return False
     if step.clock_us - node.clock(node.blocked_us) > step.cluster.parameters.election_timeout_max_us:
         return False  # A whole timeout has passed since the refusal, so no candidate still needs this node's vote.
-    # A candidate asks only its voters. So its request proves that this node's vote counts there.
+    # A candidate asks only its voters. So this node is still a voter in the refused candidate's configuration.
     # This node's log can't prove that, because a snapshot may have replaced the older configurations.
     return bool(config.voters)
 
 
 def is_voter(config: Config, name: str) -> bool:
-    """Return whether a node's vote counts."""
+    """Return whether a node is a voter. In a joint configuration, the old voters are voters too."""
     return name in config.voters or name in config.outgoing
 
 
@@ -135,7 +135,7 @@ def start_election(step: Step) -> None:
 
 
 def start_election_at_once(step: Step) -> None:
-    """Start an election for a leadership transfer (dissertation 3.10). Voters answer even if they hear a leader."""
+    """Start an election for a leadership transfer (dissertation 3.10). Voters answer even if a leader exists."""
     _begin_election(step, "take_over", transfer=True)
 
 
@@ -162,13 +162,13 @@ def raise_term(step: Step, rule: str) -> None:
 
 
 def voting_peers(step: Step) -> list[str]:
-    """Return all other nodes whose votes count."""
+    """Return all voters except this node, including the old voters of a joint configuration."""
     config, name = step.node.config, step.node.name
     return [voter for voter in dict.fromkeys(config.voters + config.outgoing) if voter != name]
 
 
 def vote_once(step: Step, candidate: str) -> bool:
-    """Return whether this node has not voted in this term, or has voted for this candidate (§5.2)."""
+    """Return False if this node has already voted for another candidate in this term (§5.2)."""
     return step.node.voted_for is None or step.node.voted_for == candidate
 
 
@@ -183,8 +183,8 @@ def compare_logs(step: Step, request: RequestVote | PreVote) -> bool:
 def refuse_older_log(step: Step, candidate: str, *, pre: bool) -> None:
     """Refuse a candidate whose log is behind (§5.4.1).
 
-    This node's election timer can be off, because the node isn't a voter. If the node is now allowed to start an
-    election, start the timer again.
+    If this node isn't a voter, its election timer can be off. The refusal can allow the node to start an election (see
+    `can_start_election`). In that case, start the timer again.
     """
     node = step.node
     step.emit(VoteRefused(*step.stamp, "compare_logs", candidate, "log", node.current_term, pre))
@@ -225,7 +225,7 @@ def count_votes(step: Step) -> None:
     """Become the leader if a majority has voted for this node, and its own vote is on disk (§5.2)."""
     node = step.node
     if node.disk is not None and (node.disk.term, node.disk.vote) != (node.current_term, node.voted_for):
-        return  # Wait for the fsync. Only a node that needs no vote except its own can win before its fsync ends.
+        return  # Without this wait, a cluster's only voter would win before its vote is on disk.
     if step.rules.is_quorum(step, [name for name, yes in node.votes.items() if yes]):
         step.rules.become_leader(step)
 

@@ -46,8 +46,8 @@ def become_leader(step: Step) -> None:
         if peer != node.name:
             step.emit(ProgressChanged(*step.stamp, "become_leader", peer, 0, last + 1, last, "probe"))
     watch_quorum(step)
-    # To finish a membership change, or to start or end a lease, the leader must commit an entry of its own term.
-    # Perhaps no client sends a command for a long time, so append an empty entry now.
+    # Older entries, such as a membership change or a lease, commit only with an entry of this term.
+    # The next command of a client may come much later, so append an empty entry now.
     unfinished = node.config.outgoing and node.config.auto_leave
     if parameters.noop_on_election or unfinished or step.rules.one_change_pending(step) or _lease_waits(node):
         step.rules.append_noop(step)
@@ -59,7 +59,7 @@ def become_leader(step: Step) -> None:
 def _lease_waits(node: Node) -> bool:
     """Return whether an entry after the commit index creates or ends a lease."""
     entries = node.log.between(node.commit_index + 1, node.log.last_index)
-    # The test for the word is only for speed: after a restart, these entries can be the whole log.
+    # Looking for "lease" first is faster than parsing. After a restart, `entries` can be the whole log.
     return any("lease" in entry.text and isinstance(parse(entry.text), Grant | Revoke) for entry in entries)
 
 
@@ -73,7 +73,7 @@ def append_noop(step: Step) -> None:
 
 
 def ask_first(step: Step) -> None:
-    """Ask whether a majority would vote for this node, before the node raises its term (dissertation 9.6)."""
+    """Before this node raises its term, ask whether a majority would vote for it (dissertation 9.6)."""
     node = step.node
     step.because(step.emit(BecamePreCandidate(*step.stamp, "ask_first", node.current_term)))
     if is_voter(node.config, node.name):
@@ -135,10 +135,10 @@ def keep_to_leader(step: Step, candidate: str, request: RequestVote | PreVote) -
 
 
 def promised_us(cluster: Cluster, node: Node, now_us: int) -> int:
-    """Return how much longer a node must refuse all candidates, on its own clock. A result of 0 or less means no wait.
+    """Return the time that is left (on the node's clock) until the node can vote again. The result can be negative.
 
-    The node waits for `election_timeout_min_us` after the leader's last message, even if it has seen a higher term
-    since then. A read lease (dissertation 6.4.1) depends on this wait. So with read leases, a node also waits after a
+    After the leader's last message, the node waits for `election_timeout_min_us`. A higher term doesn't end this wait.
+    A read lease (dissertation 6.4.1) depends on this wait. So with read leases, a node also waits after a
     restart: it has forgotten when it last heard from the leader.
     """
     moments = [node.heard_us, node.started_us if cluster.parameters.read_mode == "lease" else None]
@@ -163,7 +163,7 @@ def _silent_since_check(node: Node, peer: str) -> bool:
 
 
 def led_at_us(step: Step) -> int:
-    """Return the latest time on the leader's clock at which a majority followed it, or -1 if no such time is known."""
+    """Return the latest time (on the leader's clock) at which a majority followed the leader, or -1 if unknown."""
     node = step.node
     acked = node.acked
     if step.rules.is_quorum(step, [node.name]):
@@ -230,7 +230,7 @@ def give_up_transfer(step: Step) -> None:
 
 
 def resume_leading(step: Step) -> None:
-    """Cancel the leadership transfer, and append the entries that had to wait during it (dissertation 3.10)."""
+    """Cancel the leadership transfer, and append the entries that it has delayed (dissertation 3.10)."""
     node, rules = step.node, step.rules
     rules.give_up_transfer(step)
     if node.reads and node.log.last_term != node.current_term:

@@ -1,6 +1,6 @@
 """Which nodes belong to the cluster, and how that changes (§6; dissertation 4).
 
-A configuration lists the voters and learners, and is an entry in the log. A node uses a configuration as soon as it
+A configuration lists the voters and learners. The log stores it as an entry. A node uses a configuration as soon as it
 stores that entry. (etcd waits until the entry is applied.) During a change, the old and the new voters must not form
 two separate majorities. There are two safe ways. Change one voter at a time (dissertation 4.1). Or use a joint
 configuration, in which both majorities must agree (§6).
@@ -41,7 +41,7 @@ def see_config(step: Step, entry: Entry) -> None:
 
 
 def use_config(step: Step, entry: Entry) -> None:
-    """Use the entry's configuration from now on (§6). A leader also updates the nodes to which it sends entries."""
+    """Use the entry's configuration from now on (§6). A leader also updates its list of followers."""
     node = step.node
     config = Config.parse(entry.text)
     step.because(step.emit(ConfigChanged(*step.stamp, "see_config", config, entry.index)))
@@ -50,7 +50,7 @@ def use_config(step: Step, entry: Entry) -> None:
 
 
 def restore_config(step: Step) -> None:
-    """Go back to the previous configuration, because the entry with the newest configuration was deleted (§6)."""
+    """Go back to the newest configuration that is left after the node has deleted entries (§6)."""
     if step.cluster.parameters.config_on == "append":
         config, index = config_at(step.node, step.node.log.last_index)
         step.emit(ConfigChanged(*step.stamp, "see_config", config, index))
@@ -63,7 +63,7 @@ def follow_config(step: Step) -> None:
     last = node.log.last_index
     for peer in [peer for peer in node.progress if peer not in members]:
         if step.cluster.parameters.config_on == "apply":
-            # The removed node needs the commit index to apply its removal.
+            # Send the commit index once more, so that the removed node can apply the entry that removes it.
             step.rules.replicate(step, peer, "advance_commit")
         step.emit(PeerForgotten(*step.stamp, "see_config", peer))
     for peer in members:
@@ -149,8 +149,8 @@ def one_change_pending(step: Step) -> bool:
 def commit_before_change(step: Step) -> bool:
     """Return whether the leader has committed an entry of its own term. A change of one voter must wait for that.
 
-    Without this rule, two leaders could each make a change that the other doesn't know. Their majorities could then
-    have no node in common. That was a bug in the dissertation (raft-dev mailing list, July 2015).
+    Without this rule, two leaders could make different changes without seeing each other's change. Their majorities
+    could have no node in common. That was a bug in the dissertation (raft-dev mailing list, July 2015).
     """
     node = step.node
     return node.log.term_at(node.commit_index) == node.current_term
@@ -173,7 +173,7 @@ def count_round(step: Step, peer: str) -> None:
     """Check whether a new node has finished its round of catching up (dissertation 4.2.1).
 
     A round ends when the node has all entries that existed at the round's start. If that took less than an election
-    timeout, the node is ready to vote. Otherwise the next round starts, or the leader gives up after `catch_up_rounds`.
+    timeout, the node is ready to vote. Otherwise the next round starts. The limit is `catch_up_rounds` rounds.
     """
     node, parameters = step.node, step.cluster.parameters
     catch_up = node.catch_up
@@ -214,7 +214,7 @@ def _give_up(step: Step, outcome: str, peer: str) -> None:
 
 
 def promote_if_ready(step: Step) -> None:
-    """Make the new nodes voters if all are up to date and no other change is pending (dissertation 4.2.1)."""
+    """Turn the new nodes into voters if all are up to date and no other change is pending (dissertation 4.2.1)."""
     node = step.node
     catch_up = node.catch_up
     if catch_up is None or node.transfer_to is not None or any(number for number, _, _ in catch_up.rounds.values()):
@@ -244,7 +244,7 @@ def after_commit(step: Step) -> None:
             step.rules.leave_joint(step)
         elif not config.outgoing and node.name not in config.voters:
             if parameters.max_inflight or parameters.config_on == "apply":
-                send_commit_index(step)  # The other nodes need the commit index to apply the removal.
+                send_commit_index(step)  # The other nodes must learn that the change is committed.
             if node.transfer_to is not None:
                 # The leader steps down now, so it can't wait until the transfer's target has all entries.
                 # A target that is behind does no harm: it only loses its election.
@@ -256,7 +256,7 @@ def after_commit(step: Step) -> None:
 
 
 def send_commit_index(step: Step) -> None:
-    """Send the new commit index to all followers at once, as etcd does."""
+    """Send the new commit index to all followers before the next heartbeat, as etcd does."""
     for peer in list(step.node.progress):
         step.rules.replicate(step, peer, "advance_commit")
 

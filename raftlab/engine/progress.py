@@ -29,10 +29,10 @@ def handle_append_entries_reply(step: Step, peer: str, reply: AppendEntriesReply
     if reply.success:
         progress = node.progress[peer]
         if reply.match_index > progress.match_index or progress.state != "replicate":
-            # Skip answers that say nothing new, such as late answers and most answers to heartbeats.
+            # Late answers and most answers to heartbeats change nothing, so the condition above skips them.
             step.rules.record_progress(step, peer, reply.match_index)
         elif node.catch_up is not None:
-            step.rules.count_round(step, peer)  # Even a new node that has all entries is ready only after an answer.
+            step.rules.count_round(step, peer)  # A new node may have had all entries from the start.
     elif step.cluster.parameters.max_inflight:
         step.rules.back_off_window(step, peer, reply)
     elif reply.rejected_index == node.progress[peer].next_index - 1 and node.progress[peer].state != "snapshot":
@@ -153,7 +153,7 @@ def believe(
 
 
 def advance_commit(step: Step) -> None:
-    """Commit up to the highest entry that a majority has on disk, if that entry is from this term (§5.3, §5.4.2)."""
+    """Find the last entry that a majority has on disk. If it is from the current term, commit it (§5.3, §5.4.2)."""
     node, rules = step.node, step.rules
     commit_index, progress = node.commit_index, node.progress
     durable = node.log.last_index if node.disk is None else node.disk.index

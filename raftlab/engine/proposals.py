@@ -34,7 +34,7 @@ def accept_proposal(step: Step, text: str, client: str, sequence: int, session: 
     elif len(text.encode(errors="replace")) > parameters.max_request_bytes:
         outcome = "too large"  # not for people
     else:
-        # With a session, the entry names its client and sequence number. So the state machine can notice a repeat.
+        # With a session, the entry names its client and sequence number. So a second copy has no effect.
         whose = (client, sequence) if session else (None, 0)
         entry = Entry(node.log.last_index + 1, node.current_term, "normal", text, *whose)
         step.because(step.emit(EntryAppended(step.now_us, step.node.name, step.cause, "accept_proposal", entry)))
@@ -96,6 +96,6 @@ def send_batch(step: Step) -> None:
 
 
 def give_up_requests(step: Step, rule: str) -> None:
-    """Tell the waiting clients that the result is unknown: their entries may or may not commit later."""
+    """Tell the waiting clients that the result is unknown: another leader may still commit their entries."""
     for index, (client, sequence) in sorted(step.node.waiting.items()):
         step.emit(ClientAnswered(*step.stamp, rule, client, sequence, "unknown", index))

@@ -5,9 +5,9 @@ return old data. The parameter `read_mode` chooses one of three ways to ensure t
 
 - "log": The read becomes an entry.
 - "read_index": The leader sends heartbeats. The answers prove that it still led when the read arrived.
-- "lease": The leader trusts that its followers elect nobody for a while. All clocks must run at about the same speed.
+- "lease": After a heartbeat, followers refuse candidates for a while. All clocks must run at about the same speed.
 
-In the last two modes, a follower asks the leader which index it must apply before it answers. A serializable read
+In the last two modes, a follower can answer too. First it asks the leader which entries to apply. A serializable read
 (etcd's word) needs none of this: the node answers at once from its own state, which can be old.
 """
 
@@ -51,7 +51,7 @@ def accept_read(step: Step, key: str, client: str, sequence: int, consistency: s
 
 
 def ask_leader(step: Step, leader: str, context: str, key: str, client: str, sequence: int) -> None:
-    """Ask the leader which index this follower must apply before it answers the read (dissertation 6.4)."""
+    """Ask the leader which entries this follower must apply before it answers the read (dissertation 6.4)."""
     step.emit(ReadStarted(*step.stamp, "follower_read", context, key, client, sequence))
     step.send(leader, ReadIndex(step.node.current_term, context), "follower_read")
 
@@ -108,8 +108,8 @@ def read_after_own_commit(step: Step) -> bool:
 def lease_holds(step: Step) -> bool:
     """Return whether the leader can answer a read without asking its followers (dissertation 6.4.1).
 
-    A read lease starts when the leader sends a message that a majority answers. It lasts for `lease_us`, because these
-    nodes vote for nobody during that time. A leadership transfer ends the lease.
+    A read lease starts when the leader sends a message that a majority answers. The lease lasts for `lease_us`. During
+    that time, this majority refuses all candidates. A leadership transfer ends the lease.
     """
     node, parameters = step.node, step.cluster.parameters
     if parameters.read_mode != "lease" or node.lease_broken:
@@ -143,7 +143,7 @@ def confirm_reads(step: Step) -> None:
 
 
 def handle_read_index(step: Step, follower: str, message: ReadIndex) -> None:
-    """Handle a ReadIndex: a follower asks which index it must apply before it answers a read (dissertation 6.4)."""
+    """Handle a ReadIndex: a follower asks which entries it must apply before a read (dissertation 6.4)."""
     if step.node.role is LEADER:
         start_read(step, message.context, "", "", 0, follower)
     else:
@@ -151,7 +151,7 @@ def handle_read_index(step: Step, follower: str, message: ReadIndex) -> None:
 
 
 def handle_read_index_reply(step: Step, leader: str, message: ReadIndexReply) -> None:
-    """Record the leader's index for a read (dissertation 6.4). Answer the read once that index is applied."""
+    """Record the index that the leader sent (dissertation 6.4). Answer the read when that entry is applied."""
     if message.context in step.node.reads and message.read_index is not UNKNOWN:
         step.because(
             step.emit(ReadConfirmed(*step.stamp, "follower_read", message.context, message.read_index))
@@ -160,7 +160,7 @@ def handle_read_index_reply(step: Step, leader: str, message: ReadIndexReply) ->
 
 
 def answer_reads(step: Step) -> None:
-    """Answer each confirmed read whose index is applied (dissertation 6.4)."""
+    """Answer each confirmed read for which this node has applied enough entries (dissertation 6.4)."""
     node = step.node
     for context, read in list(node.reads.items()):
         if read.since_us == -1 and node.last_applied >= read.index:

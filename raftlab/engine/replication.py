@@ -1,8 +1,8 @@
 """Log replication (§5.3): what a leader sends, and what a follower does with it.
 
-Only the leader appends the commands of clients. Each AppendEntries names the entry before the new ones, and a follower
-that doesn't have that entry refuses. So if two logs have the same term at an index, all entries up to there are equal.
-The module `progress` handles the followers' answers.
+Only the leader appends the commands of clients. Each AppendEntries names the entry before the new ones. If a follower
+lacks that entry, it refuses the message. So if two logs have the same term at an index, all entries up to there are
+equal. The module `progress` handles the followers' answers.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ def replicate(step: Step, peer: str, rule: str) -> None:
 
 
 def replicate_in_window(step: Step, peer: str, rule: str) -> None:
-    """Send entries until `max_inflight` messages wait for an answer (pipelining; dissertation 10.2.2).
+    """Send entries until `max_inflight` messages are unanswered (pipelining; dissertation 10.2.2).
 
     nextIndex moves as soon as entries are sent. But a follower in the state "probe" gets only one message. If that
     message is lost, the leader tries again after the next heartbeat.
@@ -93,7 +93,7 @@ def entries_message(step: Step, before: int, entries: tuple[Entry, ...]) -> Appe
 
 
 def wants_proof(step: Step) -> bool:
-    """Return whether the leader must put its clock's time into messages, for reads, CheckQuorum or a catch-up."""
+    """Return whether the leader's messages need a time stamp. Reads, CheckQuorum and new nodes depend on it."""
     node, parameters = step.node, step.cluster.parameters
     return parameters.check_quorum or bool(node.reads) or parameters.read_mode == "lease" or node.catch_up is not None
 
@@ -114,7 +114,7 @@ def set_heartbeat_timer(step: Step) -> None:
 
 
 def send_heartbeat(step: Step) -> None:
-    """Send a heartbeat to every other node (§5.2). Missing entries go with it, unless `separate_heartbeats` is on."""
+    """Send a heartbeat to every other node (§5.2). Add missing entries, unless `separate_heartbeats` is on."""
     set_heartbeat_timer(step)
     node = step.node
     if node.catch_up is not None:
@@ -138,7 +138,7 @@ def send_heartbeat(step: Step) -> None:
 
 
 def handle_heartbeat(step: Step, leader: str, message: Heartbeat) -> None:
-    """Handle an etcd heartbeat: follow the leader, take its commit index, and answer."""
+    """Handle an etcd heartbeat: follow the leader, update the commit index, and answer."""
     node, rules = step.node, step.rules
     if node.role is LEADER:
         return
@@ -204,7 +204,7 @@ def refuse_entries(step: Step, leader: str, message: AppendEntries) -> None:
 
 
 def acknowledge(step: Step, leader: str, message: AppendEntries, equal_up_to: int) -> None:
-    """Tell the leader that its log and this node's log match up to `equal_up_to` (§5.3).
+    """Tell the leader that both logs are equal up to the index `equal_up_to` (§5.3).
 
     This node doesn't confirm its later entries, because they might not be in the leader's log.
     """

@@ -1,7 +1,7 @@
 """The table that maps the name of each rule to its function.
 
 Rules call each other through this table (`step.rules.grant_vote(...)`). So a broken variant can replace one rule and
-leave all others as they are. core.rulebook explains the most important rules. The other functions are parts of them.
+leave all others as they are. core.rulebook explains the most important rules. The other functions are their helpers.
 """
 
 from __future__ import annotations

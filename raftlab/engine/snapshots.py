@@ -46,7 +46,7 @@ def replicate_snapshot(step: Step, peer: str, rule: str) -> None:
     if progress.state != "snapshot":
         send_chunk(step, peer, 0)
     elif rule == "send_heartbeat":
-        # The node always accepts this empty message. The answer tells the leader whether a chunk was lost.
+        # The follower always accepts this empty message. If only this message gets an answer, the chunk was lost.
         before = progress.match_index if node.log.term_at(progress.match_index) is not None else 0
         term = node.log.term_at(before) or 0 if before else 0
         beat = AppendEntries(node.current_term, before, term, (), node.commit_index, step.clock_us)
@@ -120,7 +120,7 @@ def answer(step: Step, leader: str, match: int, stored: int, clock_us: int) -> N
 
 
 def install_snapshot(step: Step, message: InstallSnapshot, text: str) -> None:
-    """Replace the log up to the snapshot's last entry (§7). Later entries stay if the log matches the snapshot."""
+    """Replace the log up to the snapshot's last entry (§7). Keep later entries if the log has that entry."""
     node = step.node
     config = message.config or node.config
     index, term = message.last_index, message.last_term

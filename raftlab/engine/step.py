@@ -1,7 +1,7 @@
 """One step of one node: a message, a timer or a request reaches the node, and its rules emit events.
 
-A step is atomic, and it reads and changes only one node. The caller provides the network, the timers and the disks (see
-`World`). That caller is the simulation, the search of `raftlab explore`, or a test.
+Nothing interrupts a step, and a step reads and changes only one node. The caller provides the network, the timers and
+the disks (see `World`). That caller is the simulation, the search of `raftlab explore`, or a test.
 
 `receive` checks the term of each message before it passes the message to a rule (§5.1).
 """
@@ -36,7 +36,7 @@ class World(Protocol):
         """Restart a timer of step.node. `after_us` is on the node's own clock."""
 
     def start_fsync(self, step: Step) -> None:
-        """Start an fsync for the writes of step.node."""
+        """Start an fsync for the unsaved data of step.node."""
 
 
 class Step:
@@ -83,7 +83,7 @@ class Step:
         self.send_to(self, to, message, rule)
 
     def promise(self, to: str, message: Message, rule: str) -> None:
-        """Send a message as soon as all writes of this node are on disk (Figure 2)."""
+        """Send a message as soon as this node's term, vote and log are on disk (Figure 2)."""
         if self.node.disk is None:
             self.send_to(self, to, message, rule)
         else:
@@ -99,7 +99,7 @@ class Step:
         return self.node.clock(self.now_us)
 
     def finish(self) -> None:
-        """End the step: start an fsync for the node's writes, if one is needed."""
+        """End the step. If the node has unsaved data, start an fsync."""
         if self.node.disk is not None:
             self.rules.persist(self)
 

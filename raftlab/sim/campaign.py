@@ -1,9 +1,9 @@
-"""Run campaigns. A campaign is a run with random faults, in which the checker looks at every event.
+"""Run campaigns. A campaign is a run with random faults. The checker looks at every event of the run.
 
-A campaign has two phases. In the first, any fault can happen at any time (see sim.chaos). The second is the calm: there
-are no new faults, and a majority is up and connected. Within CALM_TIMEOUTS election timeouts, this majority must have a
-leader and commit new entries. Without this check, a cluster that does nothing would pass, because it breaks no safety
-rule.
+A campaign has two phases. In the first, any fault can happen at any time (see sim.chaos). The second phase is called
+the calm. It has no new faults, and a majority is up and connected. Within CALM_TIMEOUTS election timeouts, this
+majority must have a leader and commit new entries. Without this check, a cluster that does nothing would pass, because
+it breaks no safety rule.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ The limit is high, because many elections in a row can fail.
 """
 
 MOST_EVENTS = 500_000
-"""A run stops at this many events. With correct rules, a run needs at most about a tenth as many."""
+"""A run stops at this many events. With correct rules, the longest runs have about a tenth of this number."""
 
 NO_LEADER = tr("no leader among")
 NO_COMMIT = tr("committed nothing after the faults")
@@ -120,7 +120,7 @@ def run_calm(simulation: Simulation, calm: Calm) -> list[str]:
 
 
 def run_until(simulation: Simulation, until_us: int, checker: Checker | None = None) -> bool:
-    """Continue the run up to `until_us`. Return False if it stops earlier: at MOST_EVENTS, or when `checker` fails."""
+    """Continue the run up to `until_us`. Return False if MOST_EVENTS or a broken invariant stops it earlier."""
     while simulation.cluster.position < MOST_EVENTS and not (checker and checker.broken):
         due_us = simulation.next_due_us()
         if due_us is None or due_us > until_us:

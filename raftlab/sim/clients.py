@@ -1,8 +1,8 @@
 """Clients: which node they ask, and what they do when no answer comes (dissertation 6.1, 6.3).
 
 A client without a session sends each request only once. A client with a session sends one request at a time, and
-repeats it until it gets an answer. If a node names the leader, this client asks that leader. If no answer comes in
-time, it asks another node.
+repeats it until it gets an answer. If a follower says which node leads, the client asks that node. If no answer comes
+in time, the client asks another node.
 """
 
 from __future__ import annotations
@@ -17,13 +17,13 @@ if TYPE_CHECKING:
     from raftlab.sim.simulation import Simulation
 
 _MOST_HINTS = 3
-"""A client asks at most this many nodes before it waits, because two nodes can name each other as the leader."""
+"""A client asks at most this many nodes in a row. Otherwise two nodes could redirect it to each other for ever."""
 
 
 def propose(simulation: Simulation, name: str, due_us: int, now_us: int) -> int:
     """Send the next request of a client's workload, unless its session waits for an answer.
 
-    Return when to send again.
+    Return the time of the following request.
     """
     client = simulation.cluster.clients[name]
     load = client.workload
@@ -70,7 +70,7 @@ def retry(simulation: Simulation, client: str, now_us: int, cause: int) -> None:
 
 
 def _another(cluster: Cluster, request: Request) -> str | None:
-    """Return the running node that comes after the one that the client chose last, or None if no node runs."""
+    """Return the next running node after the client's last choice, or None if no node runs."""
     running = sorted(node.name for node in cluster.nodes.values() if node.status is UP)
     if not running:
         return None

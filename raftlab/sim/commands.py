@@ -156,7 +156,7 @@ def check(cluster: Cluster, command: AnyCommand, now_us: int = 0) -> None:
 
 
 def _why_missing(cluster: Cluster, name: str) -> str:
-    """Return why no node has this name, or this role such as `leader`."""
+    """Return why no node matches a name such as `n9` or `leader`."""
     if not is_alias(name):
         return stored("there is no node {name!r}. The nodes are {nodes}", name=name, nodes=", ".join(cluster.nodes))
     if name == "leader":
@@ -239,14 +239,14 @@ def _why_useless(cluster: Cluster, command: AnyCommand) -> str:
     """Return why an allowed command would have no effect now, or "" if there is no such reason."""
     if isinstance(command, Propose) and command.retry_us is not None:
         # A session remembers only its newest request.
-        # If a newer request overtook an older one, the cluster could confirm the older one without applying it.
+        # If the newer request arrived first, the cluster could confirm the older request without applying it.
         client = cluster.clients.get(command.client)
         if client is not None and any(it.retry_us is not None for it in client.outstanding):
             return stored("this client still waits for an answer. Wait, or use another client")
     if isinstance(command, TakeSnapshot):
         owner = cluster.nodes[command.node]
         if owner.last_applied <= (owner.log.snapshot_index if owner.snapshot is None else owner.snapshot.index):
-            return stored("{node} has applied no new entries for a snapshot", node=owner.name)
+            return stored("{node} has applied no new entries, so it needs no snapshot", node=owner.name)
     if not isinstance(command, TransferLeadership | ChangeMembers | LeaveJoint | KeepAlive | Watch):
         return ""
     node = cluster.nodes[command.node] if isinstance(command, Watch) and command.node else cluster.leader()
@@ -269,7 +269,7 @@ def _why_no_transfer(leader: Node, target: str) -> str:
     if target in leader.config.outgoing and target not in leader.config.voters:
         return stored("{node} is only an old voter of the joint configuration. Choose a new voter", node=target)
     if target not in leader.config.voters:
-        return stored("the list of voters that the leader uses doesn't include {node}", node=target)
+        return stored("{node} isn't in the leader's list of voters", node=target)
     return ""
 
 
@@ -281,10 +281,10 @@ def _names(command: AnyCommand) -> list[str]:
 
 
 def carry_out(simulation: Simulation, command: AnyCommand, now_us: int, *, scripted: bool) -> None:
-    """Record a command, and carry it out if it is possible."""
+    """Record a command, and run it if it is possible."""
     node, refused = getattr(command, "node", None), refusal(simulation.cluster, command, now_us)
     refused = refused or _why_useless(simulation.cluster, command)
-    node = node if node in simulation.cluster.nodes else None  # A word such as `leader` can fit no node.
+    node = node if node in simulation.cluster.nodes else None  # Perhaps no node matches a name such as `leader`.
     cause = simulation.emit(CommandGiven(now_us, node, None, None, command, scripted, refused))
     if not refused:
         _HANDLERS[type(command)](simulation, command, now_us, cause)
@@ -341,7 +341,7 @@ def _partition(simulation: Simulation, command: Partition, now_us: int, cause: i
     side: dict[str, int] = {}
     for number, group in enumerate(command.groups):
         for name in group:
-            # A node can be in two groups: under its own name and as "leader". Then it stays in the first group.
+            # A node can be in two groups: under its own name and as "leader". The first of these groups wins.
             side.setdefault(name, number)
     alone = len(command.groups)
     for number, name in enumerate(cluster.nodes):

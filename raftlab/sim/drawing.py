@@ -1,6 +1,6 @@
 """Build a random campaign from one seed: the number of nodes, the parameters, the clients and the faults.
 
-The parameters are random, but within limits in which the cluster can work. A round trip is shorter than an election
+The parameters are random, but they always allow the cluster to work. A round trip is shorter than an election
 timeout. With membership changes, check-quorum is on: otherwise a removed node disturbs the others for ever
 (dissertation 4.2.3). With read leases, the clocks differ by at most `clock_drift_ppm`. The subclasses in sim.subjects
 replace some methods of `Drawing`.
@@ -132,7 +132,7 @@ class Drawing:
         )
 
     def draw_link(self) -> LinkModel:
-        """Return the settings that all links have until a fault changes a link."""
+        """Return the settings that all links have at the start."""
         # The shortest timeout must be several round trips long, or no node can lead (§5.6).
         dice, shortest = self.dice, self.shortest
         return LinkModel(
@@ -162,8 +162,8 @@ class Drawing:
     def pace(self) -> int:
         """Return the time between two requests of a client.
 
-        With some parameters, a follower needs one round trip for each missing entry. Commits can stop until it has them
-        all. With such parameters, the clients must ask rarely, so that the follower catches up before the run ends.
+        With some parameters, a follower needs one round trip for each missing entry. Commits may have to wait for this
+        follower. So the clients must ask rarely, or the follower won't catch up before the run ends.
         """
         dice, shortest = self.dice, self.shortest
         if self.parameters.back_off == "by_one" or self.parameters.max_entries_per_message < 8:

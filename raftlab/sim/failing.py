@@ -1,11 +1,11 @@
 """Check whether a scenario fails. sim.shrink calls these checks for each smaller scenario that it tries.
 
 A safety failure is easy to check, because a broken invariant is a bug in any scenario. Liveness is harder. If the
-shrinker removes "restart n1", the cluster might stay without a leader although all rules are correct. So a smaller
-scenario counts as a failure only if it is fair, which means:
+shrinker removes "restart n1", the cluster might stay without a leader although all rules are correct. So the shrinker
+accepts a smaller scenario only if this scenario is fair:
 
 - After its last command, a majority is up and connected, and no other node can disturb that majority.
-- It has the original's parameters, its clients ask equally often, and its links are no worse.
+- Compared with the original, it has the same parameters, equally frequent requests, and no worse links.
 - The cluster gets as much time to recover as in the original.
 """
 
@@ -43,9 +43,9 @@ So the shrinker's budget is smaller for such runs.
 def shrink_campaign(what: Campaign, *, budget: int, rules: Rules | None = None) -> Shrunk | None:
     """Return the shortest scenario found that fails like the campaign, or None if no failure is found.
 
-    If the campaign breaks an invariant and also stops working, the shrinker keeps the broken invariant, which says more
-    about the bug. `budget` limits how many scenarios the shrinker tries. A few more runs are needed to find the kind of
-    failure.
+    If the campaign breaks an invariant and also stops working, the shorter scenario must break that invariant. A broken
+    invariant says more about the bug. `budget` limits how many scenarios the shrinker tries. A few more runs are needed
+    to find the kind of failure.
     """
     safety = Safety(rules)
     unsafe = safety(what.scenario)
@@ -151,7 +151,7 @@ class Life:
         return Failure(what, problems[0], calm.to_us)
 
     def _whole_majority(self, cluster: Cluster, link: LinkModel) -> tuple[str, ...]:
-        """Return a healthy majority with good links inside and no working link to other running nodes, or ()."""
+        """Return a healthy, well-connected majority that is cut off from all other running nodes, or ()."""
         running = [name for name, node in cluster.nodes.items() if node.status is UP]
 
         def joined(a: str, b: str) -> bool:

@@ -19,10 +19,10 @@ if TYPE_CHECKING:
     from raftlab.core.events import Event
 
 LIVENESS: Final = "Liveness"
-"""Reports show this name like the name of an invariant, although liveness is not one."""
+"""Liveness is not an invariant, but reports list this name together with the invariants."""
 
 FAIR_SHARE: Final = 0.9
-"""A cluster counts as working if it confirms at least this share of the commands in the last third of the run."""
+"""A working cluster confirms at least this share of the commands that clients send in the last third of the run."""
 
 
 class LateWrites:

@@ -71,10 +71,10 @@ def shrink(scenario: Scenario, fails: Fails, *, budget: int) -> Shrunk:
 
 
 def without_strangers(scenario: Scenario) -> Scenario:
-    """Return the scenario without the commands that name a node that doesn't exist yet. Such commands do nothing.
+    """Return the scenario without the commands for nodes that don't exist yet. Such commands do nothing.
 
-    A scenario file can't contain such commands. A membership change can add nodes. The returned script is sorted by
-    time.
+    A scenario file can't contain them. A new node exists from the membership change that adds it. The returned script
+    is sorted by time.
     """
     known = set(scenario.nodes)
     script: list[Scheduled] = []
@@ -181,7 +181,7 @@ def _numbered(count: int) -> tuple[str, ...]:
 
 
 def _renamed(command: Any, gone: str, new: dict[str, str]) -> Any:
-    """Rename the nodes in a command, workload or scenario. Return None if it can't exist without the node `gone`."""
+    """Rename the nodes in a command, workload or scenario. Return None if the result would need the node `gone`."""
     changed: dict[str, Any] = {}
     for field in ("node", "source", "target"):
         name = getattr(command, field, None)
@@ -320,7 +320,7 @@ def _without_a_member(groups: Groups, number: int) -> Groups | None:
 
 
 def _less_waiting(search: _Search) -> None:
-    """Try to remove the wait before each command, or else half or a quarter of it. Later commands move earlier too."""
+    """Try to remove all, half or a quarter of the wait before each command. Later commands move earlier too."""
     place = 0
     while place < len(search.best.script):
         script = search.best.script

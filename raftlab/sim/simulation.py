@@ -55,10 +55,10 @@ _MILLION = 1_000_000
 MOST_EVENTS = 1_000_000
 """A scenario can have at most this many events, because its whole run stays in memory."""
 MOST_LIVE_EVENTS = 5_000_000
-"""This is the limit of events for a live cluster, and for `raftlab run` without `--until`."""
+"""A live run can have at most this many events. This includes `raftlab run` without `--until`."""
 _CHECK_EVERY = 200_000
 _LEAST_PROGRESS_US = 20_000
-"""Such a run also stops if 200,000 events take less simulated time than this, for example with a timer of 0 ms."""
+"""A live run stops if 200,000 events take less simulated time than this, for example because of a 0 ms timer."""
 
 
 class Simulation:
@@ -139,7 +139,7 @@ class Simulation:
             if type(first) is ClusterCreated:
                 simulation._create(first)
             elif type(first) is CommandGiven and not first.scripted:
-                simulation.run(first.at_us - 1)  # Items that are still due at the same time came after the command.
+                simulation.run(first.at_us - 1)  # In the earlier run, the command came before other items of its time.
                 simulation._carry_out(first.command, first.at_us, scripted=False)
             elif type(first) is CommandGiven and not scripted:  # Without the script, this command isn't in the heap.
                 simulation._carry_out(first.command, first.at_us, scripted=True)
@@ -222,7 +222,7 @@ class Simulation:
         return set_timer
 
     def start_fsync(self, step: Step) -> None:
-        """Start an fsync for the writes of the step's node."""
+        """Start an fsync for the unsaved data of the step's node."""
         node = step.node
         due_us = disk.fsync_due_us(self.cluster, node, step.now_us, self.chance)
         started = FsyncStarted(
@@ -253,7 +253,7 @@ class Simulation:
         self._next_check, self._checked_us = self.cluster.position, self.cluster.now_us - _LEAST_PROGRESS_US
 
     def _check_growth(self) -> int:
-        """Raise ScenarioError if the run is too long, or if its time hardly moves. Return where to check again."""
+        """Raise ScenarioError if the run is too long or its time hardly moves. Return the next check's position."""
         position, now_us = self.cluster.position, self.cluster.now_us
         if position > self._last_position:
             text = tr(
@@ -300,10 +300,10 @@ class Simulation:
             self.take_next()
 
     def give(self, command: AnyCommand, at_us: int) -> None:
-        """Run the cluster up to `at_us`, and then carry out a person's command.
+        """Run the cluster up to `at_us`, and then give a person's command to the cluster.
 
         Raises:
-            CommandError: The command isn't possible at that time. The command has no effect.
+            CommandError: The command isn't possible at that time, so it has no effect.
         """
         self.run(at_us)
         command = commands.resolve(self.cluster, command)

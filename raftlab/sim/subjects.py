@@ -42,7 +42,7 @@ class Sequences(Drawing):
         return self.wait(now_us, 0, 4)
 
     def sequence(self, now_us: int) -> int:
-        """Add the commands of one sequence. Return when it ends."""
+        """Add the commands of one sequence. Return the time at which the sequence ends."""
         raise NotImplementedError
 
     # -- parts of a sequence ------------------------------------------------------------------------------------
@@ -50,7 +50,7 @@ class Sequences(Drawing):
     def wait(self, now_us: int, low: int, high: int) -> int:
         """Return `now_us` plus a random wait from `low` to `high`.
 
-        Both limits count quarters of an election timeout.
+        Their unit is a quarter of an election timeout.
         """
         quarter = self.shortest // 4
         return now_us + self.dice.between(low * quarter, high * quarter)
@@ -122,7 +122,7 @@ class Members(Sequences):
         if early:
             self.part(now_us, joined)
         elif others and self.dice.one_in(2):
-            self.part(now_us, others[-1:])  # This node hears nothing of the change.
+            self.part(now_us, others[-1:])  # This node gets no message about the change.
         for wanted in self._steps(first):
             self.give(now_us, ChangeMembers(tuple(wanted), (), "single"))
             now_us = self.wait(now_us, 0, 1 if early else 3)
@@ -134,7 +134,7 @@ class Members(Sequences):
         return self.wait(now_us, 2, 12)
 
     def _crossed(self, now_us: int, order: list[str]) -> int:
-        """Create two leaders that don't know each other's membership change (raft-dev, July 2015)."""
+        """Create two leaders that each miss the other's membership change (raft-dev, July 2015)."""
         first, second, third, _ = order
         joined = [first, *self.spares]
         self.part(now_us, joined)
@@ -143,7 +143,7 @@ class Members(Sequences):
         now_us = self.wait(now_us, 4, 5)
         self.give(now_us, SetTimer(second, 0))
         now_us += self.dice.between(2 * self.link.latency_us, self.shortest // 4)
-        # `third` has voted for the second leader. Move it to the first leader's side before it gets a new entry.
+        # `third` has voted for the second leader. Connect it to the first leader before it gets a new entry.
         self.part(now_us, [*joined, third])
         self.give(now_us, ChangeMembers(tuple(name for name in self.nodes if name != first), (), "single"))
         now_us = self.wait(now_us, 4, 6)
@@ -159,9 +159,9 @@ class Members(Sequences):
 
 
 class Leaving(Sequences):
-    """A campaign in which leaders give up their vote, and the others may miss the commit of this change.
+    """A campaign in which a leader stops being a voter. The others may never learn that this change is committed.
 
-    With `config_on: apply`, the others then still need the old leader's vote, but its log can be newer than theirs.
+    With `config_on: apply`, they still need the old leader's vote. But it refuses if their logs are behind.
     """
 
     def size(self) -> int:
@@ -281,7 +281,7 @@ class Leases(Reads):
         self.give(now_us, TransferLeadership(slow), SetLink(late, lone, latency_us=self.link.latency_us))
         now_us = self.wait(now_us, 1, 3)
         self.give(now_us, SetLink(slow, lone, both=True, cut=True))
-        # From now on only `late` could tell `slow` of a higher term.
+        # Only `late` could still tell `slow` about a higher term, so cut this link too.
         self.give(self.wait(arrives_us, -3, 0), SetLink(late, slow, cut=True))
         now_us = self.wait(arrives_us, 0, 2)
         self.give(now_us, SetTimer(lone, 0))
@@ -306,7 +306,7 @@ class Snapshots(Drawing):
 
 
 class Disks(Sequences):
-    """A campaign in which disks are slow, and nodes crash before their writes are on disk (Figure 2)."""
+    """A campaign in which disks are slow, and nodes crash before their data is on disk (Figure 2)."""
 
     def size(self) -> int:
         return self.dice.between(3, 5)
@@ -340,7 +340,7 @@ class Disks(Sequences):
         return now_us
 
     def _tear(self, now_us: int, voter: str, away: str) -> int:
-        """Let a node lose entries that it has confirmed. Then a node that never had them starts an election."""
+        """Let a node lose entries that it has confirmed. Then let a node without these entries start an election."""
         self.torn = [voter]
         self.part(now_us, [away])
         now_us = self.wait(now_us, 8, 16)

@@ -228,7 +228,7 @@ def test_a_configuration_in_a_log_that_a_node_begins_with_counts_if_the_cluster_
 BOTH = [appends("n1", 1, 1, "a"), appends("n2", 1, 1, "a")]
 SAID: list[tuple[list[Event | list[Event]], str]] = [
     ([reaches("n1", 2), reaches("n1", 1)], "n1 goes back from term 2 to term 1"),
-    ([appends("n1", 1, 2), stands("n1", 2)[:2]], "n1 starts an election in term 2, but has entry 1 of term 2"),
+    ([appends("n1", 1, 2), stands("n1", 2)[:2]], "n1 starts an election in term 2, but already has entry 1 of term 2"),
     ([appends("n3", 1, 1), leads("n1", 1)], "n1 wins term 1, but a log already had an entry of this term"),
     (
         [configures("n1", "n3", "n4", "n5", outgoing=("n1", "n2", "n3")), leads("n1", 1, "n2", "n3")],
@@ -247,7 +247,7 @@ SAID: list[tuple[list[Event | list[Event]], str]] = [
     ),
     (
         [IMPORTED, leads("n1", 2), appends("n1", 1, 2), commits("n1", 1), leads("n3", 3)],
-        "n3 leads term 3 without the entry that term 2 committed at index 1",
+        "n3 leads term 3 without entry 1, which was committed in term 2",
     ),
     (
         [appends("n1", 1, 1, "a"), appends("n2", 1, 2, "b"), applies("n1", 1), applies("n2", 1)],

@@ -249,15 +249,15 @@ def test_many_possible_values_are_cut_short(lost: int, words: str) -> None:
 
 
 def test_a_linearizable_history_in_words() -> None:
-    assert only(wrote("1", 0, 1), read("1", 2, 3)).words == "x: all 2 operations fit one order"
-    assert only(transacted("x=1; y=2", 0, 1), read("1", 2, 3)).words == "x, y: all 2 operations fit one order"
+    assert only(wrote("1", 0, 1), read("1", 2, 3)).words == "x: the 2 operations are linearizable"
+    assert only(transacted("x=1; y=2", 0, 1), read("1", 2, 3)).words == "x, y: the 2 operations are linearizable"
 
 
 def test_a_search_that_gives_up_in_words() -> None:
     swaps = [swapped("5", str(number), None, 2, None) for number in range(9)]
 
     assert only(added(1, "1", 0, 1), *swaps, added(1, "2", 3, 4), steps=1).words == (
-        "x: no result after 1 step. It is not known if the first answer fits one order. "
+        "x: no result after 1 step. The check stopped at the first answer. "
         "c3 added 1 to x and got the answer 1. The request ran from 0 to 1"
     )
 
@@ -442,7 +442,7 @@ def test_a_budget_that_is_used_up_proves_nothing() -> None:
 
     assert only(*history, steps=100).outcome is UNKNOWN
     assert only(*wrong, steps=100).outcome is UNKNOWN
-    assert "is not known" in only(*history, steps=100).words
+    assert "The check stopped" in only(*history, steps=100).words
     assert only(*wrong).outcome is VIOLATED
 
 

@@ -335,7 +335,7 @@ script:
         ("crash: n1", "watch: x", "needs a leader"),
         ("pause: n2", "watch: {key: x, node: n2}", "n2 is paused"),
         ("heal: ", "transfer: n1", "already the leader"),
-        ("heal: ", "transfer: n3", "doesn't include n3"),
+        ("heal: ", "transfer: n3", "n3 isn't in the leader's list"),
         ("transfer: n2", "transfer: n2", "already started"),
         ("heal: ", "snapshot: n2", "no new entries"),
     ],

@@ -14,7 +14,7 @@ class ClientAsked(Event, frozen=True, gc=False):
     None for a command. A repeated request keeps its `sequence` number.
 
     The client asks again after `retry_us`, or never if `retry_us` is None. `next_due_us` is the time of the workload's
-    next request. If another node has sent the client to `node`, `sent_by` is the node that the client asked first.
+    next request. After a redirect to `node`, `sent_by` is the node that the client asked first.
     """
 
     weight = STEP
@@ -85,7 +85,7 @@ class ClientAnswered(Event, frozen=True, gc=False):
     - "transferring": The leader is transferring its leadership.
 
     For `del` and `lease revoke`, the answer is the number of deleted keys. `deleted` then has this number, too.
-    `forgotten` marks the answer to a late copy of an older request. A session keeps only its newest request's answer.
+    A session keeps only its newest answer. If an older request arrives again, its answer is lost: `forgotten` is set.
     """
 
     client: str
@@ -172,7 +172,7 @@ class ReadStarted(Event, frozen=True, gc=False):
     `origin` names this follower. `context` is the ID of the read.
 
     `has_lease` says whether the leader's read lease holds. It is None if the leader doesn't rely on a lease.
-    `after_transfer` is set if the leader has no lease because it has started a leadership transfer in this term.
+    `after_transfer` is set if a leadership transfer in this term has ended the lease.
     """
 
     weight = STEP
@@ -216,7 +216,7 @@ class ReadConfirmed(Event, frozen=True, gc=False):
 
 
 class ReadForwarded(Event, frozen=True, gc=False):
-    """A leader has sent the read index to a follower. The follower will answer the client (dissertation 6.4)."""
+    """A leader tells a follower which entries to apply before the follower answers a read (dissertation 6.4)."""
 
     section = "dissertation 6.4"
 
@@ -227,7 +227,7 @@ class ReadForwarded(Event, frozen=True, gc=False):
 
 
 class ReadAbandoned(Event, frozen=True, gc=False):
-    """A node gives up a read, because its term or its role has changed (dissertation 6.4)."""
+    """A node stops handling a read request, because its term or its role has changed (dissertation 6.4)."""
 
     weight = STEP
     section = "dissertation 6.4"
@@ -286,7 +286,7 @@ class WatchNotified(Event, frozen=True, gc=False):
 
 
 class LeaseRenewed(Event, frozen=True, gc=False):
-    """A leader keeps an etcd lease until its own clock shows `due_us`.
+    """A leader sets the end of an etcd lease to `due_us`, a time on its own clock.
 
     If `due_us` is None, the node no longer tracks when the lease ends.
     """

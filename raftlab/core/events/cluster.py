@@ -170,8 +170,8 @@ class ParameterSet(Event, frozen=True, gc=False):
         cluster.parameters = Parameters(**{**values, self.name: self.value})
         for node in cluster.nodes.values():
             if node.leader == node.name and self.name in ("election_timeout_min_us", "read_mode"):
-                # With each answer, a follower promised not to vote for a time that depends on the old setting.
-                # A read lease can now last longer than that promise.
+                # After each answer, a follower refuses candidates for some time. The old setting decided how long.
+                # With the new setting, a read lease could last longer than that time.
                 # So only messages sent after this change can start a read lease.
                 node.lease_after_us = node.clock(self.at_us)
             cluster.spin_up(node)
@@ -180,12 +180,12 @@ class ParameterSet(Event, frozen=True, gc=False):
 class NodeCrashed(Event, frozen=True, gc=False):
     """A node crashes. It keeps its term, vote and log (Figure 2: persistent state) and forgets all else.
 
-    The node also loses the data that was not on disk yet. `last_index` is the new end of its log. `term` and `vote` are
+    Data that was not on disk yet can be lost, too. `last_index` is the new end of its log. `term` and `vote` are
     the values on its disk.
-    If `torn` is set, the disk lost data that an fsync had saved, so the node won't start again (see DiskFoundTorn).
+    If `torn` is set, the disk lost data that an fsync had saved, so the node refuses to restart (see DiskFoundTorn).
     If `never_ran` is set, this is no real crash: nobody has started the node yet.
     If `stopped` is set, this is no real crash either: the process got a signal to stop.
-    If `earlier` is set, the log file shows only the restart. The crash happened at an unknown time before it.
+    If `earlier` is set, the log file shows only a restart. The node crashed at an unknown time before this restart.
     """
 
     weight = TURN

@@ -11,9 +11,9 @@ from raftlab.core.model import Cluster, Disk, DiskModel, Fsync, Held
 
 
 class FsyncStarted(Event, frozen=True, gc=False):
-    """A node starts an fsync that saves its term, its vote and its log up to the index `up_to`.
+    """A node starts an fsync, which saves the term, the vote and the entries up to the index `up_to`.
 
-    Data that the node writes during this fsync waits for the next fsync. This is called group commit.
+    If the node writes more data during this fsync, the next fsync saves all that data together (group commit).
     """
 
     weight = NOISE
@@ -63,9 +63,9 @@ class DiskFoundTorn(Event, frozen=True, gc=False):
 
 
 class MessageHeld(Event, frozen=True, gc=False):
-    """A message waits for the disk, because it confirms data that is not on disk yet.
+    """A node delays a message until its term, its vote and its log are on disk.
 
-    If `next` is set, the message waits for the fsync after the current one.
+    If `next` is set, the running fsync is not enough, so the message waits for the next fsync.
     """
 
     weight = NOISE

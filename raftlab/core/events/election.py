@@ -31,7 +31,7 @@ class BecameFollower(Event, frozen=True, gc=False):
     reason: str = ""
 
     def importance(self) -> int:
-        """Return TURN if a leader steps down by itself, and DETAIL otherwise."""
+        """Return TURN if a leader steps down without seeing a higher term, and DETAIL otherwise."""
         return TURN if self.rule in ("check_quorum", "leave_cluster") else DETAIL
 
     def evolve(self, cluster: Cluster) -> None:
@@ -48,7 +48,7 @@ class BecameFollower(Event, frozen=True, gc=False):
 
 
 class BecamePreCandidate(Event, frozen=True, gc=False):
-    """A node asks whether it could win, before it raises its term (dissertation 9.6)."""
+    """Before a node raises its term, it asks whether it could win an election (dissertation 9.6)."""
 
     weight = STEP
     section = "dissertation 9.6"
@@ -136,7 +136,7 @@ class VoteRefused(Event, frozen=True, gc=False):
     - "voted": The node has voted for another candidate in this term.
     - "log": The candidate's log is behind.
     - "term": The request has an older term.
-    - "lease": The node still hears from a leader. Or it has just `restarted`, and has forgotten when it last heard one.
+    - "lease": The node still hears from a leader. With `restarted`, it has just restarted and must wait.
     - "learner": The node is a learner.
     - "unknown": The log file gives no reason.
     """

@@ -13,7 +13,7 @@ class ConfigChanged(Event, frozen=True, gc=False):
     """A node uses another configuration from now on (section 6).
 
     `index` is the log index of the configuration's entry. It is 0 for a node's first configuration, and for a
-    configuration from a snapshot. If `starting` is set, the node is only replaying old changes while it starts.
+    configuration from a snapshot. If `starting` is set, a starting node only repeats an old change from its log.
     """
 
     weight = STEP
@@ -54,7 +54,7 @@ class ConfigRefused(Event, frozen=True, gc=False):
     leader: str | None = None
 
     def rule_id(self) -> str:
-        """Return the rule that belongs to `reason`. If there is none, return the more general rule of the event."""
+        """Return the rule that forbids the change. If `reason` has no rule of its own, return the event's rule."""
         rules = {  # not for people
             "pending": "one_change_pending", "several": "one_at_a_time", "own term": "commit_before_change",
             "joint": "leave_joint",

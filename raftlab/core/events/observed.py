@@ -67,7 +67,7 @@ class InvariantBroken(Event, frozen=True, gc=False):
 
     For a recording, `proofs` lists the events that prove the violation. Each item is a position and a sentence.
     `index` is the log index that the violation is about. If a snapshot has a wrong term for this index, `snapshot_term`
-    is that term. Each of these two fields is 0 if the violation has no such value.
+    is that term. An unused `index` or `snapshot_term` is 0.
     """
 
     weight = ALARM

@@ -139,7 +139,7 @@ class ProgressChanged(Event, frozen=True, gc=False):
 
 
 class PeerForgotten(Event, frozen=True, gc=False):
-    """A leader stops sending to a node that is no longer a member (section 6)."""
+    """A leader stops sending messages to a node that has left the configuration (section 6)."""
 
     weight = STEP
     section = "6"

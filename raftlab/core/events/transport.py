@@ -104,8 +104,8 @@ class TimerSet(Event, frozen=True, gc=False):
             node.timeouts_drawn += 1
             if node.leader is not None:
                 # A follower resets this timer whenever it hears from its leader.
-                # So count each reset as hearing the leader.
-                # Voting for a late candidate also resets the timer. In that case, `heard_us` is a little too late.
+                # So treat each reset as a message from the leader.
+                # A vote for a candidate also resets the timer. In that case, `heard_us` is a little too late.
                 node.heard_us = self.at_us
 
 

@@ -3,7 +3,7 @@
 The checker reads only events, and uses no code of the engine. It keeps its own record of logs, terms, votes, disks and
 state machines. It checks these invariants:
 
-- The paper has five (Figure 3): Election Safety, Leader Append-Only, Log Matching, Leader Completeness and State
+- The paper's five (Figure 3): Election Safety, Leader Append-Only, Log Matching, Leader Completeness and State
   Machine Safety.
 - Monotonic Term, Monotonic Commit, Monotonic Match: On a running node, the term, the commit index and matchIndex never
   decrease.
@@ -11,9 +11,9 @@ state machines. It checks these invariants:
 - Election Quorum: A leader has the votes of a majority.
 - Quorum Commit: A majority has each committed entry on disk.
 - Joint Quorum: In a joint configuration, each election and each commit needs two majorities.
-- Own Term: A leader commits an entry by counting its copies only if the entry is from the leader's term (5.4.2).
-- Candidate Term: No log has an entry of a term before a node has won this term.
-- Linearizable Read: A read never returns an older state than a client knew when the read began.
+- Own Term: A leader commits an entry of an older term only together with an entry of its own term (5.4.2).
+- Candidate Term: Entries of a term appear only after a node has won the election of this term.
+- Linearizable Read: If a client has seen a state, no later linearizable read returns an older state.
 - At Most Once: A request takes effect only once, even if the client sends it several times.
 
 `branches` stores the logs, and `mirror` stores what the checker knows about one node. The other modules check the

@@ -7,8 +7,7 @@ different entry there, the node moves to another branch.
 At each index, a branch stores an ID number for the whole log up to this index. Equal numbers mean equal logs. So
 comparing two logs takes constant time.
 
-This could be better, because a new branch copies the entries that it shares with the old branch. But new branches are
-rare.
+A new branch copies the entries that it shares with the old branch. That is slow, but new branches are rare.
 """
 
 from __future__ import annotations
@@ -125,7 +124,7 @@ class Forest:
         return self.extend(name, other, entry)
 
     def _note(self, name: str, entry: Entry) -> None:
-        """Check Log Matching: report a new entry if a different log already has an entry with this index and term."""
+        """Report a violation of Log Matching if a different log already has an entry with the same index and term."""
         index, term = entry.index, entry.term
         run = self._runs.get(term)
         if run is None:

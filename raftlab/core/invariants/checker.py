@@ -201,8 +201,8 @@ class Checker:
     def _installed(self, event: SnapshotInstalled) -> None:
         """Update a node's log after it installs a snapshot.
 
-        If the log has the snapshot's last entry, the log stays. Otherwise, the new log consists of the committed
-        entries up to the snapshot's index.
+        If the log has the snapshot's last entry, the log doesn't change. Otherwise, the new log consists of the
+        committed entries up to the snapshot's index.
         """
         mirror = self._nodes[event.node]
         index = event.index

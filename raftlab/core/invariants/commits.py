@@ -5,8 +5,8 @@ They are Leader Completeness (5.4), Own Term (5.4.2), Quorum Commit, Joint Quoru
 Leader Completeness depends on the term in which an entry was committed, not on the entry's own term. For example, an
 entry of term 2 can be committed in term 5. In that case, the leader of term 4 doesn't need to have this entry.
 
-Only a leader's commit index counts as a commit here. If a follower commits a wrong entry, the check of State Machine
-Safety finds the mistake.
+This module treats an entry as committed only if a leader has committed it. If a follower commits a wrong entry, the
+check of State Machine Safety finds the mistake.
 """
 
 from __future__ import annotations
@@ -130,7 +130,7 @@ class Commits:
         self._report(
             "Leader Completeness",
             stored(
-                "{name} leads term {term} without the entry that term {commit_term} committed at index {index}",
+                "{name} leads term {term} without entry {index}, which was committed in term {commit_term}",
                 name=name,
                 term=term,
                 index=index,
@@ -156,7 +156,7 @@ class Commits:
     def _quorum(self, mirror: Mirror, index: int) -> None:
         """Check that a majority has the entry at `index` on disk, and has confirmed it to the leader.
 
-        A joint configuration needs two majorities. If the trace shows no confirmations, only the disks count.
+        A joint configuration needs two majorities. If the trace shows no confirmations, check only the disks.
         """
         branch, match, halves = mirror.branch, mirror.match, mirror.halves
         if halves is None:

@@ -10,7 +10,7 @@ if TYPE_CHECKING:
 
 
 class Disks:
-    """Tracks what each node has on disk. If a disk has no delays, each write is on disk at once."""
+    """Tracks what each node has on disk. A disk without delays saves all data at once."""
 
     def __init__(self, nodes: Mirrors) -> None:
         self._nodes = nodes

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 
 class Elections:
-    """Remembers terms, votes and leaders. Some checks need every event, and run only with `whole`."""
+    """Remembers terms, votes and leaders. Some checks run only if the trace is complete (`whole`)."""
 
     def __init__(self, nodes: Mirrors, forest: Forest, report: Report) -> None:
         self.whole = False
@@ -36,7 +36,7 @@ class Elections:
         self._votes_are_told = False
 
     def config_changed(self, event: ConfigChanged) -> None:
-        """Remember a node's list of voters. These lists show whether two leaders belong to different clusters."""
+        """Remember a node's voters. With them, the checker can see whether two leaders belong to different clusters."""
         self._known_voters.setdefault(event.node, set()).update(event.config.voters, event.config.outgoing)
 
     def _can_share_a_cluster(self, first: str, second: str) -> bool:
@@ -61,7 +61,7 @@ class Elections:
     def became_candidate(self, event: BecameCandidate) -> None:
         """Start to count votes for a candidate. Check that its log has no entry from the election's term.
 
-        Such an entry is no mistake in the logs of other nodes, because another node may already have won this term.
+        Other logs can have such an entry, because another node may already have won this term.
         """
         mirror = self._nodes[event.node]
         term = mirror.term if event.term is UNKNOWN else event.term
@@ -73,7 +73,7 @@ class Elections:
                 self._report(
                     "Candidate Term",
                     stored(
-                        "{node} starts an election in term {term}, but has entry {index} of term {entry_term}",
+                        "{node} starts an election in term {term}, but already has entry {index} of term {entry_term}",
                         node=event.node,
                         term=term,
                         index=held.index,
@@ -82,7 +82,7 @@ class Elections:
                 )
 
     def became_leader(self, event: BecameLeader) -> bool:
-        """Check a new leader. Return False if its term is unknown or already has another leader in this cluster."""
+        """Check a new leader. Return False if the term is unknown, or if the cluster has two leaders in this term."""
         mirror = self._nodes[event.node]
         if event.term is UNKNOWN and not self.whole:
             return False  # The trace doesn't give the term.
@@ -184,9 +184,9 @@ class Elections:
             mirror.term = event.term
 
     def _stands(self, mirror: Mirror, term: int, vote: str) -> bool:
-        """Return whether a vote still counts after a crash.
+        """Return whether a vote is still valid after a crash.
 
-        The vote counts if it is on disk, if a candidate has counted it, or if the voter has won this term.
+        A saved vote is valid. So is a vote that a candidate has counted, or the vote of this term's winner.
         """
         saved_term, saved_vote = mirror.saved
         saved = term < saved_term or (term == saved_term and vote == saved_vote)

@@ -1,8 +1,8 @@
 """Check State Machine Safety (5.4.3) and At Most Once (dissertation 6.3).
 
 For each index, the checker remembers the first entry that a node applied there, and its result. All other nodes must
-apply the same entry with the same result. With these results the checker builds a store of its own, and compares
-snapshots with this store (section 7).
+apply the same entry with the same result. From these results, the checker builds its own key-value store. It compares
+each snapshot with this store (section 7).
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ MOST_REQUESTS: Final = 4096
 
 
 class Machines:
-    """Remembers what was applied at each index. Some checks need every event, and run only with `whole`."""
+    """Remembers what was applied at each index. Some checks run only if the trace is complete (`whole`)."""
 
     def __init__(self, nodes: Mirrors, forest: Forest, report: Report) -> None:
         self.whole = False
@@ -48,7 +48,7 @@ class Machines:
         self._replayed = _Store()
 
     def applied(self, event: EntryApplied) -> None:
-        """Check that a node applies the same entry as the other nodes, with the same result."""
+        """Check that a node applies the same entry as the other nodes, and gets the same result."""
         mirror = self._nodes[event.node]
         index = event.index
         if index <= mirror.applied and self.whole:

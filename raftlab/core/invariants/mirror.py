@@ -19,7 +19,7 @@ class Mirror:
 
     The node's log is the beginning of `branch`, up to the index `last`.
 
-    `durable` is the last index on disk, or None if each write is on disk at once. `syncing` is the last index that the
+    `durable` is the last index on disk, or None if the disk has no delays. `syncing` is the last index that the
     running fsync will save. `saved` has the term and the vote on disk. If the disk has lost saved entries, `torn` is
     the log before this loss.
 
@@ -86,7 +86,7 @@ class Mirrors(dict[str | None, Mirror]):
 
 
 def agree(branch: Branch, last: int, index: int, other: Branch) -> bool:
-    """Return whether `branch` and `other` have the same entries up to `index`. `branch` counts only up to `last`.
+    """Return whether `branch` and `other` have the same entries up to `index`. Use `branch` only up to `last`.
 
     If either branch begins with unknown entries, the result is True.
     """

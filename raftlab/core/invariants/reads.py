@@ -1,8 +1,8 @@
-"""Linearizable Read (dissertation 6.4): a read never returns an older state than a client already knew.
+"""Linearizable Read (dissertation 6.4): if a client has seen a state, no later read returns an older state.
 
 Each change of the store makes a new revision, and the revisions are the same on all nodes. A client knows a revision
-when it gets the answer to a write or to a linearizable read. If a client repeats a read, the time of its first try
-counts.
+when it gets the answer to a write or to a linearizable read. If a client repeats a read, the read begins with the first
+try.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ class Reads:
                 self._known = revision
 
     def read_answered(self, event: ReadAnswered) -> None:
-        """Check that a linearizable read doesn't return an older revision than the clients knew at its start."""
+        """Check that a linearizable read returns at least the highest revision that was known when it began."""
         if event.consistency != "linearizable":
             return
         known = self._asked.pop((event.client, event.sequence), 0)

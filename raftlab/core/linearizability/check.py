@@ -2,10 +2,10 @@
 
 Imagine that each operation happens at one moment between its request and its answer. A single store runs the operations
 in the order of these moments. The history is linearizable if some choice of moments gives the answers that the clients
-got. Each key is checked separately, except that keys in the same transaction are checked together.
+got. Keys that appear in the same transaction are checked together. Every other key is checked separately.
 
-An operation without an answer can take effect at any time after its request, or never. If its effect can't explain any
-answer, the search ignores the operation.
+An operation without an answer can take effect at any time after its request, or never. The search ignores such an
+operation if no answer can depend on it.
 """
 
 from __future__ import annotations

@@ -80,7 +80,7 @@ def agrees(keys: Sequence[str], count: int) -> str:
     """Return the sentence for a linearizable history."""
     return tr_count(
         "{keys}: the only operation is linearizable",
-        "{keys}: all {count} operations fit one order",
+        "{keys}: the {count} operations are linearizable",
         count,
         keys=", ".join(keys),
     )
@@ -96,12 +96,12 @@ def gave_up(keys: Sequence[str], steps: int, explained: int, place: Operation, w
             keys=", ".join(keys),
         ),
         tr_count(
-            "The first answer fits one order. It is not known if the next one does",
-            "The first {count} answers fit one order. It is not known if the next one does",
+            "The first answer is valid. The check stopped at the next answer",
+            "The first {count} answers are valid. The check stopped at the next answer",
             explained,
         )
         if explained
-        else tr("It is not known if the first answer fits one order"),
+        else tr("The check stopped at the first answer"),
     )
     return _joined(result, _timed(operation_words(place), place, when))
 
@@ -152,7 +152,7 @@ def _gave_way(found: Contradiction, when: When) -> str:
         fact,
         tr("That value is newer"),
         earlier,
-        tr("The following request began after that"),
+        tr("The following request began after this answer"),
         _timed(operation_words(last), last, when),
     )
 

@@ -8,7 +8,7 @@ Logs can contain entries that no client requested. Either the run began with the
 Clients can read their values, so such entries count as unanswered operations of the client `NOBODY`.
 
 Two kinds of keys can't be checked. A key with a lease can disappear without a request. And if a transaction compares
-revisions, the values of its keys don't explain its result. These keys are left out, and so are all keys that share a
+revisions, the values of its keys don't explain its result. The check skips these keys, and all keys that share a
 transaction with them. `left_out` gives the reasons.
 """
 
@@ -40,7 +40,7 @@ NOBODY = "nobody"
 
 
 class _Request(Struct):
-    """A request without a final answer. `attempts` counts how often it was sent and not refused."""
+    """A request without a final answer. `attempts` counts the attempts that no node has refused."""
 
     client: str
     text: str
@@ -51,7 +51,7 @@ class _Request(Struct):
 
 
 class History:
-    """Collects the operations of clients from a trace, for `check`. It measures time in trace positions.
+    """Collects the operations of clients from a trace, for `check`. Trace positions serve as times.
 
     Pass each event to `observe`. For more speed, call `handlers[type(event)]` yourself.
     Serializable reads are allowed to return old values, so they are not checked. The list `serializable` has them.

@@ -1,9 +1,8 @@
 """Look ahead in a history: which values will clients still read, and which operations can write them?
 
-Suppose that a later read returns the current value, and no remaining operation writes this value. If the search
-overwrites the value
-now, it can't find a valid order. So the search tries such choices last. The look-ahead only changes the order of the
-search, never its result.
+Suppose that a later read returns a key's current value, and no remaining operation writes this value. If the search
+overwrites the value now, it can't find a valid order. So the search tries such choices last. The look-ahead only
+changes the order of the search, never its result.
 """
 
 from __future__ import annotations
@@ -20,7 +19,7 @@ What = tuple[str, object]
 
 
 class Demand:
-    """An index of the history. For each key and value, it lists the places of the reads and the writes."""
+    """A lookup table. For each key and value, it lists where in the history the value is read and written."""
 
     def __init__(self, moments: Sequence[int], rules: Sequence[Rule]) -> None:
         self.rules = rules
@@ -45,7 +44,7 @@ class Demand:
         The first table has the place of the earliest answer that reads the value. The second table counts the
         operations that can write the value.
 
-        `waiting` are the open operations that get an answer, in the order of their answers. `lost` never get an answer.
+        `waiting` has the open operations that get an answer, sorted by answer time. `lost` has the other open ones.
         """
         due: dict[What, int] = {}
         supply: dict[What, int] = {}

@@ -1,8 +1,8 @@
 """Prove a violation with only the operations near the wrong answer.
 
-Before a search can fail, it must try all choices, even very old ones. But usually only a few operations cause the
+To prove a violation, the main search must try all choices since the start. But usually only a few operations cause the
 violation. So this module starts a new search shortly before the answer that the main search can't explain. The new
-search tries every state that was possible at its start. Each operation that was open there can take effect or not. If
+search tries every state that was possible at its start. An operation that was unanswered at this start is optional. If
 even this search can't explain the answer, the history is not linearizable.
 """
 
@@ -21,7 +21,7 @@ from raftlab.core.linearizability.search import Found, Search
 from raftlab.core.operations import as_integer
 
 WINDOW = 8
-"""The first try goes back by this many requests and answers from the place where the main search is stuck."""
+"""The first try starts this many requests and answers before the place where the main search is stuck."""
 
 MOST_STATES = 4096
 """If more states than this are possible at the start of the new search, `prove` gives up."""
@@ -92,7 +92,7 @@ def _states(
     """Return a list that includes every possible state at the place `begin`. Return [] if there are too many."""
     choices: list[list[Value]] = []
     for key in keys:
-        # The operations in `sure` prove the key's value. Ignore each operation that ended before one of them began.
+        # Each operation in `sure` shows a value of the key. So operations that ended before it began don't matter.
         sure = [it for it in before if answered.get(it, begin) < begin and held(operations[it], key) is not UNSET]
         since = max((asked[it] for it in sure), default=-1)
         values: dict[Value, None] = {} if sure else {initial.get(key): None}

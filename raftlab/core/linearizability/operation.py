@@ -70,7 +70,7 @@ class Verdict(Struct, frozen=True):
     """The result for one key, or for keys that share a transaction.
 
     `operations` counts all operations. After a violation, `offender` is the operation with the wrong answer.
-    `explained` says how many of the first answers a valid order can explain. `values` are the values that a read
+    A valid order exists for the first `explained` answers. `values` are the values that a read
     could have returned, if they are known. `words` explains the result for people.
     """
 

@@ -1,14 +1,14 @@
 """Search for an order of the operations in which a single store would give the same answers.
 
 The backtracking comes from Wing and Gong ("Testing and verifying concurrent objects", 1993). Two ideas come from Lowe
-("Testing for linearizability", 2017). The search remembers the choices that have failed. And an operation takes effect
-only when an answer needs it.
+("Testing for linearizability", 2017). The search remembers the choices that have failed. It also delays each operation
+until an answer depends on it.
 
 The search goes through the sorted list of all requests and answers. A *place* is an index in this list. An operation is
 *open* between its request and its answer. A *configuration* is a place, the state of the store, and the open operations
 that have already taken effect.
 
-When the search reaches an answer, the answered operation must take effect if it hasn't yet. The search must choose
+When the search reaches an answer, the answered operation must take effect, at the latest. The search must choose
 which other open operations take effect before that one. Four rules reduce the choices without missing a valid order:
 
 - A read-only operation takes effect as soon as the state matches its answer. It can't disturb other operations.
@@ -190,7 +190,7 @@ class Search:
             (self.hopeless if missed else self.stack).append(passed_over)
 
     def after(self, number: int, waiting: list[int], configuration: _Configuration) -> _Configuration:
-        """Mark operation `number` as done, and also each open read-only operation that matches the new state."""
+        """Mark operation `number` as done. Also mark each open read-only operation that matches the new state."""
         place, state, done, covered = configuration
         rules, bits = self.rules, self.bits
         done |= bits[number]
@@ -205,7 +205,7 @@ class Search:
         return place, state, done, covered & ~done
 
     def loses(self, number: int, before: State, after: State, place: int, supply: Mapping[What, int]) -> bool:
-        """Return whether an operation overwrites a value that a later read needs and no other operation writes."""
+        """Return whether an operation overwrites a value that a later read needs, and nothing can restore it."""
         if before == after:
             return False
         for key, _ in self.rules[number].leaves:

@@ -2,15 +2,15 @@
 
 In this case, the value of each read shows which write it saw. So no search is needed.
 
-A *family* is a write together with all reads of its value. In a valid order, no other write comes between the members
-of a family. Family A must come before family B if an answer in A is earlier than a request in B. If B must also come
-before A, the two families contradict each other.
+A *family* is a write together with all reads of its value. In a valid order, no other write comes between the
+operations of a family. Family A must come before family B if an answer in A is earlier than a request in B. If B must
+also come before A, the two families contradict each other.
 
 The history is linearizable if no families contradict each other, and no read ends before its write begins. This theorem
 is from Gibbons and Korach, "Testing shared memories" (SIAM J. Comput., 1997).
 
-The check goes through the answers in order, and stops at the first contradiction. A contradiction always appears at the
-answer to a read, because a new write can always be the last operation in the order.
+The check goes through the answers in order, and stops at the first contradiction. Only the answer to a read can cause a
+contradiction. A new write can always go at the end of the order.
 """
 
 from __future__ import annotations
@@ -54,7 +54,7 @@ class _Family:
 
 
 def names_its_writers(operations: Sequence[Operation], initial: Value) -> bool:
-    """Return whether all operations are reads or writes, and no value that a client read was written twice."""
+    """Return whether all operations are reads or writes, and each value that was read was written at most once."""
     if any(operation.kind not in (READ, WRITE) for operation in operations):
         return False
     seen = {operation.output for operation in operations if operation.kind == READ and operation.complete is not None}
@@ -70,7 +70,7 @@ def names_its_writers(operations: Sequence[Operation], initial: Value) -> bool:
 def first_contradiction(operations: Sequence[Operation], initial: Value) -> Contradiction | None:
     """Return the first read that no order can explain, or None if the history is linearizable.
 
-    `names_its_writers` must be true for `operations`. They must not include reads with an unknown answer.
+    `names_its_writers` must be true for `operations`. Each read in `operations` must have a known answer.
     """
     answered = [it for it in operations if it.complete is not None]
     answered.sort(key=answered_at)
@@ -80,7 +80,7 @@ def first_contradiction(operations: Sequence[Operation], initial: Value) -> Cont
 
 
 class _Pass:
-    """One pass over the answers, which collects the families in the order of their first answers.
+    """One pass over the answers. The pass collects the families in the order of their first answers.
 
     `latest[i]` is the moment of the latest request in the families 0 to i.
     """

@@ -33,7 +33,7 @@ def tenth_of_a_timeout(step: Step) -> None:
 
 
 def start_without_asking(step: Step) -> None:
-    """Wrong: a node that hears no leader raises its term at once, even if all others hear the leader."""
+    """Wrong: after a timeout, a node raises its term at once, even if all others still hear from the leader."""
     if step.rules.can_start_election(step):
         step.rules.start_election(step)
 

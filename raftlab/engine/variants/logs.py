@@ -39,7 +39,7 @@ def replace_tail(step: Step, entries: tuple[Entry, ...]) -> None:
 
 
 def follow_commit_to_the_end(step: Step, message: AppendEntries, equal_up_to: int) -> None:
-    """Wrong: a follower commits entries that the message doesn't cover, although the leader might not have them."""
+    """Wrong: a follower also commits entries after the message's last entry. The leader might not have them."""
     index = min(message.leader_commit, step.node.log.last_index)
     if index > step.node.commit_index:
         step.because(step.emit(CommitAdvanced(*step.stamp, "follow_commit", index)))
@@ -49,7 +49,7 @@ def follow_commit_to_the_end(step: Step, message: AppendEntries, equal_up_to: in
 def beat_before_entries(step: Step, peer: str, rule: str) -> None:
     """Send a heartbeat before the entries, as many first implementations do.
 
-    Without another mistake, this does no harm.
+    This does harm only together with another mistake.
     """
     node = step.node
     before = node.progress[peer].next_index - 1
@@ -65,7 +65,7 @@ def refuse_and_commit(step: Step, leader: str, message: AppendEntries) -> None:
 
 
 def acknowledge_all(step: Step, leader: str, message: AppendEntries, equal_up_to: int) -> None:
-    """Wrong: a follower confirms its whole log, although the message covers only the beginning of that log."""
+    """Wrong: a follower confirms its whole log, even the entries after the message's last entry."""
     replication.acknowledge(step, leader, message, step.node.log.last_index)
 
 
@@ -85,7 +85,7 @@ def match_up_to_hint_in_window(step: Step, peer: str, reply: AppendEntriesReply)
 
 
 def _believe_hint(step: Step, peer: str, reply: AppendEntriesReply) -> bool:
-    """Raise matchIndex to just before the conflict, and try to commit. Return whether `peer` is still a member."""
+    """Raise matchIndex to just before the conflict, and try to commit. Return False if the commit removed `peer`."""
     node = step.node
     old = node.progress[peer]
     match = min(reply.conflict_index - 1, node.log.last_index)

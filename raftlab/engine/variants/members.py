@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 def quorum_of_the_union(step: Step, names: Collection[str]) -> bool:
-    """Wrong: a node counts one majority of all old and new voters together.
+    """Wrong: a node puts old and new voters into one group, and accepts a majority of this group.
 
     This majority might lack most old voters.
     """

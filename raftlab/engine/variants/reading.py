@@ -10,12 +10,12 @@ if TYPE_CHECKING:
 
 
 def believe_in_leading(step: Step) -> bool:
-    """Wrong: a leader answers reads without checking that it still leads."""
+    """Wrong: a leader answers a read request without checking that it still leads."""
     return True
 
 
 def read_before_own_commit(step: Step) -> bool:
-    """Wrong: a new leader answers reads at once, although its commit index can be out of date."""
+    """Wrong: a new leader answers a read request at once, although its commit index can be out of date."""
     return True
 
 

@@ -45,12 +45,12 @@ class Disks:
             text,
             Proof(old, "unsaved", stored("Before this change, {node} has saved everything.", node=node)),
             Proof(
-                state, "unsaved", stored("Others can see the new state of {node}, but it is not on disk.", node=node)
+                state, "unsaved", stored("Other nodes can see this state of {node}, but it isn't on disk.", node=node)
             ),
         )
 
     def committed(self, state: State) -> None:
-        """Check that a leader counts its own copy of an entry for a commit only when this copy is on disk."""
+        """Check that a leader doesn't count its own unsaved copy of an entry as part of a majority."""
         if not state.unsaved or state.role is not LEADER or not (entry := state.log.entry(state.commit)):
             return
         storing = state.since(entry)

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 _LATE_US: Final = 100_000
 """Some implementations store the leader's name as their vote.
 
-A vote that appears this long after the election is probably such a name.
+If a vote appears more than this many microseconds after the election, it is probably such a name.
 """
 
 
@@ -31,7 +31,7 @@ class Elections:
         # The loop below fills `voters` from all lines. So a check also sees the votes of later lines.
         self.voters: defaultdict[tuple[int, str], dict[str, State]] = defaultdict(dict)
         self._found = found
-        for state in states:  # A process can still answer while the test is killing it, so its votes count, too.
+        for state in states:  # A process can still answer while the test is killing it, so include its votes.
             if state.vote is not None and (state.vote != state.previous.vote or state.term != state.previous.term):
                 self.voters[state.term, state.vote].setdefault(state.node, state)
 

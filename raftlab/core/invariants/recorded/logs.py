@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from raftlab.core.log import Entry, Log
 
 _CUT_AT: Final = 60
-"""Recorders cut a command after this number of characters."""
+"""Recorders shorten each command to this number of characters."""
 
 
 class Logs:
@@ -31,12 +31,12 @@ class Logs:
         # Each value has three parts: an entry, the term of the previous entry, and the first state with the entry.
         self._stored: dict[tuple[int, int], tuple[Entry, int | None, State]] = {}
         self._committed: dict[int, tuple[Entry, State]] = {}
-        for state in states:  # A process can still answer while the test is killing it, so its copies count, too.
+        for state in states:  # A process can still answer while the test is killing it, so include its copies.
             for entry in state.added:
                 self._copies[entry.index, entry.term].setdefault(state.node, state)
 
     def copies(self, entry: Entry, now: State) -> int:
-        """Return the number of nodes that have, or may have, stored an entry before the state `now`."""
+        """Return how many nodes may have stored an entry before the state `now`."""
         return len(self._found.nodes_until(now, self._copies[entry.index, entry.term]))
 
     def leader_has(self, term: int, entry: Entry) -> bool:

@@ -111,7 +111,7 @@ class Findings:
         self._found: dict[tuple[str, tuple[Claim, ...]], Violation] = {}
 
     def add(self, invariant: str, text: str, *proofs: Proof, needs: tuple[Claim, ...] = (), index: int = 0) -> None:
-        """Record a violation, which counts only if the claims in `needs` are true.
+        """Record a violation. It is reported only if the claims in `needs` are true.
 
         A violation with an `index` also needs Claim.ENTRIES.
         """
@@ -126,9 +126,9 @@ class Findings:
         return (invariant, (Claim.ENTRIES,)) in self._found
 
     def nodes_until(self, now: State, states: dict[str, State]) -> set[str]:
-        """Return the nodes that may have reached their state in `states` before the state `now`.
+        """Return each node whose state in `states` may be earlier than the state `now`.
 
-        A line shortly after `now` also counts, because a node may send its answer just before it writes that line.
+        A node may send its answer just before it writes its line. So a state shortly after `now` is included, too.
         """
         if Claim.ORDER not in self.claims:
             return set(states)
@@ -144,7 +144,7 @@ class Findings:
         return [it[at] for it in self._by_node.values() if (at := bisect_right(it, key(now), key=key)) < len(it)]
 
     def proves_minority(self, against: set[str]) -> bool:
-        """Return whether the recording proves that there was no majority, even if some lines are missing.
+        """Return whether there was certainly no majority. Missing lines must not be able to change this result.
 
         `against` has the nodes that certainly didn't vote for the leader, or didn't store the entry.
         """
