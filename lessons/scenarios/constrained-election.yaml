@@ -1,6 +1,6 @@
 title: A majority can talk, but nobody can lead
 topic: networks
-teaches: Only n5 reaches a majority, and its log is too old. The other nodes refuse to vote for n5, so nobody leads.
+teaches: Only n5 reaches a majority, but its log is too old. The other nodes refuse to vote for n5, so nobody leads.
 nodes: 5
 seed: 1
 parameters: {pre-vote: true, check-quorum: true}
@@ -25,6 +25,6 @@ beats:
   - {skip: pre.again, at: 2290ms}
   - {skip: pre.again, at: 2290ms}
   - {skip: pre.again, at: 2290ms}
-  - {see: pre.again, say: "n5 asks the others if it could win.", why: "n2, n3, n4 and n5 are 4 of 5 nodes. That would be a majority."}
+  - {see: pre.again, say: "n5 asks if the others would vote for it.", why: "n2, n3, n4 and n5 are 4 of 5 nodes. That would be a majority."}
   - {at: 2491ms, message: [n3, n5], say: "n3 would not vote for n5. n2 and n4 also say no.", why: "n5 lacks committed entries, so its log is too old for a leader."}
   - {at: 2530ms, message: [n5, n3], say: "n3's log is newer than n5's. But n3 reaches only n5.", why: "2 of 5 votes are not a majority. n2 and n4 are in the same situation."}

@@ -295,7 +295,7 @@ def _operations(text: str) -> tuple[Simple, ...] | Malformed:
         if not isinstance(operation, Get):
             if operation.key in written:
                 return Malformed(
-                    stored("the transaction writes {key} twice: remove one of the writes", key=operation.key)
+                    stored("the transaction changes {key} twice: remove one of the changes", key=operation.key)
                 )
             written.add(operation.key)
         found.append(operation)

@@ -28,7 +28,7 @@ def describe_command(command: c.Command) -> str:
 
 
 def groups_text(groups: tuple[tuple[str, ...], ...]) -> str:
-    """Return the sides of a partition: "n1, n2 | n3, n4, n5"."""
+    """Return the groups of nodes in a partition: "n1, n2 | n3, n4, n5"."""
     return " | ".join(", ".join(group) for group in groups)
 
 
@@ -90,16 +90,16 @@ def clock_text(rate_ppm: int) -> str:
 
 
 _DISKS = (
-    tr("{node}'s disk now needs {write} to write an entry and {fsync} to {most} for an fsync"),
-    tr("{node}'s disk now needs {write} to write an entry and {fsync} for an fsync"),
+    tr("{node}'s disk now needs {write} to write an entry, and an fsync takes {fsync} to {most}"),
+    tr("{node}'s disk now needs {write} to write an entry, and an fsync takes {fsync}"),
     tr("{node}'s disk now needs no time"),
 )
 _DISK_COMMANDS = (
     tr(
-        "change the speed of a disk: "
-        "{node}'s disk now needs {write} to write an entry and {fsync} to {most} for an fsync"
+        "change the speed of a disk: {node}'s disk now needs {write} to write an entry, and an fsync takes {fsync} to "
+        "{most}"
     ),
-    tr("change the speed of a disk: {node}'s disk now needs {write} to write an entry and {fsync} for an fsync"),
+    tr("change the speed of a disk: {node}'s disk now needs {write} to write an entry, and an fsync takes {fsync}"),
     tr("change the speed of a disk: {node}'s disk now needs no time"),
 )
 

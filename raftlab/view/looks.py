@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 class Look(Enum):
     """A look is the role or status that a screen shows for a node.
 
-    Each `Role` or `Status` that has a look shares its name with that look.
+    The look for a `Role` or a `Status` has the same name as this role or status.
     """
 
     LEADER = "leader"

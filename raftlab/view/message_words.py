@@ -162,7 +162,7 @@ def _append_answer(message: m.AppendEntriesReply) -> str:
             if matched and matched is not UNKNOWN
             else tr_as("message", "ok")
         )
-    # A follower also refuses a message with an old term. So blame its log only if there is a conflict index.
+    # A follower also refuses a message with an old term. So mention its log only if there is a conflict index.
     rejected, conflict = message.rejected_index, message.conflict_index
     if rejected and rejected is not UNKNOWN and conflict and conflict is not UNKNOWN:
         return tr("no, entry {index} is missing or different in my log", index=rejected)
@@ -217,7 +217,7 @@ def _snapshot_answer(message: m.InstallSnapshotReply) -> str:
 def _read_answer(message: m.ReadIndexReply) -> str:
     if message.read_index is UNKNOWN:
         return tr("I can't tell you which entry to apply, so ask again")
-    return tr("apply entry {read_index} before the read", read_index=message.read_index)
+    return tr("apply your log up to entry {read_index}, then answer the read", read_index=message.read_index)
 
 
 def _vote_answer(message: m.RequestVoteReply) -> str:

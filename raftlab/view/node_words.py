@@ -133,7 +133,7 @@ def _add_members(found: Facts, node: Node) -> None:
 
 def _add_peers(found: Facts, node: Node) -> None:
     for peer, progress in (node.progress or {}).items():
-        found[tr("peer {peer}", peer=peer)] = _progress_text(progress)
+        found[tr("log of {peer}", peer=peer)] = _progress_text(progress)
     if node.role is LEADER:
         for peer, sent_us in (node.acked or {}).items():
             found[tr("{peer} last answered", peer=peer)] = tr(
@@ -166,7 +166,7 @@ def _add_clients(found: Facts, node: Node, now_us: int | None) -> None:
         found[tr("reads waiting")] = ", ".join(
             read_name(context, node.name)
             if read.index is UNKNOWN
-            else tr("{read} (from entry {index})", read=read_name(context, node.name), index=read.index)
+            else tr("{read} (needs entry {index})", read=read_name(context, node.name), index=read.index)
             for context, read in node.reads.items()
         )
     if node.watches:

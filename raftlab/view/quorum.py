@@ -36,7 +36,7 @@ def configuration(cluster: Cluster, side: Collection[str] = ()) -> Config:
 
 
 def missed_configuration(cluster: Cluster, node: Node) -> Config | None:
-    """Return the newest committed configuration that is missing in this node's log but in use elsewhere, or None."""
+    """Return the newest committed configuration that this node's log lacks and that another node uses, or None."""
     newest, found = node.log.last_index, None
     if newest is UNKNOWN:
         return None
@@ -47,7 +47,7 @@ def missed_configuration(cluster: Cluster, node: Node) -> Config | None:
 
 
 def _authority(node: Node) -> tuple[int, ...]:
-    """Return a sort key for a node. Running nodes rank highest, then leaders, then nodes with newer logs."""
+    """Return a key that sorts nodes first by whether they run, then by whether they lead, then by their logs."""
     runs, leads = node.status in (UP, PAUSED), node.role is LEADER
     term = node.current_term if leads else node.log.last_term
     numbers = (term, node.log.last_index)

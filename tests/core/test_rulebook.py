@@ -29,7 +29,7 @@ def test_only_a_single_change_waits_for_an_entry_of_the_leaders_own_term() -> No
     sentence = BY_ID["commit_before_change"].sentence
 
     assert "a single voter only after" in sentence
-    assert "A joint change doesn't need this rule." in sentence
+    assert "A change with a joint configuration doesn't need this rule." in sentence
 
 
 def test_pre_vote_was_missing_in_the_cloudflare_outage() -> None:

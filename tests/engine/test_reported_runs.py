@@ -277,17 +277,20 @@ def test_an_installed_snapshot_names_its_voters() -> None:
 @pytest.mark.parametrize(
     ("name", "sentence"),
     [
-        ("snapshot-deletes-log", "n1 also deletes entries 3 to 5, because its own entry 2 is from another term."),
-        ("transfer-forwarded", "n1 ignores a command that n2 has forwarded: it is transferring its leadership."),
-        ("removed-leader-asked", "n1 ignores a command that n2 has forwarded: it is not the leader."),
-        ("removed-leader-asked", "n1 ignores a question from n2 about a read: it is not the leader."),
+        (
+            "snapshot-deletes-log",
+            "n1 also deletes entries 3 to 5, because its own entry 2 differs from the snapshot's last entry.",
+        ),
+        ("transfer-forwarded", "n1 is transferring its leadership, so it ignores a command that n2 has forwarded."),
+        ("removed-leader-asked", "n1 is not the leader, so it ignores a command that n2 has forwarded."),
+        ("removed-leader-asked", "n1 is not the leader, so it ignores a question from n2 about a read."),
         ("forwarded-old-term", "n1 ignores a command that n2 has forwarded: the message has an old term."),
         ("forwarded-old-term", "n1 ignores a question from n2 about a read: the message has an old term."),
         ("forwarded-old-term", "`read-mode` is now `read-index`."),
         ("forwarded-old-term", "this command needs a running leader, but leader n3 is paused."),
         ("transfer-ends-lease", "n1 has started a leadership transfer in this term, so it uses no read lease."),
         ("transfer-to-old-voter", "n3 is only an old voter of the joint configuration"),
-        ("old-copy-of-request", "the session no longer has the answer"),
+        ("old-copy-of-request", "its result is no longer stored"),
         ("single-before-write", "Send a command, wait until it is committed, and try again."),
     ],
 )
@@ -298,9 +301,9 @@ def test_an_event_explains_a_surprise(name: str, sentence: str) -> None:
 @pytest.mark.parametrize(
     ("name", "sentence"),
     [
-        ("back-off-by-term", "n3 reports this entry's term, 3, and its first entry of this term, entry 7."),
+        ("back-off-by-term", "n3 reports that its own entry is from term 3, which begins at entry 7 in its log."),
         ("back-off-by-term", "n2 reports that its first missing entry is entry 10."),
-        ("back-off-by-term", "n1's next entry for n3 will have index 7."),
+        ("back-off-by-term", "The next entry that n1 plans to send to n3 is entry 7."),
         ("back-off-by-term", "n1 now expects an answer from n3 about entries 7 to 10."),
         ("kv-watches", "n1 answers your request 4: the command has deleted 1 key."),
     ],

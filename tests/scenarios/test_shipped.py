@@ -116,7 +116,7 @@ SHOWN: dict[str, tuple[str, Callable[[Run], object]]] = {
         lambda run: len(run.sent(InstallSnapshot, 4.5)) == len({it.offset for it in run.sent(InstallSnapshot)}) + 1,
     ),
     "log-read": (
-        "It answers after this entry is applied",
+        "The leader answers after applying this new entry",
         lambda run: (
             [it.at_us for it in run.all(e.ClientAnswered, 2)]
             == [it.at_us for it in run.all(e.EntryApplied, 2, node="n1")]
@@ -126,7 +126,7 @@ SHOWN: dict[str, tuple[str, Callable[[Run], object]]] = {
         "After the leader's crash, the client must ask again",
         lambda run: {it.leader for it in run.all(e.ClientAnswered, 2, 2.2, node="n3")} == {"n1"},
     ),
-    "disk-stall": ("commits stop for 1 s.", lambda run: stop_s(run, 3.1) == 1),
+    "disk-stall": ("commits stop for 1 s,", lambda run: stop_s(run, 3.1) == 1),
     "wide-area": (
         "If all timeouts are shorter, no vote arrives in time, and nobody can win.",
         lambda run: run.leaders() and not played("timeout-below-round-trip", True).leaders(),

@@ -86,7 +86,7 @@ def test_a_nodes_words_say_all_of_it() -> None:
     facts = node_facts(cluster.nodes["n1"], cluster.now_us)
 
     assert facts["hands over to"] == "n4"
-    assert facts["peer n4"] == "match 0, gets the snapshot up to 4"
+    assert facts["log of n4"] == "match 0, gets the snapshot up to 4"
     assert facts["state machine"] == "revision 6: x=5"
     assert node_facts(state("compacts").nodes["n2"])["snapshot up to"] == "4"
     assert node_facts(state("writes").nodes["n3"])["on disk"] == "log up to 6, term 0"
@@ -113,7 +113,7 @@ def test_reads_watches_and_leases_are_shown() -> None:
     )
     facts = node_facts(cluster.nodes["n1"], at_us)
 
-    assert facts["reads waiting"] == "read request 3 of client c1 (from entry 5)"
+    assert facts["reads waiting"] == "read request 3 of client c1 (needs entry 5)"
     assert facts["watches"] == "you on x"
     assert facts["lease L1"] == "3.0 s left"
 

@@ -63,7 +63,7 @@ def test_a_configuration_is_told_whole_in_a_sentence_and_in_a_word_in_a_slot() -
         (Result("ok", None, (Change("x", "3"), Change("y", None))), ". `x` becomes `3`. `y` is deleted."),
         (Result("else", None, (Change("z", "1"),)), ". The condition is false. `z` becomes `1`."),
         (Result("else"), ". The condition is false, so nothing changes."),
-        (Result("repeated", "7"), ". This request is a copy, so nothing changes."),
+        (Result("repeated", "7"), ". This entry repeats an earlier request, so nothing changes."),
         (Result("error", "x is not an integer"), ". The result is an error: x is not an integer."),
         (Result("ok", "7"), ". The answer is `7`."),
         (Result("nothing"), ". All keys keep their values."),
@@ -174,7 +174,7 @@ def test_disks_and_clocks() -> None:
         == "n1 finishes an fsync. Now it has term 3, its vote for itself and its log up to entry 4 on disk."
     )
     assert at(e.DiskChanged, None, 3_000_040) == "The disk of n1 hangs for 3.0 s."
-    assert at(e.DiskChanged, DiskModel(10, 1_000)).endswith("needs 10 us to write an entry and 1 ms for an fsync.")
+    assert at(e.DiskChanged, DiskModel(10, 1_000)).endswith("needs 10 us to write an entry, and an fsync takes 1 ms.")
     assert at(e.ClockChanged, 980_000) == "The clock of n1 now runs 2% too slow."
 
 
@@ -261,7 +261,7 @@ def test_a_sentence_is_true_when_a_rule_is_broken() -> None:
     ("rule", "why"),
     [
         ("accept_proposal", ": n1 is not the leader and knows no leader."),
-        ("adopt_term", ", because the answer to this read could be old."),
+        ("adopt_term", " (a read), because the answer could be old."),
     ],
 )
 def test_a_leader_that_steps_down_is_not_yet_a_follower(rule: str, why: str) -> None:

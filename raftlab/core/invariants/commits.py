@@ -144,8 +144,8 @@ class Commits:
             self._report(
                 "Own Term",
                 stored(
-                    "{name} leads term {term} and commits entry {index} of term {entry_term}. That is safe only "
-                    "together with an entry of its own term",
+                    "{name} leads term {term} and commits entry {index} of term {entry_term}. That is safe only if it "
+                    "also commits an entry of its own term",
                     name=mirror.name,
                     term=mirror.term,
                     index=index,

@@ -38,8 +38,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "adopt_term",
         "5.1",
         tr(
-            "When a node receives a message with a higher term, it adopts this term. Then the node is a follower. But "
-            "if the node ignores a vote request or a PreVote (rule `keep_to_leader`), it keeps its term."
+            "When a node receives a message with a higher term, it usually adopts this term and becomes a follower. "
+            "The exception is a vote request or a PreVote that the node ignores (rule `keep_to_leader`)."
         ),
         "Election Safety",
         (
@@ -56,10 +56,10 @@ ELECTIONS: tuple[Rule, ...] = (
         "reject_stale_term",
         "5.1",
         tr(
-            "A node refuses AppendEntries and RequestVote from a sender with a lower term. The answer tells the "
-            "sender the node's higher term. A "
-            "node ignores an answer, a `TimeoutNow`, or a forwarded command or read with an old term. A real etcd "
-            "accepts such a command or read, because it forwards them without a term."
+            "A node refuses AppendEntries and RequestVote from a sender with a lower term. The refusal contains the "
+            "node's higher term. A node ignores these messages if their term is old: answers, `TimeoutNow`, and "
+            "forwarded commands and reads. In a real etcd, forwarded commands and reads have no term, so the leader "
+            "accepts them."
         ),
         "Election Safety",
     ),
@@ -142,9 +142,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "compare_logs",
         "5.4.1",
         tr(
-            "A node does not vote for a candidate whose log is behind the node's own log. The node compares "
-            "the last entries of both logs: the log with the lower term is behind. If the terms are equal, "
-            "the shorter log is behind."
+            "A node does not vote for a candidate whose log is behind the node's own log. The log whose last entry has "
+            "the lower term is behind. If both last entries have the same term, the shorter log is behind."
         ),
         "Leader Completeness",
         (
@@ -257,12 +256,12 @@ ELECTIONS: tuple[Rule, ...] = (
         "keep_to_leader",
         "dissertation 4.2.3",
         tr(
-            "A node does not vote for a candidate while the node leads or still hears a leader. This rule is on if "
-            "you use `vote-heeds-leader`, CheckQuorum or `read-mode: lease`. With `pre-vote-heeds-leader` alone, the "
-            "rule applies only to PreVote requests. With `read-mode: lease`, a restarted node gives no vote until the "
-            "shortest election timeout has passed. It waits because it has forgotten its last answer to a leader. "
-            "That leader might still have a valid lease. A leadership transfer is an exception, also for a restarted "
-            "node."
+            "While a node leads or still hears a leader, it ignores vote requests, except in a leadership transfer. "
+            "This rule is on if you use `vote-heeds-leader`, CheckQuorum or `read-mode: lease`. With "
+            "`pre-vote-heeds-leader` alone, the rule applies only to PreVote requests. With `read-mode: lease`, a "
+            "restarted node gives no vote until the shortest election timeout has passed. Before the restart, the node "
+            "might have answered a leader whose read lease is still valid. In a leadership transfer, even a restarted "
+            "node can vote at once."
         ),
         "Liveness",
         (
@@ -282,9 +281,9 @@ ELECTIONS: tuple[Rule, ...] = (
         "check_quorum",
         "dissertation 6.2",
         tr(
-            "With CheckQuorum, a leader checks its followers once in each election timeout. If no majority "
-            "has answered since the last check, the leader steps down. A new voter needs time to answer. So at the "
-            "next check, the leader counts this voter even without an answer."
+            "With CheckQuorum, a leader checks its followers once in each election timeout. If no majority has "
+            "answered since the last check, the leader steps down. A new voter needs time to answer. So the leader's "
+            "next check treats a new voter as if it had answered."
         ),
         "Liveness",
         (
@@ -304,10 +303,10 @@ ELECTIONS: tuple[Rule, ...] = (
         "transfer_leadership",
         "dissertation 3.10",
         tr(
-            "A leader accepts no new commands and no membership changes during a leadership transfer. It sends all "
-            "missing entries to the next leader. If a follower forwards a command during the transfer, the leader "
-            "ignores this command, and the client gets no answer. In a joint configuration, the next leader must be "
-            "one of the new voters."
+            "In a leadership transfer, the leader asks another node to become the next leader. First it sends this "
+            "node all missing entries. During the transfer, the leader accepts no new commands and no membership "
+            "changes. If a follower forwards a command during the transfer, the leader ignores this command, and the "
+            "client gets no answer. In a joint configuration, the next leader must be one of the new voters."
         ),
         "Liveness",
     ),
@@ -315,9 +314,10 @@ ELECTIONS: tuple[Rule, ...] = (
         "let_take_over",
         "dissertation 3.10",
         tr(
-            "A leader sends `TimeoutNow` to the next leader when that node has all entries. This message asks the "
-            "node to start an election. If the leader commits its own removal during the transfer, it steps down. "
-            "Just before that, it sends the message, even if the next leader lacks some entries."
+            "In a leadership transfer, the leader waits until the next leader has all entries. Then it sends "
+            "`TimeoutNow`, which asks that node to start an election. If the leader commits its own removal during the "
+            "transfer, it steps down. Just before it steps down, it sends `TimeoutNow`, even if the next leader lacks "
+            "some entries."
         ),
         "Liveness",
     ),
@@ -335,11 +335,11 @@ ELECTIONS: tuple[Rule, ...] = (
         "give_up_transfer",
         "dissertation 3.10",
         tr(
-            "A leader gives up an unfinished transfer after an election timeout. Then it accepts new commands again. "
-            "If a membership change removes the next leader from the voters, the leader gives up at once. The leader "
-            "also gives up if you name it as the next leader. A `TimeoutNow` message can arrive late. So after the "
-            "start of "
-            "a transfer, the leader uses no read lease in this term."
+            "If a leadership transfer takes longer than an election timeout, the leader gives it up. Then the leader "
+            "accepts new commands again. If a membership change removes the next leader from the voters, the leader "
+            "gives up at once. The leader also gives up if you ask for a transfer to the leader itself. A late "
+            "`TimeoutNow` can still start an election. So after a transfer has started, the leader uses no read lease "
+            "for the rest of its term."
         ),
         "Liveness",
     ),

@@ -20,10 +20,9 @@ LOGS: tuple[Rule, ...] = (
         "5.3",
         tr(
             "A leader stores a client's command in its log and sends the command to the other nodes. A follower "
-            "refuses a client's command and names the leader, if it knows one. With `forward-proposals`, as in etcd, "
-            "the follower sends "
-            "the command to the leader instead. A node that no longer leads ignores a forwarded command. A real etcd "
-            "can forward the command again."
+            "refuses a client's command. If the follower knows the leader, it tells the client the leader's name. With "
+            "`forward-proposals`, as in etcd, the follower forwards the command to the leader instead. A node that no "
+            "longer leads ignores a forwarded command. In a real etcd, such a node can forward the command again."
         ),
         "Leader Append-Only",
     ),
@@ -40,11 +39,11 @@ LOGS: tuple[Rule, ...] = (
         "replicate",
         "5.3",
         tr(
-            "A leader sends each follower the next entries, starting at `nextIndex`. The message also names "
-            "the index and term of the entry before them. With pipelining, the leader sends further entries "
-            "before the answer arrives, and does not repeat earlier entries. If `max-inflight-msgs` is above "
-            "0, pipelining starts when the follower accepts an AppendEntries. Pipelining stops when the "
-            "follower refuses new entries."
+            "For each follower, a leader keeps `nextIndex`: the index of the next entry to send. The leader sends the "
+            "entries from this index on. The message also has the index and term of the entry before them. With "
+            "pipelining, the leader sends further entries before the answer arrives, and does not repeat earlier "
+            "entries. If `max-inflight-msgs` is above 0, pipelining starts when the follower accepts an AppendEntries. "
+            "Pipelining stops when the follower refuses new entries."
         ),
         "Log Matching",
     ),
@@ -66,7 +65,7 @@ LOGS: tuple[Rule, ...] = (
             ),
             Variant(
                 "append-compacted-again",
-                tr("A follower's snapshot already contains an entry. The follower stores this entry again."),
+                tr("A follower stores an entry again, although its snapshot already contains this entry."),
                 "append-after-snapshot",
                 ("Log Matching", "State Machine Safety"),
                 "willemt/raft #118",
@@ -174,7 +173,7 @@ LOGS: tuple[Rule, ...] = (
         "commit_own_term",
         "5.4.2",
         tr(
-            "A leader counts the copies of an entry only if the entry is from the leader's own term. When the "
+            "Copies on a majority are enough for a commit only if the entry is from the leader's own term. When the "
             "leader commits such an entry, it also commits all entries before it."
         ),
         "Own Term",
@@ -194,8 +193,9 @@ LOGS: tuple[Rule, ...] = (
         tr(
             "If `noop-on-election` is on, a new leader starts its term with an empty entry. etcd always does this. "
             "When this entry is committed, all earlier entries are committed, too. The leader then knows what is "
-            "committed, so it can answer linearizable reads (section 8 of the paper). With the setting off, the "
-            "leader adds this entry only for a read, a lease or an unfinished membership change."
+            "committed, so it can answer linearizable reads (section 8 of the paper). A read, a lease or an unfinished "
+            "membership change can need the empty entry. If the setting is off, the leader adds the entry only in "
+            "these cases."
         ),
         "Liveness",
     ),
@@ -245,7 +245,10 @@ LOGS: tuple[Rule, ...] = (
     Rule(
         "refuse_torn_disk",
         "dissertation 3.8",
-        tr("A node does not start if its disk has lost saved data. The node might have confirmed the lost entries."),
+        tr(
+            "A node does not start if its disk has lost saved data. The node might have confirmed the lost entries, so "
+            "the other nodes might rely on them."
+        ),
         "Leader Completeness",
         (
             Variant(

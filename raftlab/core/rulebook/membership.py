@@ -19,8 +19,9 @@ MEMBERS: tuple[Rule, ...] = (
             Variant(
                 "config-from-commit",
                 tr(
-                    "A node uses a new configuration only when it knows that this configuration is committed. In a "
-                    "restart, the node forgets what is committed. So it might use an old configuration again."
+                    "A node uses a new configuration only when it knows that this configuration is committed. When the "
+                    "node restarts, it forgets which entries are committed. So it might use an old configuration "
+                    "again."
                 ),
                 "config-before-commit",
                 ("Election Safety", "Log Matching", "State Machine Safety"),
@@ -97,9 +98,9 @@ MEMBERS: tuple[Rule, ...] = (
         "commit_before_change",
         "dissertation 4.1",
         tr(
-            "A leader adds or removes a single voter only after committing an entry of its own term. Diego "
-            "Ongaro, one of Raft's authors, added this rule after he had finished his dissertation. A joint "
-            "change doesn't need this rule."
+            "A leader adds or removes a single voter only after committing an entry of its own term. Diego Ongaro, one "
+            "of Raft's authors, added this rule after he had finished his dissertation. A change with a joint "
+            "configuration doesn't need this rule."
         ),
         "Leader Completeness",
         (
@@ -116,13 +117,14 @@ MEMBERS: tuple[Rule, ...] = (
         "catch_up",
         "dissertation 4.2.1",
         tr(
-            "If `catch-up-rounds` is above 0, a new voter starts as a learner and copies the log in rounds. Each "
-            "round brings the entries that the leader had at the start of this round. When a round takes less than an "
-            "election timeout, the node is ready. When all new voters are ready and a change is allowed, the leader "
-            "makes them voters. If the node is too slow or doesn't answer, the leader gives up, and the node stays a "
-            "learner. If the leader crashes or steps down during the rounds, you must ask for the membership change "
-            "again. In etcd, a plain `member add` adds a voter without these rounds. A real etcd refuses to promote a "
-            "learner that is far behind the leader. raftlab's preset `etcd` promotes such a learner anyway."
+            "If `catch-up-rounds` is above 0, a future voter starts as a learner and copies the log in rounds. In each "
+            "round, the leader sends the entries that it had at the start of this round. When a round takes less than "
+            "an election timeout, the learner is ready. When all future voters are ready and no other rule forbids "
+            "the change, the leader makes them voters. If a learner is too slow or doesn't answer, the leader gives "
+            "up, and this node stays a learner. If the leader crashes or steps down during the rounds, you must ask "
+            "for the membership change again. In etcd, a plain `member add` adds a voter without these rounds. A real "
+            "etcd refuses to promote a learner that is far behind the leader. raftlab's preset `etcd` promotes such a "
+            "learner anyway."
         ),
         "Liveness",
     ),
@@ -140,13 +142,12 @@ MEMBERS: tuple[Rule, ...] = (
         "6",
         tr(
             "A leader steps down after committing a configuration in which it is not a voter. The node starts no "
-            "elections while it uses this configuration and knows about the commit. A restart can make the node "
-            "forget the commit. With `config-on: apply`, raftlab makes one exception, which etcd doesn't make. A "
-            "removed node or a learner might have to refuse a candidate whose log is older. If this node has entries "
-            "after its commit index, it can then start an election. Without this exception, it is possible that no "
-            "node can win. In etcd's "
-            "Raft library, a removed leader steps down only if the option `StepDownOnRemoval` is on. The etcd program "
-            "stops a removed node instead."
+            "elections while it uses this configuration and knows that the configuration is committed. After a "
+            "restart, the node might no longer know this. With `config-on: apply`, raftlab has one exception that etcd "
+            "doesn't have. Suppose that a removed node or a learner refuses a candidate because the candidate's log "
+            "is behind. If the refusing node has entries after its commit index, it can start an election itself. "
+            "Without this exception, the cluster might never get a leader. In etcd's Raft library, a removed leader "
+            "steps down only if the option `StepDownOnRemoval` is on. The etcd program stops a removed node instead."
         ),
         "Liveness",
     ),

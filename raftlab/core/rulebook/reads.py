@@ -31,8 +31,8 @@ READING: tuple[Rule, ...] = (
         "dissertation 6.4",
         tr(
             "A new leader answers a linearizable read only after committing an entry of its own term. Before this "
-            "commit, its commit index might be too low. If the leader has no such entry for a waiting read, it adds "
-            "an empty entry."
+            "commit, its commit index might be too low. If a read arrives and the log has no entry of this term, the "
+            "leader adds an empty entry."
         ),
         "Linearizable Read",
         (
@@ -61,11 +61,11 @@ READING: tuple[Rule, ...] = (
         "lease_us",
         "dissertation 6.4.1",
         tr(
-            "During a read lease, a leader answers a read without asking other nodes. The lease starts when the "
-            "leader sends a message that a majority later answers. It does not start when the answers arrive. The "
-            "lease lasts for the shortest election timeout, minus a safety margin. The margin is needed because "
-            "clocks run at different speeds. After the start of a leadership transfer, the leader uses no read lease "
-            "in this term."
+            "During a read lease, a leader answers a read without asking other nodes. The leader gets a lease when a "
+            "majority answers one of its messages. But the lease's time starts earlier: when the leader sent this "
+            "message. The lease lasts for the shortest election timeout, minus a safety margin. The margin is needed "
+            "because clocks run at different speeds. After a leadership transfer has started, the leader uses no read "
+            "lease for the rest of its term."
         ),
         "Linearizable Read",
         (
@@ -86,10 +86,9 @@ READING: tuple[Rule, ...] = (
         "dissertation 6.4",
         tr(
             "A follower asks for the leader's commit index before it answers a linearizable read. It answers after "
-            "applying its log up to this index. A node that no longer leads ignores the follower's question. The "
-            "follower "
-            "refuses the read if it knows no leader, or if its term changes before the index arrives. With "
-            "`read-mode: log`, the follower treats the read like a command instead."
+            "applying its log up to this index. If the other node is no longer the leader, it ignores the follower's "
+            "question. The follower refuses the read if it knows no leader, or if its term changes before the leader "
+            "answers. With `read-mode: log`, the follower treats the read like a command instead."
         ),
         "Linearizable Read",
     ),
@@ -118,8 +117,8 @@ READING: tuple[Rule, ...] = (
         tr(
             "Keys can belong to a lease, which has a timer. Only the leader runs this timer. When the timer runs out, "
             "the leader adds an entry that deletes the lease and its keys. During a leadership transfer, this entry "
-            "must wait. A new leader gives each lease its full time again. A new leader can have an uncommitted entry "
-            "that creates or ends a lease. The leader then adds an empty entry, and commits both together."
+            "must wait. A new leader gives each lease its full time again. A new leader might find an uncommitted "
+            "entry that creates or ends a lease. To commit this entry, the leader adds an empty entry of its own term."
         ),
         "Liveness",
     ),

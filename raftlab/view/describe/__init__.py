@@ -3,7 +3,7 @@
 A sentence leaves out what the trace doesn't show. It must be true in every run, even in a run with a broken rule. Each
 module here has the sentences for one subject, such as elections or logs.
 
-raftlab's engine names the rule of every event. An imported event gets a rule only if no other rule can explain the
+raftlab's engine names the rule of every event. An imported event gets a rule only if exactly one rule can explain the
 event.
 """
 
@@ -31,7 +31,7 @@ def describe(event: Event) -> str:
     if not sentence.isascii():
         sentence = close_gaps(sentence)
     if sentence[1:2] == " " and sentence[0] == event.node:
-        # Without the word "Node", a node named "a" would look like an article. So replace the name.
+        # At the start of a sentence, the name "a" would look like an article. So write "Node a".
         sentence = tr("Node {node}", node=event.node) + sentence[1:]
     return sentence if sentence[-1] in ".?!。？！" else sentence + _FULL_STOP
 

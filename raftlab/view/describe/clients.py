@@ -27,10 +27,10 @@ _ASKS = {
 }
 """Each key has two flags: whether the client is "you", and whether the request is a read."""
 _ASKS_NOBODY = {
-    (True, True): tr("You want to read {text} ({request}), but you know no node to ask"),
-    (True, False): tr("You want to send {text} ({request}), but you know no node to ask"),
-    (False, True): tr("Client {client} wants to read {text} ({request}), but it knows no node to ask"),
-    (False, False): tr("Client {client} wants to send {text} ({request}), but it knows no node to ask"),
+    (True, True): tr("You want to read {text} ({request}), but you don't know which node to ask"),
+    (True, False): tr("You want to send {text} ({request}), but you don't know which node to ask"),
+    (False, True): tr("Client {client} wants to read {text} ({request}), but it doesn't know which node to ask"),
+    (False, False): tr("Client {client} wants to send {text} ({request}), but it doesn't know which node to ask"),
 }
 
 
@@ -46,12 +46,12 @@ def _accepted(event: e.RequestAccepted) -> str:
 
 
 _IGNORED_READS = {
-    "leader": tr("{node} ignores a question from {sender} about a read: it is not the leader"),
+    "leader": tr("{node} is not the leader, so it ignores a question from {sender} about a read"),
     "term": tr("{node} ignores a question from {sender} about a read: the message has an old term"),
 }
 _IGNORED_COMMANDS = {
-    "leader": tr("{node} ignores a command that {sender} has forwarded: it is not the leader"),
-    "transferring": tr("{node} ignores a command that {sender} has forwarded: it is transferring its leadership"),
+    "leader": tr("{node} is not the leader, so it ignores a command that {sender} has forwarded"),
+    "transferring": tr("{node} is transferring its leadership, so it ignores a command that {sender} has forwarded"),
     "term": tr("{node} ignores a command that {sender} has forwarded: the message has an old term"),
 }
 
@@ -75,7 +75,7 @@ def _succeeded(event: e.ClientAnswered, request: str) -> str:
         )
     if event.forgotten:
         return tr(
-            "{node} answers {request}: this request was applied earlier, and the session no longer has the answer",
+            "{node} answers {request}: this request was applied earlier, but its result is no longer stored",
             node=event.node,
             request=request,
         )
@@ -96,7 +96,7 @@ def _answered(event: e.ClientAnswered) -> str:
         return _succeeded(event, request)
     if event.outcome == "refused" and event.rule not in (None, "accept_proposal", "read_index"):
         return tr(
-            "{node} refuses {request}, because the answer to this read could be old", node=event.node, request=request
+            "{node} refuses {request} (a read), because the answer could be old", node=event.node, request=request
         )
     if event.outcome == "refused":
         if event.leader:
@@ -124,11 +124,11 @@ def _answered(event: e.ClientAnswered) -> str:
     if event.client == "you" and event.node is None:
         words = tr("You get no answer to request {sequence}: there is no leader")
     elif event.client == "you":
-        words = tr("You get no answer to request {sequence}: {node} does not run")
+        words = tr("You get no answer to request {sequence}: {node} is not running")
     elif event.node is None:
         words = tr("Client {client} gets no answer to request {sequence}: there is no leader")
     else:
-        words = tr("Client {client} gets no answer to request {sequence}: {node} does not run")
+        words = tr("Client {client} gets no answer to request {sequence}: {node} is not running")
     return words.format(client=event.client, sequence=event.sequence, node=event.node)
 
 
@@ -145,8 +145,8 @@ def _turn_skipped(event: e.TurnSkipped) -> str:
 
 def _retry_due(event: e.RetryDue) -> str:
     if event.client == "you":
-        return tr("You have waited long enough for an answer")
-    return tr("Client {client} has waited long enough for an answer", client=event.client)
+        return tr("You have waited long enough, so you will ask again")
+    return tr("Client {client} has waited long enough, so it will ask again", client=event.client)
 
 
 def _watch(event: e.WatchStarted) -> str:
@@ -233,7 +233,7 @@ def _read_forwarded(event: e.ReadForwarded) -> str:
     follower = event.context.partition("@")[2] or tr("the follower")
     read = read_name(event.context, follower)
     return tr(
-        "{node} tells {follower} which entry {follower} must apply before it answers {read}",
+        "{node} gives {follower} the commit index that {follower} needs for {read}",
         node=event.node,
         follower=follower,
         read=read,
@@ -242,7 +242,7 @@ def _read_forwarded(event: e.ReadForwarded) -> str:
 
 def _read_abandoned(event: e.ReadAbandoned) -> str:
     name = read_name(event.context, event.node)
-    return tr("{node} gives up {name}, because the answer could be old", node=event.node, name=name)
+    return tr("{node} cancels {name}, because the answer could be old", node=event.node, name=name)
 
 
 _SERIALIZABLE_ANSWERS = (

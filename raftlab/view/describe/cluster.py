@@ -78,11 +78,11 @@ def _config(event: e.ConfigChanged) -> str:
     elif event.config.outgoing and event.index:
         words = tr("{node} now uses the joint configuration of entry {index}: {config}")
     elif event.config.outgoing:
-        words = tr("{node} now uses the joint configuration: {config}")
+        words = tr("{node} now uses this joint configuration: {config}")
     elif event.index:
         words = tr("{node} now uses the configuration of entry {index}: {config}")
     else:
-        words = tr("{node} now uses the configuration: {config}")
+        words = tr("{node} now uses this configuration: {config}")
     return words.format(node=event.node, index=event.index, config=config_text(event.config))
 
 
@@ -104,7 +104,7 @@ _REFUSALS_TO_LEAVE: Final = {
     ),
     "transferring": tr("{node} refuses to leave the joint configuration: it is transferring its leadership"),
     "leader": tr("{node} refuses to leave the joint configuration: it is not the leader"),
-    "same": tr("{node} refuses to leave the joint configuration: there is no such configuration"),
+    "same": tr("{node} can't leave a joint configuration, because it doesn't use one"),
 }
 
 
@@ -188,7 +188,7 @@ WORDS |= (
     short(e.CommandGiven, _command),
     short(
         e.CommandLeftOut,
-        lambda event: tr("This command is left out: {command}", command=describe_command(event.command)),
+        lambda event: tr("This run skips an action: {command}", command=describe_command(event.command)),
     ),
     short(e.NodeRestarted, lambda event: tr("{node} restarts as a follower", node=event.node)),
     short(e.NodePaused, lambda event: tr("{node} pauses. Messages to {node} have to wait", node=event.node)),

@@ -62,7 +62,7 @@ _REASONS: Final = (
         tr("{node} becomes a follower of {leader} in term {term}: {leader} leads term {term}"),
     ),
 )
-"""Each row has a reason as the engine or the etcd importer stores it, and its sentences without and with a leader."""
+"""Each row has a pattern for the event's `reason`, a sentence that names no leader, and one that names the leader."""
 _STEPS_DOWN: Final = {
     "check_quorum": tr(
         "{node} becomes a follower in term {term}: too few voters have answered it during the last election timeout"
@@ -119,10 +119,10 @@ def _granted(event: e.VoteGranted) -> str:
 _PRE_VOTE_REFUSALS: Final = {
     "voted": tr("{node} would not vote for {candidate} in an election: it has already voted in this term"),
     "log": tr(
-        "{node} would not vote for {candidate} in an election: "
-        "according to the request, the log of {candidate} is behind the log of {node}"
+        "{node} would not vote for {candidate} in an election: according to the PreVote, the log of {candidate} is "
+        "behind the log of {node}"
     ),
-    "term": tr("{node} would not vote for {candidate} in an election: the request has an old term"),
+    "term": tr("{node} would not vote for {candidate} in an election: the PreVote has an old term"),
     "learner": tr("{node} would not vote for {candidate} in an election: it believes that it is a learner"),
     "lease": tr("{node} would not vote for {candidate} in an election: it sees no need for a new leader yet"),
     "restarted": tr(

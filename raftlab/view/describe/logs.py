@@ -101,7 +101,7 @@ def _refused(event: e.AppendRefused) -> str:
     if not event.conflict_index:
         return fact
     if event.conflict_term:
-        hint = tr("{node} reports this entry's term, {term}, and its first entry of this term, entry {index}")
+        hint = tr("{node} reports that its own entry is from term {term}, which begins at entry {index} in its log")
     else:
         hint = tr("{node} reports that its first missing entry is entry {index}")
     return followed_by(fact, hint.format(node=event.node, term=event.conflict_term, index=event.conflict_index))
@@ -137,7 +137,7 @@ def _outcome(first: int, results: tuple[Result, ...]) -> str:
     if len(results) == 1:
         return result_text(results[0])
     texts: Iterable[str] = map(result_text, results)
-    if outcomes - {"ok", "nothing"}:  # "Nothing changes" is true for one entry, but not for the batch. So name it.
+    if outcomes - {"ok", "nothing"}:  # "Nothing changes" is true for only one entry, so name each entry.
         words = tr("Entry {index}: {quotation}")
         texts = (text and words.format(index=index, quotation=text) for index, text in enumerate(texts, first))
     told = list(filter(None, texts))
@@ -165,15 +165,15 @@ def _progress(event: e.ProgressChanged) -> str:
         )
     if not event.match_index:
         return tr(
-            "{node}'s next entry for {peer} will have index {next_index}",
+            "The next entry that {node} plans to send to {peer} is entry {next_index}",
             node=event.node,
             next_index=event.next_index,
             peer=event.peer,
         )
     # The sentence says "believes", because a leader with a broken rule can be wrong about the match index.
     return tr(
-        "{node} believes that {peer} has all entries up to entry {match_index}. "
-        "The next entry for {peer} is entry {next_index}",
+        "{node} believes that {peer} has all entries up to entry {match_index}. The next entry to send is entry "
+        "{next_index}",
         node=event.node,
         peer=event.peer,
         match_index=event.match_index,
@@ -205,7 +205,7 @@ def _snapshot_taken(event: e.SnapshotTaken) -> str:
         return tr("{node} takes a snapshot up to entry {index}", node=event.node, index=event.index)
     if kept == event.index:
         return tr(
-            "{node} takes a snapshot up to entry {index} and deletes these entries from its log",
+            "{node} takes a snapshot of all entries up to entry {index} and deletes these entries from its log",
             node=event.node,
             index=event.index,
         )
@@ -219,9 +219,9 @@ def _snapshot_taken(event: e.SnapshotTaken) -> str:
 
 def _snapshot_chunk(event: e.SnapshotChunkStored) -> str:
     if event.offset == 0:
-        sentence = tr("{node} stores the first piece of a snapshot up to entry {index}: {count} characters so far")
+        sentence = tr("{node} stores the first piece of a snapshot of entries 1 to {index} ({count} characters)")
     else:
-        sentence = tr("{node} stores another piece of a snapshot up to entry {index}: {count} characters so far")
+        sentence = tr("{node} stores another piece of a snapshot of entries 1 to {index} ({count} characters so far)")
     return sentence.format(node=event.node, index=event.index, count=event.offset + len(event.data))
 
 
@@ -229,7 +229,7 @@ def _installed(event: e.SnapshotInstalled) -> str:
     fact = tr("{node} installs the leader's snapshot up to entry {index}", node=event.node, index=event.index)
     if event.deleted_up_to:
         deleted = tr(
-            "{node} also deletes {entries}, because its own entry {index} is from another term",
+            "{node} also deletes {entries}, because its own entry {index} differs from the snapshot's last entry",
             node=event.node,
             entries=indices(event.index + 1, event.deleted_up_to),
             index=event.index,

@@ -31,7 +31,7 @@ def _sent(event: e.MessageSent) -> str:
     return _sent_text(event.node, event.to, event.fate, *message_parts(event.message))
 
 
-@lru_cache  # A search describes a million events, and most of them repeat a recent sentence.
+@lru_cache  # A search can describe a million events, and most of them repeat a recent sentence.
 def _sent_text(node: str, to: str, fate: str, message: str, said: str) -> str:
     if message == AN_ANSWER:
         words = tr("{node} answers {to}: {quotation}") if said else tr("{node} answers {to}")
@@ -65,7 +65,7 @@ def _received_text(node: str, sender: str, message: str, said: str) -> str:
 _LOSSES: Final = {
     "cut": tr("A message from {sender} to {node} is lost: the link was cut"),
     "down": tr("A message from {sender} to {node} is lost: {node} is not running"),
-    "command": tr("A message from {sender} to {node} is lost: a command drops it"),
+    "command": tr("A message from {sender} to {node} is lost: raftlab drops it on purpose"),
     "unseen": tr("The log files don't show whether a message from {sender} to {node} has arrived"),
 }
 
@@ -102,7 +102,7 @@ def link_text(model: LinkModel) -> str:
     if model.duplicate_ppm:
         parts.append(tr("{duplicate:g}% of the messages arrive twice", duplicate=model.duplicate_ppm / 10000))
     if model.reorder:
-        parts.append(tr("Messages can change their order"))
+        parts.append(tr("Messages can arrive in a different order"))
     if model.bandwidth:
         parts.append(tr("The speed limit is {bandwidth:,} bytes per second", bandwidth=model.bandwidth))
     return one_after_another(parts)

@@ -79,7 +79,7 @@ def change_text(key: str, value: str | None) -> str:
 def result_text(result: Result) -> str:
     """Return sentences that say what an applied entry has done, or "" if it has done nothing."""
     if result.outcome == "repeated":
-        return tr("This request is a copy, so nothing changes")
+        return tr("This entry repeats an earlier request, so nothing changes")
     if result.outcome == "error":
         return tr("The result is an error: {answer}", answer=shown(str(result.answer)))
     parts = [change_text(change.key, change.value) for change in result.changes]

@@ -66,7 +66,7 @@ def states_after(cluster: Cluster, moments: Sequence[Moment]) -> list[dict[str, 
 def lanes_that_fit(names: Sequence[str], most: int, taking_part: Iterable[str]) -> tuple[list[str], list[str]]:
     """Split `names` into the nodes that the diagram shows and the nodes that it hides. Both lists keep their order.
 
-    The diagram has room for `most` nodes. It first takes the nodes in `taking_part`, in their order.
+    The diagram has room for `most` nodes. It prefers the nodes in `taking_part`, in their order.
     """
     wanted = [name for name in dict.fromkeys([*taking_part, *names]) if name in set(names)][:most]
     return [name for name in names if name in wanted], [name for name in names if name not in wanted]

@@ -79,7 +79,7 @@ def begins(event: e.Event, before: e.Event, since: int, events: Sequence[e.Event
     Args:
         before: This event comes just before `event`.
         since: The current moment began at this position.
-        events, first: These are the events in which to look up a cause, and the position of the first of them.
+        events, first: The function looks up causes in `events`. These events begin at position `first`.
     """
     lane = lane_of(event)
     if event.at_us != before.at_us or lane != lane_of(before) or event.starts_step or type(event) in NETWORKS_OWN:

@@ -113,7 +113,7 @@ def window_at(
     level: int = WITHOUT_NOISE,
     guess: int = _FIRST_REACH,
 ) -> Window:
-    """Return a window with at least these numbers of rows before and after a position, if possible.
+    """Return a window around a position. If possible, it has at least the requested rows on each side.
 
     The window ends after about `REACH` events on each side. `guess` is the number of events to try first. A good guess,
     such as the last number that was enough, saves time.
