@@ -27,7 +27,7 @@ COMMANDS: Final[dict[str, str]] = {
     "diagnose": tr("Read the logs of a cluster, and say what went wrong."),
     "check": tr("Check your own Raft, and show the first rule that breaks."),
     "etcd": tr("Start, watch and measure a real etcd, or check its settings."),
-    "adapter": tr("Print a recorder to add to your Go, Python, Rust or Java code."),
+    "adapter": tr("Print code that records your Raft in Go, Python, Rust or Java."),
     "run": tr("Run a scenario, and check the rules of Raft."),
     "scenarios": tr("List the scenarios that come with raftlab."),
     "import": tr("Turn the logs of a real cluster into a trace."),
@@ -71,7 +71,7 @@ class LazyGroup(click.Group):
             formatter.write_dl(list(COMMANDS.items()))
 
     def make_context(self, *args: Any, **more: Any) -> click.Context:
-        """Read the arguments, and print what `--help` and `--version` ask for."""
+        """Parse the arguments. For `--help` and `--version`, this also prints the answer."""
         with in_one_message():
             return super().make_context(*args, **more)
 

@@ -90,7 +90,7 @@ class _WithTestCommand(click.Command):
 @click.option(
     "--html",
     type=_PATH,
-    help=tr("Write a page for each student into this folder. If PATH ends in .html, write one page for all students."),
+    help=tr("Write a web page for each student into this folder. If PATH ends in .html, all students share one page."),
 )
 @format_option
 def command(

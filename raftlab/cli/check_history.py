@@ -18,7 +18,7 @@ _MOST_ROWS: Final = 10
 
 
 def print_history(page: str, files: Sequence[str]) -> None:
-    """Print up to ten lines of the client history. They end at the first wrong answer, or at the end of the test."""
+    """Print up to ten lines of the client history. They end at the first wrong answer, if there is one."""
     recording = read_recording([Source(it) for it in files]) if files else None
     history = read_history(Source(page), trace_of(recording) if recording else None)
     end = next((at for at, it in enumerate(history.moments, 1) if it.is_wrong), len(history.moments))

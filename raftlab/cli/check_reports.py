@@ -19,7 +19,7 @@ from raftlab.own_raft.folders import on_all_cores
 from raftlab.own_raft.runs import Run, by_test
 
 _RESULTS_START: Final = r'\s*(\Z|\{\s*(\}|"(score|tests|\w*output\w*|\w*visibility|execution_time|leaderboard)"))'
-"""This pattern matches the start of a results file, which raftlab is allowed to overwrite.
+"""This pattern matches the start of a Gradescope results file. raftlab is allowed to overwrite such a file.
 
 A teacher's script might write such a file in advance, in case the tests never end.
 """
@@ -52,7 +52,7 @@ def _rule_words(runs: list[Run]) -> str:
     if any(it.error for it in runs):
         return tr("can't read the recording")
     if any(it.restarts_empty for it in runs):
-        return tr("all nodes restarted empty")
+        return tr("all nodes restarted without state")
     return tr("no rule broken") if any(it.answer for it in runs) else tr("no recording")
 
 
@@ -91,7 +91,7 @@ def _explanation(run: Run) -> list[tuple[str, str]]:
 
 
 def refuse_other_than_results(path: Path) -> None:
-    """Raise an error if `path` is an existing file that doesn't look like Gradescope's results.
+    """Raise an error if a file exists at `path` and doesn't look like Gradescope's results.
 
     Without this check, `--gradescope *.log` would overwrite the first log file.
     """

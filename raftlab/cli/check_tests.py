@@ -22,7 +22,7 @@ from raftlab.own_raft.suites import can_run_together, find_tests
 NOTHING_RECORDED: Final = tr(
     "the tests recorded nothing, so no rule was checked.\n"
     "  1. Save the recorder beside your code. `raftlab adapter --help` shows how.\n"
-    "  2. Start the recorder when a node starts. The first lines of its file show how.\n"
+    "  2. Start the recorder when a node starts. The first lines of the recorder's file show how.\n"
     "  3. If a script or a container starts your nodes, give them the environment variable RAFTLAB."
 )
 FAILED_UNRECORDED: Final = tr(
@@ -43,7 +43,7 @@ def run_command(
 ) -> tuple[list[Run], bool]:
     """Run the tests. Return the finished runs, and whether the user has pressed Ctrl+C.
 
-    If each test has run once and nothing was recorded, skip the repetitions, unless `grades` is true.
+    If the first run of each test records nothing, skip the repetitions. With `grades`, never skip them.
     """
     runs: list[Run] = []
     interrupted = False

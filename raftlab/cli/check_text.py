@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 
 def print_answer(answer: Answer) -> None:
-    """Print the first broken rule with its proof and advice. Then print the answer's notes."""
+    """Print the first broken rule with its proof and advice. Then print the extra hints in `answer.notes`."""
     if first := answer.first:
         rule = first.rule
         _paragraph(shown(first.text), bold=True)
@@ -57,7 +57,7 @@ def rule_text(finding: Finding) -> str:
 
 
 def step_cells(step: Step) -> tuple[str, str, str, str]:
-    """Return the place, the node, the term and the role for one line of a proof."""
+    """Return four table cells for one step of a proof: file and line, node, term, and role."""
     return f"{Path(step.file).name}:{step.line}", step.node, tr("term {term}", term=step.term), role_word(step.role)
 
 

@@ -50,7 +50,7 @@ def command(traces: tuple[str, ...], kind: str | None, form: str) -> None:
     except SeveralClustersError as error:
         try:
             clusters = {name: open_to_read(files, kind, form) for name, files in error.clusters.items()}
-        except TraceError:  # Report the first error. Some files can't be read alone, and a pipe can't be read twice.
+        except TraceError:  # Reading again can fail, for example with a pipe. Report the first error.
             raise error from None
         opened = next(iter(clusters.values()))
         found = diagnose_clusters({name: it.timeline for name, it in clusters.items()})

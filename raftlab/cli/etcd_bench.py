@@ -58,14 +58,14 @@ _EXAMPLES = examples(
 @click.option("--target-leader", is_flag=True, help=tr("Send all requests to the leader."))
 @click.option("--key-size", type=Number(1, 1000), default=8, show_default=True, help=tr("Key size in bytes."))
 @click.option("--val-size", type=Number(0, 1_000_000), default=256, show_default=True, help=tr("Value size in bytes."))
-@click.option("--sequential-keys", is_flag=True, help=tr("Write numbered keys instead of random ones."))
+@click.option("--sequential-keys", is_flag=True, help=tr("Use numbered keys instead of random keys."))
 @click.option(
     "--consistency",
     type=click.Choice(["l", "s"]),
     default="l",
     help=tr("Use linearizable (l) or serializable (s) reads."),
 )
-@click.option("--endpoints", metavar="URL,...", help=tr("Measure the cluster at these addresses instead of a new one."))
+@click.option("--endpoints", metavar="URL,...", help=tr("Measure the existing cluster at these addresses."))
 @click.option("--cacert", type=_FILE, help=tr("With --endpoints: the cluster's CA certificate."))
 @click.option("--cert", type=_FILE, help=tr("Your client certificate."))
 @click.option("--key", type=_FILE, help=tr("The key of your client certificate."))
@@ -188,7 +188,7 @@ def _given_cluster(loads: Sequence[Load], options: dict[str, Any]) -> Iterator[t
                 size_mb=size_mb,
                 prefix=generator.prefix,
             ),
-            tr("At the end, raftlab deletes only these keys. They use space until you compact and defragment etcd."),
+            tr("At the end, raftlab deletes only these keys. To free their disk space, compact and defragment etcd."),
             err=True,
         )
     else:

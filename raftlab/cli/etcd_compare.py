@@ -22,8 +22,8 @@ etcd_option = click.option(
 )
 _INTRODUCTION = tr(
     "A, B, C and D are nodes, and a, b and c are keys. A is the first leader.\n"
-    "`2:A` means that A leads term 2. etcd begins in term 1, the simulation in term 0.\n"
-    "`unknown` means that the client doesn't know if etcd has written its key."
+    "`2:A` means that A leads term 2. etcd begins in term 1, and the simulation in term 0.\n"
+    "`unknown` means that the client doesn't know whether its key was written."
 )
 
 _LABELS = {
@@ -70,7 +70,7 @@ def command(names: tuple[str, ...], etcd: Path | None, form: str) -> None:
             tr("A busy machine can cause extra elections. Try these cases again."),
         )
     else:
-        say(tr("raftlab found no difference without a known reason."))
+        say(tr("raftlab found no unexpected difference."))
     click.get_current_context().exit(1 if different else 0)
 
 

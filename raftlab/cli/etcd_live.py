@@ -206,7 +206,7 @@ def _print_events(news: Callable[[], list[Event]], seconds: int | None, form: st
 
 
 def _writable(trace: str | None, prefix: str) -> str:
-    """Return the path for the trace. Check in advance that it is writable, or a long recording could be lost."""
+    """Return the path for the trace. Check now that it is writable. A late error would lose the recording."""
     from raftlab.trace import Timeline
     from raftlab.trace.writer import TraceWriter
     from raftlab.tutor.progress import state_directory

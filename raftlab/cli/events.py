@@ -54,7 +54,7 @@ class _WithKinds(click.Command):
 @click.option(
     "--grep",
     metavar="TEXT",
-    help=tr("Print only events whose sentence contains this text. Upper and lower case count as the same."),
+    help=tr("Print only events whose sentence contains this text, in upper or lower case."),
 )
 @from_option
 @to_option
@@ -62,7 +62,7 @@ class _WithKinds(click.Command):
     "--import-kind",
     "import_kind",
     metavar="KIND",
-    help=tr("The log format, or a YAML file with patterns. Other commands also accept the short name `--kind`."),
+    help=tr("The log format, or a YAML file with patterns. In other commands, `--kind` means the same."),
 )
 @format_option
 def command(
@@ -129,7 +129,7 @@ def _matcher(
 
 
 def _first_of(text: str, timeline: Timeline) -> int:
-    """Return the event number for `--from`. If the text is a time, choose the first event at or after that time."""
+    """Return the event number for `--from`. If `text` is a time, choose the first event at or after that time."""
     if text.removeprefix("-").isdecimal() and len(text) < 20:
         return int(text)
     position = parse_position(text, timeline)

@@ -65,7 +65,7 @@ if TYPE_CHECKING:
 @click.option(
     "--graph",
     metavar="FILE.svg",
-    help=tr("Draw the states of a small search. If the search finds a run, the picture marks it."),
+    help=tr("Draw the states of a small search as an SVG picture. If the search finds a run, that run is red."),
 )
 @trace_option()
 @format_option

@@ -59,7 +59,7 @@ def work(exploration: Exploration, question: Question, means: Means) -> None:
     path = None if means.checkpoint is None else os.path.abspath(means.checkpoint)
     if not isinstance(exploration, AllRuns | ReferenceRuns):
         if path or means.dask or means.jobs > 1:
-            say(tr("This variant needs random runs. They don't use --jobs, --dask or --checkpoint."), err=True)
+            say(tr("This variant needs random runs, so raftlab ignores --jobs, --dask and --checkpoint."), err=True)
         _advance(exploration, None, means)
         return
     with (

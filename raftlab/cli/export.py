@@ -40,7 +40,7 @@ _BEGINNINGS: Final = {
     ".json": r'\{"source":"[^"]*","unit":',
     ".html": EXPORTED_PAGE,
 }
-"""These patterns recognise raftlab's own exports. An export overwrites no other files."""
+"""These patterns recognise raftlab's own exports. An export overwrites only files that match."""
 
 
 @click.command(

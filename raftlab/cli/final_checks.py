@@ -18,7 +18,7 @@ from raftlab.view.history_words import histories_line
 
 
 class LeaseClocks:
-    """Find clocks that are too fast or slow for lease reads. With them, even correct Raft can return an old value."""
+    """Find clocks that are too fast or slow for lease reads. They can make even correct Raft return an old value."""
 
     def __init__(self, scenario: Scenario) -> None:
         self._parameters, self._rates_ppm = scenario.parameters, dict(scenario.clocks)
@@ -53,7 +53,7 @@ class FinalChecks:
     def __init__(self, scenario: Scenario) -> None:
         self._history = History()
         self._note = self._history.handlers.get
-        # Check liveness only if a rule that protects it is off. Other scenarios often end during a fault.
+        # Many scenarios end during a fault. So check liveness only if a rule for liveness is off.
         self._writes = LateWrites(scenario.end_us or 0) if costs_life(scenario.off) else None
         self._position = -1
 
@@ -67,7 +67,7 @@ class FinalChecks:
                 self._writes.observe(event)
 
     def broken(self) -> list[dict[str, Any]]:
-        """Return the broken guarantees for the summary. A liveness failure gets the number of the last event."""
+        """Return the broken guarantees for the summary. A liveness failure is reported at the last event."""
         found = [
             {"invariant": LINEARIZABILITY, "event": it.offender.complete, "text": it.words}
             for it in self._verdicts

@@ -56,8 +56,8 @@ kind_option = click.option(
     default=None,
     metavar="KIND",
     help=tr(
-        "Name the log format if raftlab detects the wrong one. If raftlab doesn't know your format, give a YAML file "
-        "with patterns."
+        "Name the log format if raftlab detects the wrong one. For an unknown format, give a YAML file with patterns "
+        "for its lines."
     ),
 )
 
@@ -74,7 +74,7 @@ def language_first(arguments: list[str]) -> list[str]:
 
 
 def _use_language(context: click.Context, option: click.Parameter, name: str | None) -> None:
-    """Check the value of `--lang`. `raftlab.language` has already chosen the language, when it was imported."""
+    """Check the value of `--lang`. `raftlab.language` has already chosen the language during its import."""
     if name is not None and name.lower().replace("_", "-").partition("-")[0] not in LANGUAGES:
         context.fail(tr("--lang must be one of {names}, not {name!r}", names=", ".join(LANGUAGES), name=name))
     if name and LANGUAGE != WANTED:

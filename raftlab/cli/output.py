@@ -67,7 +67,7 @@ def table(rows: Sequence[Sequence[str]]) -> list[str]:
 
 def print_json(document: Any) -> None:
     """Print a value as one line of JSON. The output is always UTF-8, whatever the terminal's encoding is."""
-    # JSON allows the control characters U+0080 to U+009F in a text, but some terminals obey them.
+    # JSON allows the control characters U+0080 to U+009F in a text, but some terminals treat them as commands.
     click.echo(re.sub(rb"\xc2([\x80-\x9f])", lambda it: b"\\u%04x" % it[1][0], msgspec.json.encode(document)))
 
 
@@ -91,7 +91,7 @@ def shown_time(time_us: int, unit: str) -> str:
 
 
 def iso(time_us: int) -> str:
-    """Return a time as ISO 8601 in UTC. Show microseconds only if milliseconds are not exact."""
+    """Return a time as ISO 8601 in UTC. Show microseconds only if the time is not a whole millisecond."""
     moment = _EPOCH + timedelta(microseconds=time_us)
     return moment.isoformat(timespec="microseconds" if time_us % 1000 else "milliseconds").replace("+00:00", "Z")
 
@@ -108,7 +108,7 @@ def open_to_read(traces: Sequence[str], kind: str | None, form: str) -> Opened:
     warn_of_source(opened.timeline, form)
     for file in opened.files:
         if file.copy_of:
-            note = tr("note: {file} isn't read: it has the same bytes as {other}", file=file.file, other=file.copy_of)
+            note = tr("note: raftlab skips {file}, because it is a copy of {other}", file=file.file, other=file.copy_of)
             say(note, err=True)
     return opened
 

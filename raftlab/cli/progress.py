@@ -53,7 +53,7 @@ def import_(file: Path) -> None:
         _checked(progress)
     elif progress.notice:
         say(progress.notice, err=True)
-    say(tr("Your progress now includes {file}. `raftlab learn` shows it.", file=file))
+    say(tr("raftlab has added the progress from {file}. `raftlab learn` shows your progress.", file=file))
     _name_copy(copy)
 
 
@@ -96,14 +96,14 @@ def reset(lessons: tuple[str, ...]) -> None:
     if any(progress.lesson(name).was_reset for name in names):
         say(tr("Your report will always say that you have reset the exam."))
     arguments = course_option() + shlex.quote(str(copy))
-    say(tr("To add your old progress again: raftlab progress import {arguments}", arguments=arguments))
+    say(tr("To get your old progress back: raftlab progress import {arguments}", arguments=arguments))
 
 
 def _name_copy(copy: Path | None) -> None:
     if copy is not None:
         say(
             tr(
-                "In an exam, a wrong first try or a hint has replaced a right answer. The old answers are in {copy}.",
+                "In an exam, the worse result counts, so you have lost a right answer. The old answers are in {copy}.",
                 copy=copy,
             )
         )

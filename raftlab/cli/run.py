@@ -120,7 +120,7 @@ def command(
         if form == "json":
             print_json(document)
             for doubt in checks.doubts():
-                say(doubt, err=True)  # Use standard error, because the JSON has no field for an undecided check.
+                say(doubt, err=True)  # Use standard error, because the JSON has no field for a check without a result.
         else:
             print_summary(document, [*checks.lines(), *(clocks.warnings.values() if summary.broken else ())])
     if summary.broken:

@@ -19,7 +19,7 @@ from raftlab.trace.writer import TraceWriter
 
 
 def run_scripts(files: Sequence[str], trace: str | None, form: str) -> None:
-    """Run the scripts, and print a result for each. Exit with code 1 unless raftlab agrees with all of them.
+    """Run the scripts, and print a result for each. If raftlab's states differ from a script, exit with code 1.
 
     Raises:
         TraceError: A file is not a test script.

@@ -36,7 +36,7 @@ class Task(Struct, frozen=True):
 
 
 class Small(Struct, frozen=True):
-    """A failing scenario that raftlab has made smaller, in `tried` runs. `scenario` is its YAML."""
+    """A failing scenario that raftlab has made smaller. This took `tried` runs. `scenario` is the YAML text."""
 
     nodes: int
     commands: int
@@ -68,7 +68,7 @@ class SeedResult(Struct, frozen=True):
 @dask_option
 @click.option("--seed", type=Number(0), default=0, show_default=True, help=tr("The seed of the first run."))
 @off_option
-@click.option("--shrink/--no-shrink", default=True, show_default=True, help=tr("Look for shorter scenarios that fail."))
+@click.option("--shrink/--no-shrink", default=True, show_default=True, help=tr("Shorten each failing scenario."))
 @click.option(
     "--save",
     metavar="FOLDER",
@@ -153,7 +153,7 @@ def _print(run: SeedResult, path: Path | None, shrink: bool) -> None:
 
 
 def _save(folder: Path, run: SeedResult) -> Path:
-    """Write the scenario under a name that no file has yet, and return its path."""
+    """Write the scenario to a new file, and return its path."""
     paths = (folder / f"seed-{run.seed}{f'-{number}' if number > 1 else ''}.yaml" for number in count(1))
     with locked(folder), whole_file(path := next(it for it in paths if not it.exists())) as file:
         file.write(_commented(run).encode())
@@ -217,7 +217,7 @@ def _play(seed: int, task: Task) -> SeedResult:
         return run
     small = None
     shrunk = shrink_campaign(what, budget=_BUDGET) if task.shrink else None
-    if shrunk is not None:  # The shrinker has its own liveness check, so it sometimes finds no failure.
+    if shrunk is not None:  # `shrink_campaign` checks liveness in another way, so it can miss the failure.
         it = shrunk.scenario
         text = write_scenario(it)
         small = Small(len(it.nodes), len(it.script), it.end_us or 0, shrunk.tried, shrunk.text, text)

@@ -163,10 +163,9 @@ def node_document(node: Node, log: int | None, knows: tuple[str, ...]) -> dict[s
 
 
 def _config(cluster: Cluster) -> dict[str, Any] | None:
-    """Return the leader's membership configuration, or else that of the node with the highest term.
+    """Return the leader's membership configuration. Without a leader, use the node with the highest term.
 
-    Prefer nodes that know some voters: a node that has just joined knows none. Return None if no configuration is
-    known.
+    A node that has just joined has an empty configuration, so it comes last. Return None if no configuration is known.
     """
     leader = cluster.leader()
     nodes = sorted(

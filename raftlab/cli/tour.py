@@ -32,9 +32,8 @@ CHAPTERS = (
     Chapter(
         tr("1. Election"),
         tr(
-            "Five nodes start as followers. Each waits for a random time. The node whose time ends first asks "
-            "the others\n"
-            "for their votes. To become the leader, it needs 3 of 5 votes."
+            "Five nodes start as followers. Each node has a random timeout. The first node that times out\n"
+            "asks the others for their votes. To become the leader, it needs 3 of 5 votes."
         ),
         900_000,
         {"TimerFired": 1, "BecameCandidate": 1, "VoteGranted": 3, "BecameLeader": 1, "LeaderLearned": 2},
@@ -42,10 +41,10 @@ CHAPTERS = (
     Chapter(
         tr("2. Replication"),
         tr(
-            "A client sends a command. The leader stores it as an entry and sends the entry to all nodes. "
-            "When 3 of 5\n"
-            "nodes have the entry, the leader commits it: now it can't be lost. The next message tells the "
-            "followers."
+            "A client sends a command. The leader stores it as an entry, and sends this entry to the followers.\n"
+            "When 3 of 5 nodes have the entry, the leader commits it: now it can't be lost. The followers learn this "
+            "from the\n"
+            "leader's next message."
         ),
         1_700_000,
         {"ClientAsked": 1, "EntryAppended": 3, "CommitAdvanced": 2, "ClientAnswered": 1},
@@ -53,9 +52,8 @@ CHAPTERS = (
     Chapter(
         tr("3. Partition"),
         tr(
-            "The leader and one follower are cut off. They still store commands, but can't commit them: 2 of "
-            "5 nodes are\n"
-            "no majority. The other three nodes elect a new leader and go on."
+            "The leader and one follower are cut off. They still store commands, but can't commit them:\n"
+            "2 of 5 nodes are not a majority. The other three nodes elect a new leader and go on."
         ),
         5_900_000,
         {"CommandGiven": 3, "EntryAppended": 4, "BecameCandidate": 1, "BecameLeader": 1, "CommitAdvanced": 2},
@@ -63,9 +61,8 @@ CHAPTERS = (
     Chapter(
         tr("4. Recovery"),
         tr(
-            "The network works again. The old leader hears of the higher term and steps down. The new "
-            "leader's entries\n"
-            "replace its uncommitted ones. Nobody had confirmed the lost commands, so no answer was wrong."
+            "The network works again. The old leader sees the higher term and steps down. The new leader overwrites\n"
+            "the old leader's uncommitted entries. That is safe: no client was told that they had succeeded."
         ),
         10_000_000,
         {

@@ -38,7 +38,7 @@ def command(traces: tuple[str, ...], position: int, kind: str | None, form: str)
     if len(chain) == MOST:
         say(
             tr(
-                "(You see the {most} nearest events. For earlier ones, use --event {position}.)",
+                "(You see the last {most} events of the chain. For earlier ones, use --event {position}.)",
                 most=MOST,
                 position=chain[0].position,
             )

@@ -1,4 +1,4 @@
-"""Export the beats of a run as one animated HTML page. The page works offline, and also on a phone.
+"""Export the steps (beats) of a run as one animated HTML page. The page works offline, and also on a phone.
 
 Without JavaScript or with a screen reader, the page is a list of all sentences. For a real cluster, each sentence names
 the line of the log file that proves it.
@@ -27,7 +27,7 @@ from raftlab.scene.shapes import Shape
 _PAGE: Final = Path(__file__).parent / "page"
 _COLOURS: Final = ("fill", "line", "colour")
 _LAYOUTS: Final = {"wide": (wide, 1920, 190, 790), "narrow": (narrow, 820, 10, 960)}
-"""Each layout has a function, and the width, top and height of the area that the page's canvas shows."""
+"""Each layout has a drawing function and three numbers: the width, top and height of the visible area."""
 _WORDS: Final = {
     "ANSWERS": tr("Answers"),
     "STEPS": tr("Steps"),

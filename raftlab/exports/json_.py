@@ -1,4 +1,4 @@
-"""Export a range of events as one JSON document, with the state before them and the invariants that they broke.
+"""Export a range of events as one JSON document. It also has the state before them, and the broken invariants.
 
 The caller converts the state and the events to dicts. So the file has the same format as `raftlab state` and `raftlab
 events`. Each event gets its own line.

@@ -26,12 +26,12 @@ _ENTITIES: Final = str.maketrans(
     {";": "#59;", "#": "#35;", "<": "#lt;", ">": "#gt;", "%": "#37;", "\n": " ", "\r": " ", '"': "#quot;"}
 )
 _NOTED: Final = (e.VoteRefused, e.LogTruncated, e.InvariantBroken, e.SnapshotInstalled)
-_UNSEEN: Final = tr("not seen to arrive")
+_UNSEEN: Final = tr("arrival not recorded")
 _FATES: Final = {
     "lose": tr("lost"),
     "cut": tr("no link"),
     "down": tr("receiver is down"),
-    "command": tr("dropped by hand"),
+    "command": tr("dropped by a command"),
     "unseen": _UNSEEN,
 }
 
@@ -141,7 +141,7 @@ class _Diagram:
         lines += self._lines
         for sent in self._under_way.values():
             if not is_heartbeat(sent.message):
-                label = tr("{message} (under way)", message=escaped(message_label(sent.message)))
+                label = tr("{message} (on its way)", message=escaped(message_label(sent.message)))
                 lines.append(f"{self._people[str(sent.node)]}-){self._people[sent.to]}: {label}")
         if self._hidden:
             hidden = tr_count(
@@ -154,7 +154,7 @@ class _Diagram:
 
 
 def _participants(timeline: Timeline, asked: range) -> list[str]:
-    """Return the nodes that act or get a message in the range, in the header's order. If none do, return all nodes."""
+    """Return the nodes that appear in the range, in the header's order. If there are none, return all nodes."""
     seen: dict[str, None] = {}
     for event in timeline.events(asked.start, asked.stop):
         names = (event.node, getattr(event, "to", None), getattr(event, "sender", None))

@@ -2,7 +2,7 @@
 
 The first line of the file is the pattern that ShiViz needs. The second line is the delimiter between executions, which
 is usually empty. ShiViz needs clocks that count from 1, so all clocks start at the beginning of the range. A lost
-message appears at its receiver, but doesn't pass on the sender's clock.
+message appears at its receiver, but the receiver doesn't get the sender's clock.
 """
 
 from __future__ import annotations

@@ -105,7 +105,7 @@ class _Sheet:
         self.title = timeline.header.scenario or tr("{source} recording", source=timeline.header.source)
         self.pieces: list[str] = []
         self.arrows = window.arrows()
-        self.taken: set[tuple[int, int]] = set()  # An arrow begins or ends at each (row, side) in this set.
+        self.taken: set[tuple[int, int]] = set()  # Each (row, side) where an arrow begins or ends.
 
     def _heights(self) -> list[float]:
         """Return the y of each row. The gap between two rows grows with the logarithm of their time difference."""

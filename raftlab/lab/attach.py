@@ -1,4 +1,4 @@
-"""Poll an etcd cluster that raftlab didn't start. This only reads /debug/vars and the list of nodes."""
+"""Poll an etcd cluster that raftlab didn't start. This module only reads /debug/vars and the list of nodes."""
 
 from __future__ import annotations
 

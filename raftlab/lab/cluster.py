@@ -82,7 +82,7 @@ class NodeExitedError(EtcdError):
 
 @dataclass
 class EtcdNode:
-    """One etcd process. Other nodes connect to `peer_url`, which is the proxy's address or else `listen_peer_url`."""
+    """One etcd process. Other nodes connect to `peer_url`. Without a proxy, that is `listen_peer_url`."""
 
     name: str
     endpoint: Endpoint
@@ -254,7 +254,7 @@ class EtcdCluster:
         if not any(node.peer_url in member["peerURLs"] for member in members):
             request = {"peerURLs": [node.peer_url], "isLearner": learner}
             members = self._ask_leader("/v3/cluster/member/add", request)["members"]
-        # The new node exits if it contacts a node that hasn't heard of it. So wait until all nodes have the change.
+        # If the new node contacts a node without the change, the new node exits. So wait until all have the change.
         for other in self.nodes.values():
             deadline = time.monotonic() + 3
             while other.running and time.monotonic() < deadline and not self._knows(other, node):

@@ -29,7 +29,7 @@ _SIDES: Final = (
     ("listen-client-urls", "advertise-client-urls", ""),
     ("listen-peer-urls", "initial-advertise-peer-urls", "peer-"),
 )
-_YAML_TEXT: Final = ("str", tr("Write one text in quotes."))
+_YAML_TEXT: Final = ("str", tr("Write a single text in quotes."))
 _YAML_TYPES: Final = {
     **dict.fromkeys(("count", "number"), ("int", tr("Write a whole number, without quotes or a unit."))),
     "time": ("int", tr("Write the number of nanoseconds.")),
@@ -44,12 +44,12 @@ _SHARED: Final = {
     "discovery": tr("So perhaps these nodes won't find each other."),
     "heartbeat-interval": tr("Different timers can cause needless elections."),
     "election-timeout": tr("Different timers can cause needless elections."),
-    "quota-backend-bytes": tr("When one node is full, the whole cluster refuses new values."),
+    "quota-backend-bytes": tr("When one node's database is full, the whole cluster refuses new values."),
 }
 
 
 class Finding(Struct, frozen=True):
-    """An "error" in a file stops etcd. A "warning" is probably a mistake, and a "note" is only information."""
+    """A remark about a file. An "error" stops etcd. A "warning" is probably a mistake. A "note" is information."""
 
     level: Level
     file: str
@@ -97,11 +97,11 @@ def _lines(config: ConfigFile) -> Iterator[Finding]:
         elif config.is_yaml and setting.kind in ("time", "switch"):
             continue  # Skip the check: in YAML, a time can be in nanoseconds, and `yes` can mean true.
         elif line.value and not setting.takes(line.value):
-            advice = tr("Give the comment its own line.") if " #" in line.value else setting.advice
+            advice = tr("Move the comment to its own line.") if " #" in line.value else setting.advice
             yield Finding("error", *place, sentences(tr("etcd can't read `{name}`.", name=line.name), advice))
         elif " #" in line.value and not config.is_yaml:
             yield Finding(
-                "warning", *place, tr("For systemd, this comment is part of the value. Give it its own line.")
+                "warning", *place, tr("systemd reads this comment as part of the value. Move it to a new line.")
             )
 
 
@@ -197,14 +197,14 @@ def _bootstrap(config: ConfigFile) -> Iterator[_Found]:
         )
         yield "warning" if unsure else "error", flag, text
     if sum(map(len, nodes.values())) > len(config.listed()):
-        yield "error", flag, tr("Two nodes in the list have the same address. Give each node its own.")
+        yield "error", flag, tr("Two nodes in the list have the same address. Give each node a different one.")
     if len({it.is_local for it in config.listed()}) > 1:
         yield "warning", flag, tr("Other computers can't reach a node at localhost. Write the node's own address.")
     if len(nodes) == 1 and not _is_new(config):
-        text = tr("With `existing`, the list needs other nodes. Add them, or write `new`.")
+        text = tr("With `existing`, the list must also name the other nodes. Add them, or write `new`.")
         yield "error", "initial-cluster-state", text
     if len(nodes) % 2 == 0 and _is_new(config):
-        text = tr("{count} nodes survive no more crashes than a cluster with one node less.", count=len(nodes))
+        text = tr("{count} nodes survive only as many crashes as a cluster with one node fewer.", count=len(nodes))
         yield "note", flag, text
 
 
@@ -218,7 +218,7 @@ def _risks(config: ConfigFile) -> Iterator[_Found]:
     if config.value("logger") != "zap" and config.value("log-outputs") not in ("default", "stderr", "stdout"):
         yield "error", "log-outputs", tr("In etcd 3.4, this value works only if <logger> is `zap`.")
     if config.line("config-file"):
-        yield "warning", "config-file", tr("With <config-file>, etcd ignores all other lines. Check that file instead.")
+        yield "warning", "config-file", tr("etcd ignores all other lines here. Check the <config-file> instead.")
     flag = "listen-client-urls"
     if not any(it.is_local or it.is_any for it in config.addresses(flag)):
         yield "note", flag, tr("The node doesn't listen at 127.0.0.1. So `etcdctl` needs `--endpoints`.")
@@ -234,10 +234,10 @@ def _between(config: ConfigFile, configs: Sequence[ConfigFile]) -> Iterator[_Fou
     for flag in ("name", "initial-advertise-peer-urls"):
         first = next(it for it in configs if it.value(flag) == config.value(flag))
         if first.file != config.file:
-            text = tr("{file} has the same <{flag}>. Give each node its own.", file=first.file, flag=flag)
+            text = tr("{file} has the same <{flag}>. Give each node a different one.", file=first.file, flag=flag)
             yield "warning", flag, text
     for flag, effect in _SHARED.items():
-        # Don't compare `initial-...` and `discovery` settings: a node that joins later needs its own values.
+        # A node that joins later needs its own `initial-...` and `discovery` settings. So don't compare those.
         group = [it for it in configs if _is_new(it) or not flag.startswith(("initial", "discovery"))]
         values = [it.listed() if flag == "initial-cluster" else it.value(flag) for it in group]
         if config not in group or (flag == "initial-cluster-token" and config.line("discovery")):

@@ -119,7 +119,7 @@ class ConfigFile(Struct, frozen=True):
         names = [self.spelled(flag) for flag in settings()]
         close = get_close_matches(line.name if self.is_yaml else line.name.upper(), names, 1, 0.8)
         return sentences(
-            tr("raftlab knows no etcd setting with this name."),
+            tr("raftlab doesn't know this setting."),
             *(tr("Did you mean `{name}`?", name=name) for name in close),
         )
 

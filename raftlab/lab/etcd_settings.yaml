@@ -69,7 +69,7 @@ explained:
     kind: age
     default: "0"
   auto-compaction-mode:
-    meaning: "With `periodic`, etcd forgets old values by their age. With `revision`, it counts revisions."
+    meaning: "With `periodic`, etcd forgets old values by their age. With `revision`, it keeps a number of revisions."
     choices: ["periodic", "revision"]
     default: "periodic"
   max-request-bytes:
@@ -93,7 +93,7 @@ explained:
     default: "*"
   discovery:
     meaning: "At the first start, the node gets the list of nodes from the discovery service at this address."
-    versions: "The service needs the v2 API. etcd 3.6 adds a new way: `discovery-endpoints`."
+    versions: "The discovery service needs the v2 API. etcd 3.6 also has discovery without v2: `discovery-endpoints`."
   discovery-fallback:
     meaning: "If the discovery list is already full, the node becomes a `proxy` for the v2 API, or stops (`exit`)."
     choices: ["proxy", "exit"]
@@ -104,7 +104,7 @@ explained:
   discovery-srv:
     meaning: "At the first start, the node gets the list of nodes from the DNS records of this domain."
   strict-reconfig-check:
-    meaning: "With `true`, a majority must still run after a membership change, or etcd refuses it. Adding a second node is an exception."
+    meaning: "With `true`, etcd refuses a membership change that leaves no running majority. Adding a second node is an exception."
     kind: switch
     default: "true"
   enable-v2:
@@ -113,7 +113,7 @@ explained:
     default: "false"
     versions: "Up to etcd 3.3, the default is `true`. etcd 3.6 no longer has this setting."
   proxy:
-    meaning: "With `on` or `readonly`, this etcd is not a node. It only passes v2 requests on."
+    meaning: "With `on` or `readonly`, this etcd is not a node. It only forwards v2 requests."
     choices: ["off", "on", "readonly"]
     default: "off"
     versions: "etcd 3.6 no longer has this setting."
@@ -201,11 +201,11 @@ explained:
     kind: list
     default: "default"
   force-new-cluster:
-    meaning: "With `true`, the node removes all other nodes from the membership. It can lose its newest entries."
+    meaning: "With `true`, the node removes all other nodes from the membership. The node can lose its newest entries."
     kind: switch
     default: "false"
   version:
-    meaning: "This doesn't choose a version of etcd. You can remove this line."
+    meaning: "This setting doesn't choose a version of etcd. You can remove this line."
     kind: switch
     default: "false"
   enable-pprof:

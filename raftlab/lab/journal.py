@@ -47,7 +47,7 @@ class Journal:
     def log_size(self, name: str) -> int:
         """Return the size of a node's log file in bytes.
 
-        In a record, this size shows which lines are older.
+        Records include this size. It shows which log lines were written before the record.
         """
         return os.stat(f"{self._folder}/{name}.log").st_size
 

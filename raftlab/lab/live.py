@@ -171,7 +171,7 @@ class LiveEtcd:
             except EtcdError as error:
                 text = stored("Your request ended with an error: {error}", error=error)
                 if "deadline exceeded" in text or "timed out" in text:  # not for people
-                    text = stored("Your request got no answer in time. You can't know if it was lost.")
+                    text = stored("Your request got no answer in time. You can't know whether it has succeeded.")
                 self._record(e.SourceNoted(0, node, None, None, text))
 
         thread = Thread(target=run, daemon=True)
@@ -219,7 +219,7 @@ class LiveEtcd:
 
     def _signal(self, command: c.Crash | c.Restart | c.Pause | c.Resume, state: Cluster) -> None:
         name = command.node
-        # Record a stop after it happens, and a start before it happens. Otherwise a stopped node could seem to act.
+        # Record a stop after it happens, and a start before it happens. Otherwise a stopped node could seem to run.
         with self._processes:
             match command:
                 case c.Crash():
@@ -259,7 +259,7 @@ class LiveEtcd:
     def _ask(self, command: c.Propose | c.Read, state: Cluster) -> None:
         """Send a client's request in the background.
 
-        After an error, record no answer: etcd may still apply it.
+        After an error, record no answer: the request can still succeed.
         """
         name, client = command.node or _node_to_ask(state), command.client
         self._sequences[client] += 1

@@ -1,7 +1,7 @@
 """Manage child processes and a temporary folder. Both disappear when raftlab ends, even after `kill -9`.
 
 A killed program can't clean up, but the system closes its pipes. So two small shell scripts each wait until a pipe
-closes. The first script then kills all child processes. The second script deletes the folder after they have ended.
+closes. The first script then kills all child processes. When they have ended, the second script deletes the folder.
 """
 
 from __future__ import annotations

@@ -106,7 +106,7 @@ class Recorder(Builder):
         self.observer.replicas.exact.update({(entry.index, entry.term): entry for entry in entries})
         if wire.type == "MsgApp" and sender["role"] is LEADER and sender.term == wire.term:
             self._extend_log(sender, wire.index, wire.log_term)
-        # Only these two types update the sender's state. A vote request may describe an older state of its log.
+        # Only these two types update the sender's state. A vote request can describe an older state of the log.
         is_news = sender.up and wire.type in ("MsgApp", "MsgAppResp")
         cause = self.observer.show_sending(sender, to, wire) if is_news else None
         message = message_of(wire, self.names, entries)
@@ -161,7 +161,7 @@ class Recorder(Builder):
             return
         if own := (status.progress or {}).get(member.id):
             self._extend_log(member, own.match, status.term)
-        # A poll can show a commit before the proxy has shown its entries. In that case, ignore its commit index.
+        # A poll can report a commit before the trace has the committed entries. In that case, ignore the poll.
         offers = self.observer.replicas.offers.get((member.id, status.lead), ())
         is_early = any(offer.term == status.term and offer.index < status.commit for offer in offers)
         if not is_early and status.commit <= self.observer.state(member).log.last_index:
@@ -225,7 +225,7 @@ class Recorder(Builder):
         return len(self.trace.events) - 1
 
     def arrive(self, member: Member, sender: str, message: AnyMessage | None, fact: Fact) -> int:
-        """Return the position of a log line's MessageReceived. Add that event only if the proxy missed the message."""
+        """Return the position of the MessageReceived for a log line. If the proxy missed it, add that event."""
         found = self._arrivals.get((member.id, sender, type(message))) or self._arrivals.get((member.id, sender, None))
         if found is None:
             return super().arrive(member, sender, message, fact)

@@ -26,11 +26,11 @@ if TYPE_CHECKING:
 
 _UNCHECKED: Final = {
     Claim.ENTRIES: tr(
-        "Some entries up to `last` are never listed in `log`. So raftlab can't check logs and majorities."
+        "The field `log` lacks some entries up to the index `last`. So raftlab can't check logs and majorities."
     ),
     Claim.EVERY_CHANGE: tr("The recording doesn't show every change. So raftlab can't check majorities."),
     Claim.VOTERS: tr("The recording doesn't show which nodes are voters. So raftlab can't check majorities."),
-    Claim.VOTES: tr("No `vote` in the recording is the name of a node. So raftlab can't check votes."),
+    Claim.VOTES: tr("The field `vote` never has the name of a node. So raftlab can't check votes."),
     Claim.MAJORITIES: tr(
         "The recording shows a leader or a commit without a majority. But perhaps lines are missing. To "
         "be sure, number the lines in the field `n`: 1, 2, 3 and so on."
@@ -39,7 +39,7 @@ _UNCHECKED: Final = {
 
 
 class Step(Struct, frozen=True):
-    """A line that helps to prove a broken rule. `marked` is the JSON field to highlight, after the `fields`."""
+    """A line that helps to prove a broken rule. `fields` and `marked` quote its JSON. Only `marked` is highlighted."""
 
     text: str
     file: str
@@ -80,7 +80,7 @@ class Answer(Struct, frozen=True):
 
     @property
     def file(self) -> str:
-        """Return the first file, which gives the recording its name."""
+        """Return the first file. Its name is the name of the recording."""
         return self.files[0]
 
     @property
@@ -140,7 +140,7 @@ def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
     if shrinks and not any(it.log.snapshot_index for it in recording.states):
         notes.append(
             tr(
-                "If the node takes a snapshot here, record `first`: the first index after the snapshot. "
+                "If the node takes a snapshot here, record the field `first`: the first index after the snapshot. "
                 "`last` must also count the entries in the snapshot."
             )
         )
@@ -156,10 +156,10 @@ def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
     if recording.clusters > 1:
         notes.append(
             tr(
-                "The nodes start again with no state, so raftlab reads this file as {count} clusters. "
-                "If you open it in the debugger, you see the cluster from line {line}. "
-                "If your test starts several clusters, this is normal. To run each subtest alone, use `--test`. "
-                "If your test has only one cluster, its nodes have lost their saved state.",
+                "The nodes start again with no state, so raftlab reads this file as {count} clusters. The debugger "
+                "shows only the cluster that begins at line {line}. If your test starts several clusters, this is "
+                "normal. To run each subtest alone, use `--test`. If your test has only one cluster, its nodes have "
+                "lost their saved state.",
                 count=recording.clusters,
                 line=recording.states[0].line,
             )

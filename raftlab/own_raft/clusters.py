@@ -29,7 +29,7 @@ def split(lines: Lines) -> list[Lines]:
     parts: list[Lines] = [[]]
     part_of, nodes, end = {}, set[object](), 0
     for at, (process, (line, number)) in enumerate(starts.items()):
-        count = min(3, len(nodes))  # Look at 3 nodes at most: the next cluster may be smaller than this one.
+        count = min(3, len(nodes))  # Look at 3 nodes at most: the next cluster can be smaller than this one.
         empty = {it.node for it in firsts[at : at + count] if not it.term and not it.last}
         if 0 < end < number and len(empty) == count > 1 and empty & nodes:
             parts.append([])

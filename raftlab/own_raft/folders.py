@@ -31,7 +31,7 @@ def on_all_cores(function: Callable[[A], B], tasks: Sequence[A], jobs: int) -> l
 
 
 def check_class(paths: Sequence[str], jobs: int) -> dict[str, list[Run]]:
-    """Return the runs of each student. A path is one student's work, but a single path can be a whole class."""
+    """Return the runs of each student. Each path is one student's work. A single folder can also be a whole class."""
     places = {it: Path(it) for it in paths}
     if len(paths) == 1 and not Path(paths[0], RESULTS).exists():
         inside = sorted(it for it in Path(paths[0]).glob("[!.]*") if it.is_dir() or it.name.endswith(_ENDINGS))

@@ -1,7 +1,7 @@
 """Read the HTML page that MIT's tests write with Porcupine. It has the clients' requests and the test's notes.
 
 The page has its data as one line of JSON. Times are nanoseconds, since 1970 or since the start of the process. From
-Porcupine 1.0.2 on, `Start` and `End` give only the order. Requests keep real times in other fields, notes don't.
+Porcupine 1.0.2 on, `Start` and `End` give only the order. Only requests keep their real times, in other fields.
 """
 
 from __future__ import annotations
@@ -104,7 +104,7 @@ def read_history(source: Source, trace: Imported | None) -> History:
     if not since_1970:
         start, note = (
             first,
-            stored("The page doesn't say when the test started. Its times can be a few milliseconds late."),
+            stored("The page doesn't say when the test started. So its times can be a few milliseconds late."),
         )
     elif rows[0][0] // 1000 > last + _SAME_RUN_US or rows[-1][0] // 1000 < first:
         raise TraceError(
@@ -112,7 +112,7 @@ def read_history(source: Source, trace: Imported | None) -> History:
             file=source.name,
         )
     elif real and page.annotations:
-        note = stored("The notes of the test have no times. Each note has the time of a request next to it.")
+        note = stored("The notes of the test have no times. So raftlab gives each note the time of a nearby request.")
     moments = [Moment(max(first, start + min(ns, 1 << 63) // 1000), text, is_wrong) for ns, text, is_wrong in rows]
     return History(sorted(moments, key=lambda it: it.at_us), origin, True, note)
 
@@ -164,7 +164,7 @@ def _rows(page: _Page) -> list[tuple[int, str, bool]]:
             values = {"client": it.client_id, "request": request, "answer": answer, "call": _short(it.description)}
             text = stored("Client {client} gets the answer to `{request}`", **values)
             if it is wrong:
-                text = stored("Porcupine can't explain the answer to client {client}: `{call}`", **values)
+                text = stored("Porcupine finds no valid order with this answer to client {client}: `{call}`", **values)
             elif answer:
                 text = stored("Client {client} gets `{answer}` for `{request}`", **values)
             sent = stored("Client {client} sends `{request}`", **values)
@@ -175,7 +175,7 @@ def _rows(page: _Page) -> list[tuple[int, str, bool]]:
             note = f"{tag}: `{text}`" if tag else stored("Client {client}: `{text}`", client=it.client_id, text=text)
             rows.append((max(it.start, it.end) if tag == "Checker" else it.start, note, False))
         if text and tag == "Failure":
-            rows.append((it.end, stored("The test ends the failure `{text}`", text=text), False))
+            rows.append((it.end, stored("The fault `{text}` ends", text=text), False))
     return rows
 
 

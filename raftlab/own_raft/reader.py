@@ -1,4 +1,4 @@
-"""Turn a recording into events, so that every command can open it. We guess the order of one line's events."""
+"""Turn a recording into events, for the other commands. If a line gives several events, we guess their order."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def trace_of(recording: Recording) -> Imported:
     events, reports = trace.events, {it.file: it for it in recording.files}
     origins: list[Origin | None] = [None]
     proving = {id(proof.state) for it in recording.violations for proof in it.proofs}
-    positions: dict[int, int] = {}  # For each state in a proof, this has the position of its last event.
+    positions: dict[int, int] = {}  # Maps each state in a proof to the position of its last event.
     for state in recording.states:
         trace.add(state)
         if id(state) in proving:

@@ -118,7 +118,7 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
         claims.discard(Claim.NUMBERED)
     if len(files) > 1:
         claims.discard(Claim.ORDER)
-    # If several files have an even number of nodes in total, one node's file is probably missing.
+    # Clusters usually have an odd size. So if several files give an even size, a file is probably missing.
     if any(file[0][0].members == "change" for file in files) or (len(files) > 1 and len(names) % 2 == 0):
         claims.discard(Claim.VOTERS)
     if not any(str(it[0].vote) in names for it in lines):

@@ -35,7 +35,7 @@ def with_results(place: Path, recorded: list[Run]) -> list[Run]:
             listed = [Run(str(path), error=tr("raftlab can't read {path}. Run the tests again.", path=str(path)))]
         for run in listed:
             if run.answer and (run.went_wrong or not run.answer.files):
-                run.answer = None  # raftlab never writes such an answer. A fake answer could make us open any file.
+                run.answer = None  # raftlab never saves this. A forged answer could make us open any file.
             run.stem = run.stem and str(path.parent / run.stem)
             if kept := others.pop(run.stem + RECORDING, None):
                 run.answer, run.error = kept.answer, kept.error

@@ -52,7 +52,7 @@ RULES: Final = {
         tr("The term of a node never falls."),
         _TWO_LEADERS,
         tr("Look at all code that sets the term."),
-        tr("Copy the term of a message only if it is higher. If the node has restarted here, record a higher `boot`."),
+        tr("Copy the term of a message only if it is higher. After a restart, raise `boot` in your recording."),
     ),
     "Candidate Term": Rule(
         "5.2",
@@ -134,18 +134,18 @@ RULES: Final = {
         _LOSS,
         _REQUEST_VOTE,
         tr(
-            "It must refuse a candidate whose log is behind. If that part works, check whether a leader "
-            "committed the entry too early."
+            "It must refuse a candidate whose log is behind. If that code is right, check whether a leader committed "
+            "the entry too early."
         ),
     ),
     "Own Term": Rule(
         "5.4.2",
-        tr("A leader commits older entries only together with an entry from its own term."),
+        tr("A leader commits entries from older terms only together with an entry from its own term."),
         _LOSS,
         _LEADER_COMMIT,
         tr(
-            "A majority is not enough. The entry at the new commit index must also be from the current term. "
-            "An earlier leader may have committed the older entry already, but counting copies can't show that."
+            "A majority is not enough. The entry at the new commit index must also be from the current term. Perhaps "
+            "an earlier leader has already committed the older entry. But the number of copies doesn't prove that."
         ),
     ),
     "Quorum Commit": Rule(
@@ -154,8 +154,8 @@ RULES: Final = {
         _LOSS,
         _LEADER_COMMIT,
         tr(
-            "Set `matchIndex` from the request that the follower has confirmed. Ignore answers from older "
-            "terms, and reset `matchIndex` after each election."
+            "When a follower confirms a request, set its `matchIndex` to `prevLogIndex` plus the number of entries "
+            "in that request. Ignore answers from older terms, and reset `matchIndex` after each election."
         ),
     ),
     "State Machine Safety": Rule(
@@ -173,7 +173,7 @@ RULES: Final = {
         tr("A node commits only entries that it has."),
         _DIFFERENT,
         _FOLLOWER_COMMIT,
-        tr("Take the lower of two numbers: `leaderCommit`, and the index of the last new entry."),
+        tr("Use the lower of two numbers: `leaderCommit`, and the index of the last new entry."),
     ),
     "Monotonic Commit": Rule(
         "5.3",
@@ -181,8 +181,8 @@ RULES: Final = {
         tr("So the node forgets that some entries are safe."),
         tr("Look at all code that sets the commit index."),
         tr(
-            "Change the commit index only if the new one is higher. An old InstallSnapshot can arrive late, "
-            "too. If the node has restarted here, record a higher `boot`."
+            "Change the commit index only if the new one is higher. An old AppendEntries or InstallSnapshot can "
+            "arrive late. After a restart, raise `boot` in your recording."
         ),
     ),
     "Snapshot Term": Rule(

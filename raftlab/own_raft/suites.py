@@ -114,7 +114,7 @@ def _pytest(command: list[str], first_argument: int, scratch: Path) -> Tests:
         for before, word in pairwise(command[first_argument - 1 :])
         if before in _PYTEST_OPTIONS_WITH_A_VALUE or not os.path.exists(word.partition("::")[0])
     ]
-    # Put the test's name first. An unknown option before it could take it as its value, and all tests would run.
+    # Put the test's name first. Otherwise pytest could read the name as an option's value, and run all tests.
     return {name: [*command[:first_argument], name, *options] for name in re.findall(r"(?m)^\S.*\.py::.+$", listed)}
 
 

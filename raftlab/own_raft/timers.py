@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 HEADLINE: Final = tr("Followers start elections although their leader is connected.")
 LOOK_AT: Final = tr("Check that a follower resets its election timer after each AppendEntries from its leader.")
-ADVICE: Final = tr("Also check that the leader sends heartbeats much more often than the election timer runs out.")
+ADVICE: Final = tr("Also check that the time between two heartbeats is much shorter than the election timeout.")
 
 _IN_A_ROW: Final = 3
 """We need at least this many needless elections in a row. A test with partitions can cause a few by chance."""
@@ -24,7 +24,7 @@ _CONNECTED_US: Final = 30_000
 
 
 class Unrest(Struct, frozen=True):
-    """Leaders that were replaced for no reason. `steps` has (event position, sentence) pairs about the first case."""
+    """Leaders that were replaced for no reason. `steps` describes the first case, as (event position, sentence)."""
 
     effect: str
     steps: tuple[tuple[int, str], ...]
@@ -59,7 +59,7 @@ def find_unrest(events: Iterable[e.Event]) -> Unrest | None:
                     (
                         position,
                         tr(
-                            "{node} sees term {term} at once, so it is connected.",
+                            "{node} sees term {term} at once, so it is not cut off.",
                             node=leader.node,
                             term=rival.term,
                         ),

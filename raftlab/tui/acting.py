@@ -1,4 +1,4 @@
-"""The keys that change a cluster. A key asks for details, such as which node to crash, and then gives a command."""
+"""The keys that change a cluster. Most keys first open a dialog, for example to ask which node to crash."""
 
 from __future__ import annotations
 

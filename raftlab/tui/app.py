@@ -44,9 +44,9 @@ _LOOK_S: Final = 3.0
 """The seconds between two checks that the terminal is still open."""
 _QUIET_TURNS: Final = 3
 _MOST_TURNS: Final = 40
-"""A key has had its effect after 3 turns of the event loop without a message. A busy screen gets at most 40 turns."""
+"""The next key waits until the event loop has made 3 rounds without a message. It waits at most 40 rounds."""
 _MOVES: Final = ("up", "down", "left", "right", "pageup", "pagedown")
-"""These keys open no dialog, and people hold them down. So the next key doesn't wait for them."""
+"""These keys open no dialog, and people hold them down. So raftlab handles the next key without waiting."""
 _CHINESE_KEYS: Final = {
     "？": "question_mark", "、": "slash", "：": "colon", "，": "comma", "。": "full_stop",
     "【": "left_square_bracket", "】": "right_square_bracket",
@@ -186,7 +186,7 @@ class RaftlabApp(App[None]):
         event = self._typed[0]
         if isinstance(event, events.Key):
             event.key = _CHINESE_KEYS.get(event.character or "", event.key)
-            if event.key == "ctrl+j":  # The terminal turns Enter into this key if you type before the screen is there.
+            if event.key == "ctrl+j":  # Enter arrives as this key if it was pressed before the app started.
                 event.key = "enter"
         else:  # Textual's text field would keep only the first line.
             event.text = " ".join(event.text.splitlines())
@@ -198,7 +198,7 @@ class RaftlabApp(App[None]):
             self.call_later(self._next_key if is_move else self._wait_for_effect)
 
     async def _wait_for_effect(self, turns: int = 0, quiet_turns: int = 0) -> None:
-        """Give the next key when no message about the last key is on its way. Textual has no event for this."""
+        """Wait until Textual has handled the last key, then pass on the next key. Textual has no event for this."""
         await asyncio.sleep(0)
         focused = self.screen.focused if self.screen_stack else None
         way = (self, *self.screen_stack, *(focused.ancestors_with_self if focused else ()))
@@ -253,7 +253,7 @@ class RaftlabApp(App[None]):
             self.pop_screen()
 
     def action_commands(self) -> None:
-        """Open a searchable list of the actions that have a key."""
+        """Open a searchable list of the keys and their actions."""
         owners = (self.screen, self)
         found = [(owner, it) for owner in owners for it in bindings_of(owner) if it.tooltip or it.description]
 

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 class TitleLine(Cells):
-    """Shows "raftlab", the title, the notes, and `alarm` in red. The text `right` is at the right edge.
+    """Shows "raftlab", the title and the notes. `alarm` follows in red, and `right` is at the right edge.
 
     `label` warns that a rule of Raft is changed. The label comes first, so a long title can't hide it.
     """

@@ -152,7 +152,7 @@ def strip(row: Sequence[Cell]) -> Strip:
 def style(ink: str, ground: str, attributes: int) -> Style:
     """Return the Rich style for a cell with the text colour `ink` and the background `ground`.
 
-    If the terminal's default text colour is the background, or the other way round, the style uses reverse video.
+    If the cell swaps the terminal's default colours for text and background, the style uses reverse video.
     """
     swapped = (ink == "ground" and ground != "ground") or ground in ("ink", "dim")
     if swapped:
@@ -166,7 +166,7 @@ def style(ink: str, ground: str, attributes: int) -> Style:
 
 @lru_cache(maxsize=4096)
 def _colour(name: str) -> Color:
-    """Return a Rich colour. A palette colour gets a dummy RGB value, or Textual would replace the colour."""
+    """Return a Rich colour. A palette colour gets a dummy RGB value. Otherwise Textual would replace the colour."""
     if name.startswith("#"):
         return Color.parse(name)
     value = ColorTriplet(128, 128, 128)

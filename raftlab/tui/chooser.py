@@ -1,6 +1,6 @@
 """The dialog for all lists. The user chooses with a digit, a click, or the arrows and enter. Letters filter the list.
 
-Some lists, such as the breakpoints, have `actions`. An action is a key that, for example, deletes a row.
+Some lists, such as the breakpoints, have `actions`. These are keys that change or delete a row.
 """
 
 from __future__ import annotations
@@ -125,7 +125,7 @@ class Chooser(Modal[str]):
         return found or [(Said(self._empty, "muted"),)]
 
     def _fits(self, least: int = 0) -> bool:
-        """Return whether all notes fit beside their options. With `least`, that many free columns are enough."""
+        """Return whether all notes fit beside their options. With `least`, a note needs only that many columns."""
         beside = self._room() - 7 - max((cell_len(option.label) for option in self._all), default=0)
         return max((cell_len(option.note) for option in self._all), default=0) <= beside or 0 < least <= beside
 

@@ -1,4 +1,4 @@
-"""Shows two runs side by side: what happened, and what would have happened. Both show the same moment.
+"""Shows two runs side by side: the original run, and the same run without one command. Both show the same moment.
 
 A narrow window shows only one of the runs.
 """
@@ -40,7 +40,7 @@ LOOK_S: Final = 2.0
 
 
 class CompareScreen(Screen[None]):
-    """Shows the two runs of a session. `lanes[0]` is what happened, and `lanes[1]` is what would have happened."""
+    """Shows the two runs of a session. `lanes[0]` is the original run, and `lanes[1]` is the changed run."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         shown(

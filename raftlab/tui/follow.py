@@ -23,8 +23,8 @@ _READING: Final = tr("following (reading new lines)")
 class Follow:
     """Gives a debugger the new events of growing files. A thread reads the log files, so the screen doesn't freeze.
 
-    New lines can change the numbers of old events, and a dialog holds such numbers. So the new events wait while a
-    dialog or another screen is open.
+    New lines can change the numbers of old events, but an open dialog still uses the old numbers. So the new events
+    wait while a dialog or another screen is open.
     """
 
     def __init__(self, screen: DebugScreen, following: Following) -> None:
@@ -63,7 +63,7 @@ class Follow:
         return found
 
     async def _read_beside(self) -> None:
-        """Read in a daemon thread. With a thread of Textual, the program couldn't end until the reading is over."""
+        """Read in a daemon thread. A worker thread of Textual would delay the exit until the reading is over."""
         result: Future[Opened | None] = Future()
 
         def read() -> None:
@@ -79,7 +79,7 @@ class Follow:
     def _take(self, found: Opened | None) -> None:
         self._looking, self._waiting = False, found or self._waiting
         self.words = _FOLLOWING if self.words == _READING else self.words
-        # If a dialog has closed only during the reading, its answer can still be on its way to the screen.
+        # If a dialog was open when the reading began, wait: the screen might not have its answer yet.
         if self._waiting is not None and self._was_active and self._screen.is_active:
             found, self._waiting = self._waiting, None
             self._screen.take(found)

@@ -74,7 +74,7 @@ def _signs(of_screen: Iterable[tuple[str, str]]) -> list[Line]:
     signs = [
         ("n1  2", tr("node n1 in term 2. Each term has a colour")),
         (CROWN, tr("the leader")),
-        ("■ ■ ┃ □", tr("a majority fills the boxes up to the line")),
+        ("■ ■ ┃ □", tr("2 of 3 nodes said yes. ┃ marks a majority")),
         ("×", tr("crashed")),
         ("║", tr("paused")),
         ("┆n4  2┆", tr("a node without a vote")),
@@ -82,7 +82,7 @@ def _signs(of_screen: Iterable[tuple[str, str]]) -> list[Line]:
         *of_screen,
         (tr("filled"), tr("a committed entry: it is safe for ever")),
         (tr("dashed"), tr("an entry that isn't committed yet")),
-        ("● ✎ ⚑", tr("a breakpoint, a note, the mark")),
+        ("● ✎ ⚑", tr("a breakpoint, a note, the marked event")),
     ]
     rows: list[Line] = [(Said(right_aligned(sign, _KEYS), "ink", BOLD), Said(f"   {words}")) for sign, words in signs]
     return [(Said(tr("signs"), "muted", BOLD),), *rows]

@@ -45,8 +45,8 @@ def inspect(timeline: Timeline, verdicts: list[Verdict]) -> Iterator[str]:
     keys = [operations for _, operations in partitions(history.operations())]
     for operations in keys:
         yield tr_count(
-            "looking for an order: {done} of {count} key",
-            "looking for an order: {done} of {count} keys",
+            "checking the answers: {done} of {count} key",
+            "checking the answers: {done} of {count} keys",
             len(keys),
             done=len(verdicts),
         )

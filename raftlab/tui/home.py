@@ -155,7 +155,7 @@ class HomeScreen(Screen[None]):
         return lines
 
     def _about(self) -> list[Line]:
-        """Return the description of the chosen lesson. A wide screen also gets a short introduction to Raft."""
+        """Return the description of the chosen lesson. On a wide screen, add a short introduction to Raft."""
         if not self._lessons:
             return []
         lesson = self._lessons[self._current]
@@ -249,7 +249,7 @@ class HomeScreen(Screen[None]):
         )
 
     def _ask_for_path(self) -> None:
-        hint = tr("a trace of raftlab, or the log files of all nodes with spaces between them. * and ~ work, too")
+        hint = tr("one trace, or the log files of all nodes. Put spaces between the names. You can use * and ~")
         Prompt(tr("files"), hint=hint, check=_paths_of).ask(self, lambda text: self._debug(_paths_of(text)))
 
     def _debug(self, paths: list[str]) -> None:
@@ -266,7 +266,7 @@ class HomeScreen(Screen[None]):
 
 
 def _paths_of(text: str) -> list[str]:
-    """Return the paths that the user typed, with `*` and `~` expanded. A name that exists is no pattern.
+    """Return the paths that the user typed, with `*` and `~` expanded. Don't expand the name of an existing file.
 
     Raises:
         RaftlabError: a path matches no file, or a quote is not closed.
@@ -284,5 +284,5 @@ def _paths_of(text: str) -> list[str]:
         paths = [it for it in (word, path) if os.path.lexists(it)][:1] or sorted(glob.glob(path))
         if not paths:
             raise RaftlabError(tr("there is no file {word!r}", word=word))
-        found.extend("./-" if it == "-" else it for it in paths)  # Standard input has the keys.
+        found.extend("./-" if it == "-" else it for it in paths)  # "-" would mean standard input.
     return found

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from raftlab.scene.cells import Canvas
 
 _ALWAYS: Final = ("q", "?")
-"""These keys come last in the line. Their room is reserved, even if other keys don't fit."""
+"""These keys come last in the line. In a narrow window, the other keys disappear first."""
 
 _DISPLAY: Final = {
     "right": "→", "left": "←", "up": "↑", "down": "↓", "question_mark": "?", "slash": "/", "colon": ":", "plus": "+",
@@ -111,7 +111,7 @@ class KeyLine(Cells):
         last = [hint for hint in hints if hint[0] in _ALWAYS]
         rest = [hint for hint in hints if hint[0] not in _ALWAYS]
         reserve = sum(cell_len(key) + cell_len(word) + 4 for key, word, _ in last)
-        # The status message takes room from the keys, because the user can still see all keys with `?`.
+        # If there is little room, the status message hides some keys. `?` still lists them all.
         busy = fit(self._busy, width - reserve - 2)
         room = width - (cell_len(busy) + 2 if busy else 0)
         fitting = _fitting(rest, room - reserve - 1)

@@ -52,7 +52,7 @@ _WORDS: Final[dict[str, tuple[str, ...]]] = {
     "freeze": ("pause", "resume"),
     "more": tuple(dict.fromkeys(it.word for it in ACTIONS.values() if it.word not in WITH_KEY)),
 }
-"""Maps the action of a key to the commands that it can give. The key works if the lesson step allows one of them."""
+"""Maps the action of a key to its commands. The key works if the current step allows one of these commands."""
 
 
 class LearnScreen(Acting):
@@ -69,7 +69,7 @@ class LearnScreen(Acting):
         shown("tab", "tab", tr("other picture"), tr("show the other cluster, or switch between text and picture")),
         shown("t", "do('reset')", tr("try again"), tr("start this step again")),
         shown("b", "do('back')", tr_as("key", "back"), tr("go back to the previous step")),
-        hidden("n", "do('next')", tr("go to the next step, without waiting for the picture")),
+        hidden("n", "do('next')", tr("go to the next step, and skip the animation")),
         hidden("s", "do('solve')", tr("show the solution")),
         hidden("pageup", "scroll(-5)", tr("scroll the text up")),
         hidden("pagedown", "scroll(5)", tr("scroll the text down")),
@@ -90,7 +90,7 @@ class LearnScreen(Acting):
 
     @property
     def play(self) -> LessonPlay:
-        """The lesson and the learner's place in it."""
+        """The lesson, and the learner's current step."""
         return self.controls.play
 
     @property
@@ -340,7 +340,7 @@ class LearnScreen(Acting):
             self.action_board(name)
 
     def action_board(self, name: str) -> None:
-        """Make the board's move for the key `name`. If the move needs an answer, ask for it first."""
+        """Pass the key `name` to the lesson's board. If the board needs more input, ask the learner first."""
         key = self.controls.board_keys().get(name)
         if key is None:
             return

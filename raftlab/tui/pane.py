@@ -33,7 +33,7 @@ Line = tuple[Said, ...]
 
 
 class Pane(Cells):
-    """Shows lines of text. A long line wraps if it has only one `Said`. Otherwise its end is cut off."""
+    """Shows lines of text. A long line wraps if it has only one style. Otherwise its end is cut off."""
 
     def __init__(self, *, id: str | None = None, margin: int = 1) -> None:
         super().__init__(id=id)
@@ -98,7 +98,7 @@ class Pane(Cells):
         """Draw a label such as "↓ 3 more". If the label would cover text, draw only the arrow, in the margin."""
         theme, text = self.word_colours, f" {tr('{arrow} {hidden} more', arrow=arrow, hidden=hidden)} "
         if self._margin + cell_len("".join(said.text for said in row).rstrip(" ─") + text) > canvas.width:
-            # With a background, the arrow would look like the rest of a label that lies over the text.
+            # Use no background colour: the arrow would look like a label that is cut off.
             canvas.text(canvas.width - 1, y, arrow, theme.gold_text, "", BOLD)
         else:
             canvas.text(canvas.width - cell_len(text), y, text, theme.ground, theme.muted)

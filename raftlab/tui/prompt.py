@@ -49,7 +49,7 @@ class Prompt(Window[str]):
 
     def compose(self) -> ComposeResult:
         suggester = Following(self._following) if self._following else None
-        # Make the field here. `__init__` can run while the app closes, and Textual can't make a filled field then.
+        # Textual can't create an `Input` with text while the app closes. `__init__` can run at that time.
         self._field = Input(self._value, id="prompt-input", compact=True, suggester=suggester)
         self._field.select_on_focus = self._select
         with Vertical(classes="foot"):

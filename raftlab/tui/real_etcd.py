@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 _OFFERED: Final = ("read", "transfer", "members", "link")
 _REFUSAL_S: Final = 6
 _OWN_ENTRIES: Final = {
-    "–": tr("[{entry}] is empty: a new leader adds one."),
+    "–": tr("[{entry}] is a new leader's empty entry."),
     r"v\d+\.\d+": tr("[{entry}] is etcd's version."),
     r"n\d+ addr": tr("[{entry}] has a node's address."),  # not for people
     r"\+n\d+": tr("[{entry}] adds a voter."),
@@ -62,9 +62,9 @@ class Guide(ProsePane):
         self.update()
 
     def update(self) -> None:
-        """Show the newest lines. The picture keeps its size, however long the list is."""
+        """Show the newest lines. This pane has a fixed height, so the picture keeps its size."""
         self._guide.catch_up()
-        room, most = (10, 7) if self.screen.size.height >= 32 else (5, 4)  # Both numbers count lines.
+        room, most = (10, 7) if self.screen.size.height >= 32 else (5, 4)  # in lines
         meanings = [marked(text, "muted") for text in self._meanings()]
         advice = [marked(self._advice(), attributes=BOLD)]
         width = self.screen.size.width - 2
@@ -79,7 +79,7 @@ class Guide(ProsePane):
             if len(history) + len(rows) > most:
                 break
             history[:0] = [(Said(" " * len(when) if number else when), *row) for number, row in enumerate(rows)]
-        # On a low screen, a long history leaves room for only the last meaning.
+        # If there are too few lines, leave out the first explanations.
         meanings = meanings[max(0, len(meanings) + len(history) - room) :]
         gap: list[Line] = [()] * (room - len(history) - len(meanings))
         lines = [*history, *gap, *advice, *meanings]
@@ -90,7 +90,7 @@ class Guide(ProsePane):
         return super().rows(line, room)[:1]
 
     def _advice(self) -> str:
-        """Return what to do next. After an action, the picture must first show its effects."""
+        """Return what to do next. While the picture still shows the user's last action, suggest no new action."""
         player = self._player
         if player.shows_now or not player.live.timeline.postings("CommandGiven"):
             return self._guide.next_try() or self._etcdctl()
@@ -120,7 +120,7 @@ class Guide(ProsePane):
         leader = live.timeline.state(len(live.timeline) - 1).leader()
         if not (leader and (node := live.cluster.nodes.get(leader.name))):
             return ""
-        ours = Path(sys.executable).with_name("etcdctl")  # The other terminal can have a PATH without this folder.
+        ours = Path(sys.executable).with_name("etcdctl")  # This folder might not be on the user's PATH.
         program = shlex.quote(str(ours)) if ours.exists() else ours.name
         command = f"`{program} --endpoints={node.endpoint.url} put x 1`"  # not for people
         texts = (tr("In another terminal: {command}", command=command), command)

@@ -36,7 +36,7 @@ _KEYS: Final = {"left": "←", "escape": "esc"}
 _ACTIONS: Final = ("crash", "restart", "cut", "heal", "propose", "more")
 _ON, _OFF = tr_as("switch", "on"), tr_as("switch", "off")
 _GREEN: Final = 3
-"""The number of the term that is drawn in green."""
+"""This term's colour is green."""
 
 
 class RoomScreen(Acting):
@@ -51,7 +51,7 @@ class RoomScreen(Acting):
         hidden("escape", "press('escape')", tr("go back to the list")),
         *(hidden(key, f"press('{key}')") for key in "1234567ghnuwL"),
         shown("e", "ask_for('timer')", tr_as("key", "election"), tr("start an election on a node")),
-        # A narrow window drops the last keys. In this order, it shows each fault together with its repair.
+        # A narrow window leaves out the last keys. So the key for a repair comes directly after the key for its fault.
         *(it for action in _ACTIONS[:-1] for it in Acting.BINDINGS if isinstance(it, Binding) and it.action == action),
         shown("m", "ask_for('read')", tr_as("key", "read"), tr("read a key")),
         shown("q", "app.go_back", tr_as("key", "quit"), tr("go back, or leave")),
@@ -233,7 +233,7 @@ def _words(panel: Panel, *, is_wide: bool) -> list[Line]:
             lines
             + others
             + (
-                [(), *prose(tr("You can also act on your own, with the keys in the last line."), "muted")]
+                [(), *prose(tr("You can also change the cluster with the keys in the last line."), "muted")]
                 * panel.can_act
             )
         )

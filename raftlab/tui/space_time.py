@@ -111,7 +111,7 @@ class SpaceTime(Cells):
             self._words = {}
         self._rows = self._window.rows(position)
         self._arrows = self._window.arrows(position)
-        # A hidden row is shown while it contains the current event. The same row must still stay at the top.
+        # The current event's row appears even if the filter hides it. That shifts the rows, so find the top row again.
         self.top = next((place for place, row in enumerate(self._rows) if row.moment.first >= first), 0)
         here = _row_at(self._rows, position)
         stays = self._rows[self.top].moment.first == first and self.top <= here < self.top + self._height
@@ -174,7 +174,7 @@ class SpaceTime(Cells):
         )  # fmt: skip
         diagram.draw()
         foot = min(diagram.foot_needed, self.size.height // 4)
-        if foot <= self._foot:  # The legend doesn't shrink again, because the rows would jump at each step.
+        if foot <= self._foot:  # Never shrink the legend. Otherwise the rows would jump at each step.
             return canvas
         self._foot, here = foot, _row_at(self._rows, self._position)
         if here < self.top + len(seen):

@@ -6,7 +6,7 @@
 
 A row shows one `Moment`: a group of events that happen together. The diagram is readable without colours. A leader's
 lane is thick, a candidate's is dashed, and a crashed node's is dotted. A lost message ends in ✕. If the trace lacks one
-end of a message, a question mark stands there.
+end of a message, that end is a question mark.
 """
 
 from __future__ import annotations
@@ -56,7 +56,7 @@ _MARK_WORDS: Final = {
     "▸": f"▸ {tr_as('mark', 'goes on')}", "+": f"+ {tr_as('mark', 'joins')}", "−": tr("− deletes entries"),
     "!": tr("! broken rule"), "┄": tr("┄ whole cluster"),
 }  # fmt: skip
-_ARROW_WORDS: Final = {"✕": tr("✕ lost"), "?": tr("? other end unknown")}
+_ARROW_WORDS: Final = {"✕": tr("✕ lost"), "?": tr("? sender or receiver unknown")}
 _LABEL_WORDS: Final = {HEART: tr("♥ heartbeat"), "AE ": "AE AppendEntries"}  # not for people
 
 _LINES: Final = {
@@ -65,7 +65,7 @@ _LINES: Final = {
 }  # fmt: skip
 
 _WHOLE: Final = 14
-"""A label up to this width is allowed to cover the next node's line, so that the label isn't cut."""
+"""A label up to this width isn't cut, even if it covers the next node's line."""
 
 _STRONG: Final = (Relation.HERE, Relation.CAUSE, Relation.CONSEQUENCE)
 
@@ -202,7 +202,7 @@ class Diagram:
         self.foot_needed = line + 1
 
     def legend(self) -> list[str]:
-        """Return the words for each sign that the diagram shows now. Call this after the rows are drawn."""
+        """Return an explanation for each symbol that the diagram shows now. Call this after the rows are drawn."""
         relations = {self.relation_at(place) for place in self.visible} if self.position >= 0 else set()
         states = [self.now, *(self.rows[place].states for place in self.visible)]
         looks = {it[name].look for it in states for name in self.plan.columns if name in it}
@@ -372,7 +372,7 @@ class Diagram:
         return at, room
 
     def new_term(self, place: int) -> int | None:
-        """Return the term of the row's node if it has just changed and there is room to draw it, or else None."""
+        """Return the node's new term in this row. Return None if the term is unchanged, or if there is no room."""
         row = self.rows[place]
         name = str(row.moment.lane)
         term = row.states.get(name, ABSENT).term

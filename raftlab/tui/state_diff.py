@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Node
 
 _FEW: Final = 4
-"""If more neighbouring entries than this have the same kind of change, they share one line."""
+"""Up to this many similar changes in a row get a line each. A longer series gets only one line."""
 
 
 class EntryChange(Struct, frozen=True):

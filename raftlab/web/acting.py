@@ -125,7 +125,7 @@ class Acting:
         return tag("div.acting", bool(row.children) and row, self._dialog())
 
     def has_own_keys(self) -> bool:
-        """Return whether the actions in `_KEYS` get their own buttons, instead of a place in the menu "More"."""
+        """Return whether the actions in `_KEYS` get their own buttons. Otherwise they are in the menu "More"."""
         return self._step is not None
 
     def _buttons(self) -> Iterator[tuple[str | None, str, Callable[[Menus], None]]]:

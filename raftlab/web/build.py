@@ -127,7 +127,7 @@ def _write_python(parts: Path, library: Path) -> None:
     subprocess.run([_node(), _HERE / "packing.mjs", parts, library, _CACHE / PYODIDE[1][:12]], check=True)
     for name in ("pyodide.asm.wasm", "python_stdlib.zip", "pyodide-lock.json"):
         (parts / name).unlink()
-    # We compress these files, because many web hosts don't. Their names avoid ".gz", or some hosts would unpack them.
+    # We compress these files, because many web hosts don't. Some hosts would unpack a file named ".gz".
     msgspec = next(library.glob("msgspec/*.so"))
     for name, code in (("python.bin", pyodide["pyodide.asm.wasm"]), ("msgspec.bin", msgspec.read_bytes())):
         (parts / name).write_bytes(gzip.compress(code, 6, mtime=0))

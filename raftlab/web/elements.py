@@ -76,7 +76,7 @@ def marked(text: str) -> list[Child]:
 
 
 def highlighted(element: Element, text: str) -> Element:
-    """Return a copy of the element with a `<mark>` around each match of `text`. Upper and lower case are the same."""
+    """Return a copy of the element with a `<mark>` around each match of `text`. Ignore upper and lower case."""
 
     def parts(child: Element | str) -> Child:
         if isinstance(child, Element):

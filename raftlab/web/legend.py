@@ -20,7 +20,7 @@ from raftlab.web.stage import picture
 _PLACES: Final = Places(
     width=280, margin=4, bar_width=272, forward_x=-200, line_x=-200, log_x=6, column=138, top=55, bottom=165, columns=2
 )
-"""This layout has room for two entries or one bar. The node of a log is outside the picture."""
+"""This layout has room for two entries or one bar. The node in front of the entries is not visible."""
 _FIRST: Final = Cell(1, 1, "x=1", "committed")
 _SECOND: Final = Cell(2, 1, "y=2", "committed", starts_term=False)
 

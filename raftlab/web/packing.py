@@ -88,7 +88,7 @@ def write_packs(booted: Iterable[str]) -> None:
 def _needed(sources: dict[str, bytes]) -> dict[str, str]:
     """Map each module that raftlab uses to the name of its pack."""
     sys.path.insert(0, str(_LIBRARY))
-    tried: list[str] = []  # Record each attempt to import, because a module needs a pack even if its import fails here.
+    tried: list[str] = []  # Record failed imports too, because these modules also need a pack.
     sys.addaudithook(lambda event, values: tried.append(values[0]) if event == "import" else None)
     host = import_module("raftlab.web.host").Host()
     for message in ('{"open": ""}', '{"tick": 10000}'):

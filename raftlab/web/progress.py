@@ -14,7 +14,7 @@ _PREFIX: Final = "progress "
 
 
 class BrowserProgress(Progress):
-    """Stores each lesson's progress under its own key. A save keeps what another browser tab has stored."""
+    """Stores each lesson's progress under its own key. Saving also keeps the progress from other browser tabs."""
 
     def __init__(self, browser: Browser) -> None:
         super().__init__()

@@ -33,7 +33,7 @@ _STATES: Final = {
     "last-leader": tr("{name} is the last known leader."),
     "old": tr("{name} is an old leader."),
     "learner": tr("{name} has no vote."),
-    "crashed": tr("{name} is down."),  # Say "down", because a real node also has this status after a clean stop.
+    "crashed": tr("{name} is down."),  # Not "crashed": a real node also has this status after a clean stop.
     "paused": tr("{name} is paused."),
     "new": tr("{name} has not started."),
 }
@@ -75,7 +75,7 @@ class Stage:
 
     def __init__(self, browser: Browser, *, fits: bool = False) -> None:
         self._browser, self._fits = browser, fits
-        self.is_still = False  # If true, `fits` reserves no room for things that appear later.
+        self.is_still = False  # If true, the picture reserves no room for things that appear later.
         self.is_wide = False  # If true, even a phone gets the wide picture.
         self.zooms = False  # If true, a wide picture is enlarged while all logs are empty.
         self.was_crowded = False  # This stays true once it is set, so the rows don't jump up and down.

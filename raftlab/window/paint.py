@@ -261,7 +261,7 @@ def _word(font: pygame.font.Font, text: str, colour: str) -> pygame.Surface:
 
 
 def _clear(size: tuple[int, int], colour: str) -> pygame.Surface:
-    """Return a transparent surface. Its pixels still get a colour, because scaling mixes them into a shape's edges."""
+    """Return a transparent surface. It still needs a colour, because scaling mixes this colour into the edges."""
     surface = pygame.Surface(size, pygame.SRCALPHA)
     surface.fill((*rgb(colour), 0))
     return surface

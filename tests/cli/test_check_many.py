@@ -177,7 +177,7 @@ def test_a_request_from_porcupine_is_shown_beside_the_states_at_its_time(times) 
     events = [json.loads(it) for it in raftlab("events p.html a.jsonl --format json").stdout.splitlines()]
 
     assert ran.exit_code == 1
-    assert "candidate 1 0  candidate 1 0  -   Porcupine can't explain" in ran.stdout
+    assert "candidate 1 0  candidate 1 0  -   Porcupine finds no valid order" in ran.stdout
     assert {events[it["cause"]]["kind"] for it in events if it["kind"] == "VoteGranted"} == {"BecameCandidate"}
     assert "Client 4 sends" in raftlab("events p.html").stdout
     assert json.loads(raftlab("diagnose a.jsonl p.html --format json").stdout)["healthy"] is False
@@ -260,7 +260,7 @@ def test_a_run_in_which_all_nodes_restart_empty_is_kept() -> None:
     ran = raftlab("check -- sh -c", 'cp two "$RAFTLAB"')
 
     (kept,) = Path("raftlab-runs").rglob("*.jsonl")
-    assert "all nodes restarted empty" in ran.stdout
+    assert "all nodes restarted without state" in ran.stdout
     assert str(kept.parent) in ran.stdout
     assert ran.exit_code == 0
 

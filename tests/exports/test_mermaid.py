@@ -72,9 +72,9 @@ def test_arrows_say_what_became_of_a_message() -> None:
     assert mermaid(timeline, whole(timeline)).splitlines()[3:] == [
         "    p0->>p1: vote? 2",
         "    p0-xp1: vote? 2 (no link)",
-        "    p0-)p1: vote? 2 (not seen to arrive)",
+        "    p0-)p1: vote? 2 (arrival not recorded)",
         "    p1-->>p0: vote yes",
-        "    p0-)p1: vote? 2 (under way)",
+        "    p0-)p1: vote? 2 (on its way)",
     ]
 
 

@@ -30,7 +30,7 @@ def test_it_goes_on_in_slices_and_says_how_far_it_is() -> None:
     said = list(inspect(recorded(), []))
 
     assert said[0] == "reading the clients' requests 0%"
-    assert said[-2].startswith("looking for an order: ")
+    assert said[-2].startswith("checking the answers: ")
     assert said[-1] == "client histories: linearizable (17 operations)"
 
 

@@ -213,4 +213,4 @@ def test_an_import_into_a_damaged_progress_file_succeeds(tmp_path: Path, monkeyp
 
     result = CliRunner().invoke(main, ["progress", "import", str(tmp_path / "good.json")])
 
-    assert (result.exit_code, "was damaged" in result.stderr, "now includes" in result.stdout) == (0, True, True)
+    assert (result.exit_code, "was damaged" in result.stderr, "has added" in result.stdout) == (0, True, True)

@@ -1,4 +1,4 @@
-"""Measure how many entries raftlab commits and applies per second, in batches of 64, and compare it with PySyncObj.
+"""Measure how many entries raftlab and PySyncObj commit and apply per second. raftlab uses batches of 64.
 
 Both libraries run all nodes in one process. In raftlab, every node stores, commits and applies each entry, and every
 change is an event. PySyncObj sends its messages over localhost and has no events. Up to 10,000 of its requests can wait

@@ -1,8 +1,8 @@
 """Measure the engine's speed, and the memory that one event needs.
 
-The clusters have 3, 5 and 7 nodes, and a client sends a request every 100 simulated ms. When we measure messages per
-second, it sends one every 400 ms. Heartbeats are cheap and can make a rate look too good. So the results also say how
-many events of each kind there were.
+The clusters have 3, 5 and 7 nodes, and a client sends a request every 100 simulated ms. For the messages per second,
+the client sends a request every 400 ms. Heartbeats are cheap and can make a rate look too good. So the results also say
+how many events of each kind there were.
 """
 
 # not for people: the strings in this file are test data or names of measurements, so we do not translate them.

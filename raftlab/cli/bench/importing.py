@@ -13,7 +13,7 @@ from raftlab.cli.bench.figure import Figure, best_rate
 
 _LINES = 1_000_000
 _TERM_EVERY = 400
-"""The generated log file has one election per block of this many lines. 20 lines of a block (5%) are about Raft."""
+"""The generated log file has one election every 400 lines. 20 of these lines (5%) are about Raft."""
 
 _OTHERS = (
     '{"level":"debug","ts":"%s","caller":"v3rpc/interceptor.go:181","msg":"request stats","start time":"%s",'

@@ -71,7 +71,7 @@ def _rss_mb() -> float:
 
 
 def _nexts(timeline: Timeline) -> dict[str, float]:
-    """For each search key, return the milliseconds of the slowest jump to the next or previous matching event."""
+    """Jump to the next and previous events of several kinds. Return the slowest time for each kind, in ms."""
     places = [-1, len(timeline) - 1, *_places(timeline, _NEXTS)]
     return {
         f"next_ms.{name}": max(_ms(jump, key, place) for place in places for jump in (timeline.next, timeline.prev))

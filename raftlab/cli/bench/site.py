@@ -64,7 +64,7 @@ def measure() -> Iterator[Figure]:
 
 
 def bytes_until_live(page: Page) -> int:
-    """Return how many bytes a page and its web worker have loaded before Python first answers."""
+    """Return how many bytes a page and its web worker load before Python's first answer."""
     until = page.evaluate(_MARK, "live") + page.evaluate("performance.timeOrigin")
     return int(page.evaluate(_BYTES, until) + page.workers[0].evaluate(_BYTES, until))
 

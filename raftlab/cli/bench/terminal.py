@@ -30,7 +30,7 @@ _FIRST_SCREEN = 4_000
 def measure() -> list[Figure]:
     """Return the app's CPU use while it is idle and while it plays, in percent of one core.
 
-    Two screens are measured, and the higher value counts. On Windows, the list is empty.
+    Each result is the maximum of two screens. On Windows, the list is empty.
     """
     params: dict[str, Any] = {"scenario": _SCENARIO, "columns": _COLUMNS, "rows": _ROWS, "seconds": _SECONDS}
     if sys.platform == "win32":

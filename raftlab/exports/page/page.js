@@ -32,7 +32,7 @@ function draw() {
   }
 }
 
-// While the messages of a commit are on their way, the caption doesn't name the commit yet.
+// The caption names a commit only after the messages that cause it have arrived.
 function caption() {
   const words = story.beats[beat];
   isEarly = Boolean(words.leadIn) && at < words.result - story.change;

@@ -1,8 +1,8 @@
-"""Predict etcd's speed with many clients. The prediction is a simulation that uses measurements of one client.
+"""Predict etcd's speed with many clients. The prediction is a simulation, based on measurements with one client.
 
-A serializable read needs only CPU time. A linearizable read also needs a round trip, and a put also needs an fsync. So
-these three measurements give us the CPU time, the round-trip time and the fsync time. The simulation has no CPUs, so
-this module lets each request wait for a free CPU first.
+A serializable read needs only CPU time. A linearizable read also needs a round trip, and a put needs all that and an
+fsync. So these three measurements give us the CPU time, the round-trip time and the fsync time. The simulation has no
+CPUs, so this module lets each request wait for a free CPU first.
 """
 
 from __future__ import annotations

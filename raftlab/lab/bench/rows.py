@@ -57,7 +57,7 @@ class Row(Struct, frozen=True):
     def limited_by_generator(self) -> bool:
         """Return whether the clients were too slow to keep etcd busy."""
         clients = self.load.clients
-        # Ignore `waiting` in a short run. It is too low there, because clients have nothing to send near the end.
+        # Near the end, clients have nothing to send. In a short run, this makes `waiting` too low, so ignore it.
         idle = self.waiting < 0.8 * clients and self.load.total >= 10 * clients
         return clients > 1 and (idle or (self.generator_cpu or 0) > 0.8)
 

@@ -30,7 +30,7 @@ def generator_for(cluster: EtcdCluster) -> LoadGenerator:
 
 
 def with_single_clients(load: Load) -> list[Load]:
-    """Return the one-client loads that the prediction needs, and then `load`. Add puts only if `load` writes, too."""
+    """Return the one-client loads that the prediction needs, and then `load`. If `load` only reads, so do they."""
     kinds = [SERIALIZABLE, LINEARIZABLE, *([PUT] if load.kind == PUT else [])]
     single = replace(load, total=min(load.total, 1000), conns=1, clients=1)
     return [*(replace(single, kind=kind) for kind in kinds if (kind, 1) != (load.kind, load.clients)), load]

@@ -12,8 +12,8 @@ from raftlab.language import tr, tr_as
 _PLOTS: Final = {
     "nodes": (tr("Cluster size: 10 clients write. All nodes share this machine."), tr("nodes")),
     "clients": (tr("Clients: all write to the leader of 3 nodes."), tr("clients")),
-    "distance": (tr("Distance: 10 clients write. Each message between the 3 nodes has this delay."), "ms"),
-    "batch": (tr("Batches: 10 clients write to 3 nodes. Each request contains this many puts."), tr("puts")),
+    "distance": (tr("Distance: 10 clients write. Each row has a different delay between the 3 nodes."), "ms"),
+    "batch": (tr("Batches: 10 clients write to 3 nodes. The rows differ in the puts per request."), tr("puts")),
 }
 _READS: Final = {LINEARIZABLE: tr_as("read", "linearizable"), SERIALIZABLE: tr_as("read", "serializable")}
 _BAR: Final = 12
@@ -38,10 +38,10 @@ def tables(rows: Sequence[Row]) -> Iterator[str]:
         if body := [line for row in rows if (row.load.kind == PUT) == writes for line in _cells(row)]:
             yield from (*columns([head, *body]), "")
     yield tr("Sizes are in bytes. The latency is an average. RSS is the memory of a node.")
-    yield tr("The simulation gets its times only from the rows with 1 client.")
+    yield tr("The predictions use only the measurements with 1 client.")
     limited = [row for row in rows if row.limited_by_generator]
     if limited:
-        yield tr("* The load generator limited this row. etcd itself can be faster.")
+        yield tr("* In this row, raftlab's load generator was too slow. etcd itself can be faster.")
     for row in limited:
         rate, latency = row.measured.per_second, row.measured.latency_ms
         if (row.generator_cpu or 0) > 0.8:

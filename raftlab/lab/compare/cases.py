@@ -60,14 +60,14 @@ def play_on_etcd(case: Case, etcd: Path | None = None) -> Outcome:
 
 
 def compare(case: Case, real: Outcome) -> Comparison:
-    """Simulate a case, and compare the outcome with `real`. Try several seeds, and stop if the leaders match."""
+    """Simulate a case, and compare the outcome with `real`. Try several seeds, until both have the same leaders."""
     for seed in range(1, SEEDS + 1):
         simulated = SimulatedSide(case.pre_vote, seed).play(case.steps)
         if same_leaders := list(simulated.leaders.values()) == list(real.leaders.values()):
             break
     explained, answers = [], dict(simulated.answers)
     if same_leaders and [term + 1 for term in simulated.leaders] != list(real.leaders):
-        explained.append(tr("The term numbers differ, because some elections fail by chance."))
+        explained.append(tr("The term numbers differ, because by chance some elections have no winner."))
     for it in case.known:
         if (answers[it.key], real.answers[it.key]) == (it.simulation, it.etcd):
             answers[it.key] = it.etcd

@@ -64,7 +64,7 @@ class Side(ABC):
     def elect(self, first: str, *others: str) -> None:
         """Wait until one of these nodes is the leader.
 
-        The winner then swaps letters with `first`. So later steps know the leader's letter, whichever node wins.
+        The winner then swaps letters with `first`. So later steps can always call the leader `first`.
         """
         winners: list[str] = []
 

@@ -1,7 +1,7 @@
 """This package has short demonstrations on a real etcd, for `raftlab etcd demo` and the lessons.
 
 A demonstration is a generator function that gets a cluster. After each step, it yields Markdown that says what etcd
-did. To keep this text true, it first waits for the result or checks etcd's answer.
+did. The text must be true, so each step first checks its result.
 """
 
 from __future__ import annotations
@@ -33,9 +33,9 @@ DEMOS: Final = {
     "one-node": Demo(tr("Start one node with etcd.conf"), starting.one_node, 0),
     "static": Demo(tr("Start three nodes from a list"), starting.static, 0),
     "discovery": Demo(tr("Start three nodes with discovery"), starting.discovery, 0),
-    "configuration": Demo(tr("Configuration: a watch misses nothing"), uses.configuration),
+    "configuration": Demo(tr("Configuration: a watch misses no change"), uses.configuration),
     "services": Demo(tr("Service discovery: a service crashes"), uses.services),
-    "election": Demo(tr("Leader election: two kinds of leaders crash"), uses.election),
+    "election": Demo(tr("Leader election: programs choose a boss"), uses.election),
     "scheduling": Demo(tr("Scheduling: two schedulers want one pod"), uses.scheduling),
     "queue": Demo(tr("Queue: a worker crashes during its job"), uses.queue),
     "lock": Demo(tr("Lock: the owner pauses for too long"), uses.lock),

@@ -73,13 +73,13 @@ class Client:
         return _version(found[0]) if found else Version("", 0)
 
     def take(self, key: str, owner: str, lease: str) -> int:
-        """If `key` doesn't exist, create it with the value `owner`. Return its revision, or 0 for another owner."""
+        """If `key` doesn't exist, create it with the value `owner`. Return its revision, or 0 if the owner differs."""
         found = self.put_if(key, 0, key, owner, lease)
         return found.revision if found.value == owner else 0
 
     @contextmanager
     def lease(self) -> Iterator[str]:
-        """Yield a new lease's id, and renew the lease until the block ends. This end imitates the owner's crash."""
+        """Yield a new lease's id, and renew the lease until the block ends. Leaving the block imitates a crash."""
         lease, stopped = self._call("lease/grant", TTL=LEASE_S)["ID"], threading.Event()
 
         def renew() -> None:

@@ -28,8 +28,8 @@ def majority(cluster: EtcdCluster) -> Generator[str]:
     expect(not is_written)
     yield (
         tr(
-            "{follower} crashes. The client sends `shop=4`, and gives up after 2 s. **Without a majority, "
-            "changes stop.**",
+            "{follower} crashes. The client sends `shop=4`, and gives up after 2 s. **Without a majority, etcd can't "
+            "commit.**",
             follower=follower.name,
         )
     )
@@ -66,8 +66,8 @@ def outage(cluster: EtcdCluster) -> Generator[str]:
     wait_for(lambda: "Candidate" in wait_for(follower.endpoint.status)["raftState"])
     yield (
         tr(
-            "{follower} hears no leader, and tries to get votes. It is now in term {term}. Next, the network "
-            "works again. Does the leader step down?",
+            "{follower} hears no leader, and tries to get votes. It is now in term {term}. Next, raftlab repairs the "
+            "network. Does the leader step down?",
             follower=follower.name,
             term=_term(follower),
         )

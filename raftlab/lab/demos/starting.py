@@ -47,7 +47,7 @@ def static(cluster: EtcdCluster) -> Generator[str]:
     )
     _start(cluster, n3)
     wait_for(lambda: n3.endpoint.get("x"))
-    yield tr("n3 starts, and gets `x=1` from the leader. **With a list, a majority of the nodes is enough to begin.**")
+    yield tr("n3 starts, and gets `x=1` from the leader. **With a list, the cluster works once a majority runs.**")
 
 
 def discovery(cluster: EtcdCluster) -> Generator[str]:
@@ -60,8 +60,8 @@ def discovery(cluster: EtcdCluster) -> Generator[str]:
     _set_size(f"{url}/_config/size")
     yield (
         tr(
-            "An etcd named `old` already runs. raftlab tells it the size of the new cluster, as this command "
-            "does:\n"
+            "An etcd named `old` already runs, as the discovery service. raftlab tells it the size of the new "
+            "cluster, like this:\n"
             "```\n"
             "curl -X PUT -d value=3 \\\n"
             "  {url}/_config/size\n"

@@ -13,7 +13,7 @@ def configuration(cluster: EtcdCluster) -> Generator[str]:
     client, node = Client(cluster), cluster.wait_for_leader()
     seen = next(watch(node.endpoint, "colour", client.put("colour", "red")))
     yield tr(
-        "A program watches `colour` on {node}. It gets `{value}`, with revision {revision}.",
+        "A program watches the key `colour` on {node}. It gets `{value}`, with revision {revision}.",
         node=node.name,
         value=seen.value,
         revision=seen.revision,
@@ -60,10 +60,10 @@ def election(cluster: EtcdCluster) -> Generator[str]:
     with client.lease() as bob:
         with client.lease() as alice:
             expect(client.take("boss", "alice", alice) and not client.take("boss", "bob", bob))
-            yield tr("The programs alice and bob try to create the key `boss`, each with a lease. alice is first.")
+            yield tr("The programs alice and bob try to create the key `boss`, each with a lease. alice succeeds.")
             yield crash_leader(cluster)
             expect(not client.take("boss", "bob", bob))
-            yield tr("bob tries again. But etcd's new leader also knows that `boss` is `alice`. Next, alice crashes.")
+            yield tr("bob tries again, and fails: etcd's new leader also has `boss=alice`. Next, alice crashes.")
         wait_for(lambda: client.take("boss", "bob", bob))
         yield tr("The lease of alice runs out, and bob creates the key. **The key never had two owners at once.**")
 
@@ -72,7 +72,7 @@ def scheduling(cluster: EtcdCluster) -> Generator[str]:
     client = Client(cluster)
     revision = client.put("pod", "waiting")
     yield tr(
-        "The key `pod` is `waiting`, with revision {revision}. Two schedulers each choose a machine for this pod.",
+        "etcd has `pod=waiting`, with revision {revision}. Two schedulers each choose a machine for this pod.",
         revision=revision,
     )
     expect(client.put_if("pod", revision, "pod", "machine1").value == "machine1")

@@ -110,13 +110,13 @@ def node(view: View) -> list[Line]:
         return _muted(tr("There is no node yet."))
     facts = node_facts(found, view.now_us)
     width = max(map(cell_len, facts), default=0)
-    others = "   " + tr("keys 1 to {last}: another node, key 0: the event's node", last=min(9, len(view.cluster.nodes)))
+    others = "   " + tr("1 to {last}: choose a node · 0: the event's node", last=min(9, len(view.cluster.nodes)))
     lines: list[Line] = [(Said(found.name, "ink", BOLD), Said(others, "muted"))]
     lines += [(Said(f"{padded(field, width)}  ", "muted"), Said(value)) for field, value in facts.items()]
     if found.log is not UNKNOWN and len(found.log):
         lines += [(), (Said(tr("log, newest first"), "muted", BOLD),), *((Said(line),) for line in log_words(found))]
     missing = tr_as("list", ", ").join(word for part, word in PARTS.items() if part not in view.timeline.header.knows)
-    return [*lines, (), *_muted(tr("These files don't say: {missing}.", missing=missing))] if missing else lines
+    return [*lines, (), *_muted(tr("Missing in these files: {missing}.", missing=missing))] if missing else lines
 
 
 # -- what changed -------------------------------------------------------------------------------------------------

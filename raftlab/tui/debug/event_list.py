@@ -47,7 +47,7 @@ class EventList(Cells):
         self.top = 0
         self._view: View | None = None
         self._left = 0  # The sentences begin in this column.
-        self._positions: dict[int, int] = {}  # The key is a line of the canvas.
+        self._positions: dict[int, int] = {}  # The dict's keys are lines of the canvas.
 
     @property
     def rows(self) -> int:
@@ -57,7 +57,7 @@ class EventList(Cells):
     def show(self, view: View) -> None:
         """Show the list around the current event of `view`."""
         old, self._view = self._view, view
-        left = 3 + len(row_time(view.timeline.end_us, view.timeline.header.unit))  # The last time is the longest.
+        left = 3 + len(row_time(view.timeline.end_us, view.timeline.header.unit))  # The last label is the widest.
         if left != self._left:
             old, self._left = None, left
         if old is None or (old.position, old.level, old.listing) != (view.position, view.level, view.listing):
@@ -80,7 +80,7 @@ class EventList(Cells):
     def _reach(self, view: View, row: int, way: int, lines: int) -> int:
         """Go down (`way` = 1) or up (-1) from `row`, and return the last row that still fits into `lines` lines.
 
-        The result is at least `row` itself. Outside the list, each row counts as one line.
+        If no row fits, the result is `row`. Outside the list, each row counts as one line.
         """
         listed, reached = view.listed, row
         while (lines := lines - (len(self._read(view, listed[row])[1]) if 0 <= row < len(listed) else 1)) >= 0:
@@ -149,7 +149,7 @@ class EventList(Cells):
     def _row(
         self, canvas: Canvas, y: int, view: View, position: int, event: Event, lines: tuple[str, ...], before: str
     ) -> str:
-        """Draw an event, and return its time label. Don't repeat the label `before`, except in the current row."""
+        """Draw an event, and return its time label. If that equals `before`, draw it only in the current row."""
         palette, is_chosen, left = self.palette, position == view.position, self._left
         when, level = row_time(event.at_us, view.timeline.header.unit), event.importance()
         is_cause = position in view.causes
@@ -175,7 +175,7 @@ class EventList(Cells):
         return when
 
 
-@lru_cache(maxsize=512)  # A step measures the same sentences several times.
+@lru_cache(maxsize=512)  # Each key press wraps the same sentences several times.
 def _wrapped(text: str, width: int, most: int) -> tuple[str, ...]:
     """Return the lines of a sentence. Cut the sentence only if it needs more than `most` lines."""
     if cell_len(text) <= width or width < 8:

@@ -24,7 +24,7 @@ DEBUG_KEYS: list[BindingType] = [
         hidden("up", "row(-1)", tr("one row up in the list")),
         hidden("down", "row(1)", tr("one row down in the list")),
         hidden("s,f10", "over(1)", tr("skip the direct effects of this event"), display="s"),
-        hidden("S,shift+f10", "over(-1)", tr("the same as `s`, but backward"), display="S"),
+        hidden("S,shift+f10", "over(-1)", tr("the same as `s`, but go backward"), display="S"),
         hidden("u,f11", "into", tr("go to the event that caused this one"), display="u"),
         hidden("U,shift+f11", "out", tr("undo `u`, or go to the first effect of this event"), display="U"),
         hidden("apostrophe", "return", tr("undo the last jump"), display="'"),
@@ -86,7 +86,7 @@ DEBUG_KEYS: list[BindingType] = [
         hidden("V", "do('watches.all')", tr("list the watched values")),
         hidden("x", "do('watches.go', 1)", tr("next change of a watched value")),
         hidden("X", "do('watches.go', -1)", tr("previous change of a watched value")),
-        hidden("m", "mark", tr("mark this event for a comparison")),
+        hidden("m", "mark", tr("mark this event, to compare it with others")),
         hidden("M", "to_mark", tr("go to the mark")),
     ),
     *group(

@@ -113,7 +113,7 @@ class DebugScreen(Screen[None]):
         self._said = ""
         self._shown = session.position
         self._is_settled = False
-        self._wants_end: int | None = None  # The key End led to this position while the trace was still loading.
+        self._wants_end: int | None = None  # The position after the user pressed End during loading.
         self._working: Timer | None = None
         self._slices = 0
 
@@ -181,7 +181,7 @@ class DebugScreen(Screen[None]):
                 self.session.seek(self._diagnosis.findings[0].main)
 
     def _diagnose_soon(self, opened: Opened) -> None:
-        """Diagnose a small trace now, and a large trace after it is drawn.
+        """Diagnose a small trace now. For a large trace, draw the screen first.
 
         If the user has moved to another event or tab by then, the screen doesn't jump to the diagnosis.
         """
@@ -200,7 +200,7 @@ class DebugScreen(Screen[None]):
             self.call_after_refresh(self.set_timer, LOAD_AFTER_S, later)
 
     def take(self, opened: Opened) -> None:
-        """Switch to `opened` after the files have grown. It includes their new lines.
+        """Switch to `opened`, which includes the new lines of the growing files.
 
         Stay at the same event. If that was the last event, go to the new last event.
         """
@@ -323,7 +323,7 @@ class DebugScreen(Screen[None]):
                     # Skip the events in which the nodes start, and go to the user's first command.
                     self.session.seek(min(timeline.postings("CommandGiven"), default=self.session.position))
             elif self._opened is not None and len(timeline) > LONGEST and not self._said:
-                self._said = tr("Too many events for a diagnosis here. Use `raftlab diagnose`.")
+                self._said = tr("This trace is too long to diagnose here. Use `raftlab diagnose`.")
             if moved := workbench.notes.settle(timeline):
                 self._said = tr_count(
                     "{count} note moved, because the events have changed.",
@@ -476,7 +476,7 @@ class DebugScreen(Screen[None]):
         self.update_views()
 
     def action_over(self, way: int) -> None:
-        """Go to the next step, skipping the current event's direct effects.
+        """Go to the next step. A step is an event together with its direct effects.
 
         With `way` = -1, go back to a step's start.
         """
@@ -524,7 +524,7 @@ class DebugScreen(Screen[None]):
         position = self.session.position
         found = self.scan.jump(kind, position, way)
         if kind == "broken" and self._opened is not None:
-            # In imported files, a broken rule has no event of its own. So the scan of events misses the rule.
+            # In imported files, a broken rule has no event of its own. So `scan` doesn't find it.
             beside = [it.position for it in self._opened.broken if (it.position - position) * way > 0]
             near = [*beside, *([found] if found is not None else [])]
             found = min(near, key=lambda place: abs(place - position), default=None)
@@ -646,7 +646,7 @@ class DebugScreen(Screen[None]):
         self.say(
             tr("The mark is gone.")
             if self.workbench.mark is None
-            else tr("The view `diff` shows what changes after this event.")
+            else tr("Now go to another event: the view `diff` compares the two states.")
         )
 
     def action_to_mark(self) -> None:

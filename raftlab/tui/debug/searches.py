@@ -48,8 +48,8 @@ class Searches:
     def begin(self, search: Hunt | Search, nothing: str, arrived: Callable[[int], str] | None = None) -> None:
         """Start a search. When it finds an event, go there.
 
-        If the search finds no event, the screen shows the message `nothing`. Otherwise `arrived` gets the position and
-        returns the message.
+        If the search finds no event, the screen shows the message `nothing`. After a match, it shows the result of
+        `arrived(position)`.
         """
         self.screen.session.playing = False
         self.search, self._nothing, self._arrived = search, nothing, arrived

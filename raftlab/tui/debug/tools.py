@@ -1,4 +1,4 @@
-"""The debugger's breakpoints, watched values and notes. Each of the three has its keys, its dialog and its tab."""
+"""The debugger's breakpoints, watched values and notes. Each has its own keys, dialog and tab."""
 
 from __future__ import annotations
 
@@ -287,7 +287,7 @@ class Notes:
         prompt.ask(self.screen, lambda text: self._put(note, text))
 
     def _own(self) -> Note | None:
-        """Return the note at the current event, unless that note was written for another event."""
+        """Return the note that was written for the current event, or None."""
         session = self.screen.session
         note = self.screen.workbench.notes.at(session.position)
         return note if note is not None and fits(note, session.timeline, note.position) else None
@@ -310,7 +310,7 @@ class Notes:
             told = notes.put(note.position, note.at_us, text, note.what, note.stamp)
         except RaftlabError as error:
             told = str(error)
-        notes.settle(self.screen.session.timeline)  # Saving can bring the notes of another debugger.
+        notes.settle(self.screen.session.timeline)  # Saving also loads the notes that another debugger has saved.
         self.screen.update_views()
         if notes.where is None:
             where = tr("The note is stored until you leave.") if text else tr("The bookmark is stored until you leave.")
@@ -361,7 +361,7 @@ class Notes:
 
 
 def written_for(note: Note, timeline: Timeline) -> str:
-    """Return a warning if a note is shown at another event than its own. Otherwise return ""."""
+    """Return a warning if the event at a note's position has changed. Otherwise return ""."""
     if fits(note, timeline, note.position):
         return ""
     if note.at_us == timeline.time_of(note.position):
@@ -393,7 +393,7 @@ def note_lines(view: View) -> list[Line]:
         ),
     )
     if notes.problem:
-        lines.append((Said(followed_by(notes.problem, tr("The file stays as it is")), "bad_text"),))
+        lines.append((Said(followed_by(notes.problem, tr("raftlab won't change this file")), "bad_text"),))
     where = (
         tr("These notes are gone when you leave.")
         if notes.where is None

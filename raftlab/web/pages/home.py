@@ -22,7 +22,7 @@ from raftlab.web.stage import Stage, caption
 _FIRST_COMMANDS_US: Final = (300_000, 310_000, 320_000, 390_000)
 """The times of the first commands. Only the last command is animated. The others fill the logs."""
 _MOST_ALONE: Final = 20
-"""The cluster pauses after this many commands without a click, to save the visitor's battery."""
+"""If the visitor doesn't click, the cluster pauses after this many commands. That saves the battery."""
 
 
 def open_page(browser: Browser, address: Address) -> Page:

@@ -245,7 +245,7 @@ class LessonPage(Page):
             self._stages[name].was_crowded or is_crowded(calm(self._scene(number)).after)
             for number, name in enumerate(step.show)
         )
-        # Two wide pictures fit on a phone's screen. Use them only for short logs, or the letters would be too small.
+        # Two wide pictures fit on a phone's screen. But with long logs, their letters would be too small.
         are_flat = (
             self._browser.is_phone
             and len(step.show) > 1

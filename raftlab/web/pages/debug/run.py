@@ -77,7 +77,7 @@ class RunView:
         self._scale = TimeScale(self._browser, timeline, lanes, times, is_unsure=is_unsure)
 
     def _as_shown(self, finding: Finding, history: History) -> Finding:
-        """Return a copy of the finding. Each step points to the event at which the picture shows the step's effect."""
+        """Return a copy of the finding, in which each step points to the event that shows the step's effect."""
         moved = {it.event: shown_at(it, history, self.stepper.lane.timeline) for it in finding.steps}
         proofs = {replace(it, event=moved[it.event]): it.event for it in finding.steps}
         self.stepper.proofs |= proofs

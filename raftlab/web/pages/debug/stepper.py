@@ -57,7 +57,7 @@ class Stepper:
         self._has_lines = bool(opened.files)
         self._files = [it.file for it in opened.files]
         self._scene: Scene
-        self._reveals = 0  # Each increase scrolls the page to the picture.
+        self._reveals = 0  # When this number grows, the page scrolls to the picture.
         self._workbench = Workbench(lane.timeline, broken={it.position for it in opened.broken})
         self._search: Hunt | Search | None = None
         # If the first search finds nothing, this search starts at the other end of the trace.
@@ -91,7 +91,7 @@ class Stepper:
         """Go to an event, and list its causes in the panel "Why?"."""
         self._visit(position)
         self._explained, self._asked = self._now, self.lane.position
-        # Log files seldom show why a message was sent. But the causes of a later effect sometimes show the reason.
+        # Log files seldom show why a message was sent. So also try the chain of causes of the event's last effect.
         if len(self._now.causes) == 1 and (effects := self._now.effects):
             lane = Lane(self.lane.timeline)
             lane.position = effects[-1]
@@ -132,7 +132,7 @@ class Stepper:
         self._scene = self._moments.scene(position, screen_text(self._now.sentence), reason, self._now.cluster)
 
     def _with_missing(self, cluster: Cluster) -> Cluster:
-        """Return the cluster with the voters that have no log file. They count for the majority, too."""
+        """Return the cluster, and add the voters that have no log file. They count for the majority, too."""
         configs = [it.config for it in cluster.nodes.values() if it.config is not UNKNOWN]
         for name in self.missing:
             if name not in cluster.nodes and any(name in it.voters for it in configs):
@@ -309,7 +309,7 @@ class Stepper:
         effects = [self._row(it, self._visit) for it in explained.effects]
         causes, event = explained.causes, self.lane.timeline.event(here)
         asked = self.lane.timeline.event(self._asked)
-        # The picture can show a step at a later event. But the step's text belongs to the line that proves it.
+        # A step can point to a later event than its proof. Show the step's text at the proof.
         chains = (
             {self.proofs[it]: it.text for it in finding.steps}
             for finding in self.findings()

@@ -40,9 +40,9 @@ _KINDS: Final = {
 
 
 class TimeScale:
-    """Draws when each node was the leader, cut off or down. `lanes` maps each node to whether its log file is open.
+    """Draws when each node was the leader, cut off or down. `lanes[node]` is true if its log file is open.
 
-    `is_unsure` says that the files can miss a leader, although each node has a file.
+    `is_unsure` means that each node has a file, but some leaders can still be missing.
     """
 
     def __init__(
