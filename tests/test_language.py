@@ -53,22 +53,35 @@ def test_a_translation_has_the_values_of_its_source(catalog):
 
 def test_no_text_is_a_piece_of_a_sentence(catalog):
     continues = r"^(so|but|because|which|[,;]) \S|^ [^ ]+$|\w[,;] $"
-    takes_a_clause = r"\b([Ss]o|[Bb]ut|[Bb]ecause) \{\w+\}\.?$|\b(has|is|and) \{(reason|why|problem)\}|^\{reason\},"
+    takes_a_clause = r"\b([Ss]o|[Bb]ut|[Bb]ecause) \{\w+\}\.?$|\b(has|is|and) \{(reason|why|problem)\}|^\{reason\}"
+    takes_a_predicate = r"\b(is|are|runs?|ran) \{\w*(status|rate)\}"
     sources = [it for _, key in catalog for it in ([key] if isinstance(key, str) else key)]
 
-    assert [it for it in sources if re.search(f"{continues}|{takes_a_clause}", it)] == []
+    assert [it for it in sources if re.search(f"{continues}|{takes_a_clause}|{takes_a_predicate}", it)] == []
 
 
 def test_no_code_adds_one_translated_text_to_another():
+    def parts(node):
+        """Return the operands of a sum or an f-string, or the items that `" ".join` gets."""
+        match node:
+            case ast.BinOp(op=ast.Add()):
+                return [it for side in (node.left, node.right) for it in parts(side) or [side]]
+            case ast.JoinedStr():
+                return [getattr(it, "value", it) for it in node.values]
+            case ast.Call(ast.Attribute(ast.Constant("" | " "), "join"), [ast.Tuple(items) | ast.List(items)]):
+                return items
+        return []
+
     def is_translated(node):
-        return any(getattr(it, "id", "") in texts.CALLS for it in ast.walk(node))
+        if isinstance(node, ast.IfExp):
+            return is_translated(node.body) or is_translated(node.orelse)
+        return isinstance(node, ast.Call) and getattr(node.func, "id", "") in texts.CALLS
 
     sums = [
         f"{path.name}:{node.lineno}"
         for path in ROOT.glob("raftlab/**/*.py")
         for node in ast.walk(texts.tree_of(path))
-        if isinstance(node, ast.BinOp) and isinstance(node.op, ast.Add)
-        if isinstance(node.left, ast.Call) and is_translated(node.left.func) and is_translated(node.right)
+        if sum(map(is_translated, parts(node))) > 1
     ]
 
     assert sums == []

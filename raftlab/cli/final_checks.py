@@ -13,7 +13,7 @@ from raftlab.core.scenario import Scenario
 from raftlab.language import shown, tr
 from raftlab.sim.campaign import LINEARIZABILITY
 from raftlab.sim.liveness import LIVENESS, LateWrites, costs_life
-from raftlab.view.command_words import clock_text, parameter_value
+from raftlab.view.command_words import parameter_value
 from raftlab.view.history_words import histories_line
 
 
@@ -39,10 +39,10 @@ class LeaseClocks:
         for node, rate_ppm in self._rates_ppm.items():
             if self._parameters.read_mode == "lease" and abs(rate_ppm - 1_000_000) > drift_ppm:
                 self.warnings[node] = tr(
-                    "The clock of {node} ran {rate}, but `clock-drift` allows only {drift}. With such a clock, a lease "
-                    "read can return an old value.",
+                    "The clock of {node} ran at {speed} of the right speed, but `clock-drift` allows a difference of "
+                    "only {drift}. With such a clock, a lease read can return an old value.",
                     node=node,
-                    rate=clock_text(rate_ppm),
+                    speed=parameter_value("rate_ppm", rate_ppm),
                     drift=parameter_value("clock_drift_ppm", drift_ppm),
                 )
 

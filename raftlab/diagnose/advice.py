@@ -12,6 +12,7 @@ from raftlab.diagnose.signs import Sign
 from raftlab.language import tr
 
 _DATA_IS_GONE: Final = ("wiped", "already-bootstrapped", "entries-missing", "files-gone")
+_DATA_IS_DAMAGED: Final = ("damaged-files", "inconsistent-data", "memory-fault", "unknown-peer-removal")
 _PLACEHOLDERS: Final = {
     "ALL": tr("ALL lists all nodes, as in `n1=http://10.0.0.1:2380,n2=…`."),
     "BACKUP_DIR": tr("BACKUP_DIR is a new directory for the copy."),
@@ -67,21 +68,27 @@ def placeholder_notes(command: str, words: dict[str, Any]) -> list[str]:
 
 
 def nodes_with_data(case: Case, running: list[str]) -> dict[str, Any]:
-    """Return the values that say on which running nodes a repair can build, and whose data may only be misplaced."""
+    """Return the values that name the nodes with good data, and the nodes whose data is perhaps in another place."""
     history = case.history
-    lost = {it.node for name in _DATA_IS_GONE for it in history.all(name)}
-    lost = {node for node in lost if not _has_data_again(history, node)}
+    lost = _still_without_data(history, _DATA_IS_GONE)
+    bad = {case.node, *lost, *_still_without_data(history, _DATA_IS_DAMAGED), *history.gone()}
+    to_start = [it for it in case.voters if it not in bad and (it not in running or it not in history.files)]
     good = [it for it in running if it not in lost and (it != case.node or "back" in case.marks)]
+    good = sorted({*good, *to_start}) if good else []  # A node that is down can have the newest data.
     return {
+        "to_start": to_start,
+        "voters_unknown": not case.voters,
         "survivor" if len(good) == 1 else "survivors": good,
         "no_survivor": bool(case.voters) and not good,
         "misplaced": sorted(lost.intersection(case.voters) - {case.node}),
     }
 
 
-def _has_data_again(history: History, node: str) -> bool:
-    last_us = max(it.at_us for name in _DATA_IS_GONE for it in history.all(name, node))
-    return _comeback(history, node, last_us) is not None
+def _still_without_data(history: History, names: tuple[str, ...]) -> set[str]:
+    """Return the nodes that log one of these signs, and don't work again after that."""
+    signs = sorted((it for name in names for it in history.all(name)), key=lambda it: it.at_us)
+    last_us = {it.node: it.at_us for it in signs}
+    return {node for node, at_us in last_us.items() if not _comeback(history, node, at_us)}
 
 
 def _is_removed_later(case: Case) -> bool:

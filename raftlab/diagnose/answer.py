@@ -311,7 +311,7 @@ class _Writer:
         steps = [self.step(fill(it.text, it.values), it.sign, it.sign.at_us) for it in changes[:MOST_STEPS]]
         if suspected := self._suspects(finding, changes):
             suspects = [fill(it.text, it.values) for it in suspected]
-            text = tr("{change} Ask if this change was a mistake.", change=suspects[0])
+            text = tr("Ask if this change was a mistake: {change}", change=suspects[0])
             if _TLS_FLAG.search(suspected[0].values.get("flag", "")):
                 text = sentences(text, tr("If it was, undo it and restart the node."))
             reason = sentences(*suspects[1:], tr("The files don't prove that a change caused the trouble."))
@@ -470,6 +470,7 @@ class _Writer:
         }  # fmt: skip
         values["never_a_leader"] = history.never_has_a_leader()
         values.setdefault("group", self.timeline.header.group)
+        values["no_other_way"] = not (too_few and values["several"])
         values["no_group"] = not values["group"]
         values["one_moment"] = values["time"] == values["end"]
         for key in [key for key in values if key.endswith("_us")]:

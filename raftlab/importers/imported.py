@@ -74,8 +74,8 @@ class FileReport(Struct):
 
 
 def skipped_lines(reason: str, count: int) -> str:
-    """Return a stored reason with its number of lines: "not about raft (2 lines)"."""
-    return tr_count("{reason} ({count} line)", "{reason} ({count} lines)", count, reason=shown(reason))
+    """Return a stored reason with its number of lines: "2 lines (not about raft)"."""
+    return tr_count("{count} line ({reason})", "{count} lines ({reason})", count, reason=shown(reason))
 
 
 class Imported(Struct):

@@ -80,18 +80,30 @@ if TYPE_CHECKING:
 
     from raftlab.sim.simulation import Simulation
 
-_STATUS = {UP: stored("up"), CRASHED: stored("crashed"), PAUSED: stored("paused"), REMOVED: stored("removed")}
-_NEEDS_STATUS = {
-    Crash: ((UP, PAUSED), stored("this command needs a running node, but {node} is {status}")),
-    Restart: ((CRASHED,), stored("this command needs a node that is crashed, but {node} is {status}")),
-    Pause: ((UP,), stored("this command needs a running node, but {node} is {status}")),
-    Resume: ((PAUSED,), stored("this command needs a node that is paused, but {node} is {status}")),
-    Remove: (
-        (UP, PAUSED, CRASHED),
-        stored("this command needs a node that is still in the cluster, but {node} is {status}"),
-    ),
-    TakeSnapshot: ((UP,), stored("this command needs a running node, but {node} is {status}")),
+_NOT_RUNNING = {
+    CRASHED: stored("this command needs a running node, but {node} is crashed"),
+    PAUSED: stored("this command needs a running node, but {node} is paused"),
+    REMOVED: stored("this command needs a running node, but {node} is removed"),
 }
+_WRONG_STATUS = {
+    Crash: {it: _NOT_RUNNING[it] for it in (CRASHED, REMOVED)},
+    Restart: {
+        UP: stored("this command needs a node that is crashed, but {node} is up"),
+        PAUSED: stored("this command needs a node that is crashed, but {node} is paused"),
+        REMOVED: stored("this command needs a node that is crashed, but {node} is removed"),
+    },
+    Pause: _NOT_RUNNING,
+    Resume: {
+        UP: stored("this command needs a node that is paused, but {node} is up"),
+        CRASHED: stored("this command needs a node that is paused, but {node} is crashed"),
+        REMOVED: stored("this command needs a node that is paused, but {node} is removed"),
+    },
+    Remove: {
+        REMOVED: stored("this command needs a node that is still in the cluster, but {node} is removed"),
+    },
+    TakeSnapshot: _NOT_RUNNING,
+}
+"""For each command, this table has the error for each status in which a node can't run the command."""
 
 
 def resolve(cluster: Cluster, command: AnyCommand) -> AnyCommand:
@@ -125,11 +137,10 @@ def check(cluster: Cluster, command: AnyCommand, now_us: int = 0) -> None:
     for name in _names(command):
         if name not in cluster.nodes:
             raise CommandError(_why_missing(cluster, name))
-    needs = _NEEDS_STATUS.get(type(command))
-    if needs is not None:
+    if errors := _WRONG_STATUS.get(type(command)):
         node = cluster.nodes[command.node]  # type: ignore[union-attr]
-        if node.status not in needs[0]:
-            raise CommandError(needs[1].format(node=node.name, status=_STATUS[node.status]))
+        if node.status in errors:
+            raise CommandError(errors[node.status].format(node=node.name))
     if isinstance(command, DropMessage | DuplicateMessage) and command.flight not in cluster.flights:
         raise CommandError(
             stored(
@@ -255,9 +266,7 @@ def _why_useless(cluster: Cluster, command: AnyCommand) -> str:
     if node.status is not UP and not (isinstance(command, Watch) and command.node):
         return stored("this command needs a running leader, but leader {node} is paused", node=node.name)
     if node.status is not UP:
-        return stored(
-            "this command needs a running node, but {node} is {status}", node=node.name, status=_STATUS[node.status]
-        )
+        return _NOT_RUNNING[node.status].format(node=node.name)
     return _why_no_transfer(node, command.target) if isinstance(command, TransferLeadership) else ""
 
 

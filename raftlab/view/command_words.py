@@ -71,22 +71,38 @@ def parameter_value(name: str, value: Any) -> str:
     return f"{value / 10_000:g}%" if name.endswith("_ppm") and isinstance(value, int) else str(value)
 
 
-def clock_text(rate_ppm: int) -> str:
-    """Return how a clock runs: "2% too fast", "at the right speed", "3 times too fast"."""
+CLOCK_COMMAND = (
+    tr("make the clock of {node} run at the right speed"),
+    tr("make the clock of {node} run {percent:g}% too fast"),
+    tr("make the clock of {node} run {percent:g}% too slow"),
+    tr("make the clock of {node} run {times:.3g} times too fast"),
+    tr("make the clock of {node} run {times:.3g} times too slow"),
+)
+CLOCK_EVENT = (
+    tr("The clock of {node} now runs at the right speed"),
+    tr("The clock of {node} now runs {percent:g}% too fast"),
+    tr("The clock of {node} now runs {percent:g}% too slow"),
+    tr("The clock of {node} now runs {times:.3g} times too fast"),
+    tr("The clock of {node} now runs {times:.3g} times too slow"),
+)
+CLOCK_FIELD = (
+    tr("runs at the right speed"),
+    tr("runs {percent:g}% too fast"),
+    tr("runs {percent:g}% too slow"),
+    tr("runs {times:.3g} times too fast"),
+    tr("runs {times:.3g} times too slow"),
+)
+
+
+def clock_text(texts: tuple[str, ...], node: str, rate_ppm: int) -> str:
+    """Choose and fill in the text for a clock's speed. `texts` is `CLOCK_COMMAND`, `CLOCK_EVENT` or `CLOCK_FIELD`."""
+    right, fast, slow, very_fast, very_slow = texts
     off_ppm = rate_ppm - 1_000_000
-    if off_ppm == 0:
-        return tr("at the right speed")
     if abs(off_ppm) <= 500_000:
-        percent = abs(off_ppm) / 10_000
-        return (
-            tr("{percent:g}% too fast", percent=percent)
-            if off_ppm > 0
-            else tr("{percent:g}% too slow", percent=percent)
-        )
+        text = right if off_ppm == 0 else fast if off_ppm > 0 else slow
+        return text.format(node=node, percent=abs(off_ppm) / 10_000)
     times = rate_ppm / 1_000_000 if off_ppm > 0 else 1_000_000 / max(rate_ppm, 1)
-    return (
-        tr("{times:.3g} times too fast", times=times) if off_ppm > 0 else tr("{times:.3g} times too slow", times=times)
-    )
+    return (very_fast if off_ppm > 0 else very_slow).format(node=node, times=times)
 
 
 _DISKS = (
@@ -255,9 +271,7 @@ _WORDS: dict[type[c.Command], Callable[[Any], str]] = {
     c.ChangeMembers: _members,
     c.LeaveJoint: lambda command: tr("leave the joint configuration"),
     c.Remove: lambda command: tr("stop {node} for ever", node=command.node),
-    c.SetClock: lambda command: tr(
-        "make the clock of {node} run {rate}", node=command.node, rate=clock_text(command.rate_ppm)
-    ),
+    c.SetClock: lambda command: clock_text(CLOCK_COMMAND, command.node, command.rate_ppm),
     c.SetDisk: lambda command: disk_text(command.node, command),
     c.StallDisk: lambda command: tr(
         "make the disk of {node} hang for {time}", node=command.node, time=format_span(command.for_us)

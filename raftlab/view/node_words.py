@@ -11,7 +11,7 @@ from raftlab.language import tr, tr_as, tr_count
 from raftlab.view.clauses import (
     with_commas,
 )
-from raftlab.view.command_words import clock_text, timer_name
+from raftlab.view.command_words import CLOCK_FIELD, clock_text, timer_name
 from raftlab.view.describe import config_text
 from raftlab.view.describe.phrases import read_name
 from raftlab.view.looks import state_word
@@ -191,7 +191,7 @@ def _add_timers(found: Facts, node: Node, now_us: int | None) -> None:
         )
         found[timer_name(name)] = tr("{left} left", left=left) if now_us is not None else left
     if node.clock_rate_ppm != 1_000_000:
-        found[tr_as("field", "clock")] = tr("runs {clock_rate}", clock_rate=clock_text(node.clock_rate_ppm))
+        found[tr_as("field", "clock")] = clock_text(CLOCK_FIELD, node.name, node.clock_rate_ppm)
 
 
 def machine_text(machine: Machine) -> str:

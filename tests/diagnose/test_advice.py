@@ -31,13 +31,28 @@ def test_each_placeholder_in_a_command_is_explained(source: str, directory: str)
 @pytest.mark.parametrize(
     ("name", "words"),
     [
-        ("torn-35", "copy n3's data. Start n3 with `--force-new-cluster`"),
+        ("torn-35", "copy n3's data directory to a safe place. Start n3 with `--force-new-cluster`"),
+        ("torn-35", "Otherwise: If only n3 has good data"),
+        ("torn-35", "a record in its Raft log on disk (the WAL) has an impossible length"),
+        ("emptymajority-35", "Otherwise: Stop all nodes."),
         ("torn-35", "Then: Look for the old data of n1."),
         ("forcenew-35", "Then start each other node that is down, with its old data."),
     ],
 )
 def test_the_main_finding_has_each_step_of_the_repair(name: str, words: str) -> None:
     assert words in as_text(diagnosed(OUTAGES / name), 500).partition("Also found")[0]
+
+
+def test_the_advice_starts_only_nodes_whose_data_can_be_good(tmp_path: Path) -> None:
+    write_logs("0 abc voters 10 11 12; 1 a leads 2; 1 bc follows a 2; 5 b stops; 9 a stops", tmp_path / "x")
+    with (tmp_path / "x" / "a.log").open("a", encoding="utf-8") as file:
+        file.write("2026-03-09 02:00:20.000000 C | etcdserver: read wal error (walpb: crc mismatch)\n")
+
+    text = as_text(diagnosed(tmp_path / "x"), 500)
+
+    assert "Get a majority back: if b is down and has good data, start it." in text
+    assert "copy the data directories of b and c" in text
+    assert "Get a majority back" not in as_text(diagnosed(OUTAGES / "torn-35"), 500)
 
 
 def test_a_cluster_that_has_a_leader_again_needs_no_forced_start() -> None:

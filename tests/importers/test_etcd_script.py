@@ -45,7 +45,7 @@ def test_the_trace_ends_before_a_command_that_differs(tmp_path: Path) -> None:
     assert origin is not None
     assert origin.line == line
     assert not of(imported, BecameLeader)
-    assert re.search(rf"not read, because .* \({len(text.splitlines()) - line} lines?\)", imported.files[0].reasons())
+    assert re.search(rf"\b{len(text.splitlines()) - line} lines? \(not read, because ", imported.files[0].reasons())
     check_account(imported)
 
 

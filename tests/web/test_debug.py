@@ -395,7 +395,7 @@ def test_why_explains_the_lines_of_a_node_that_cannot_start():
 def test_a_step_shows_the_line_that_proves_it():
     reader = dropped(*sorted((OUTAGES / "disk-35").glob("*.gz")))
 
-    reader.use("has started a slow write to disk")
+    reader.use("begins a slow write to disk")
 
     assert "slow fdatasync" in texts(reader, "raw")[-1]
 
@@ -585,6 +585,13 @@ def test_a_node_is_no_follower_just_because_its_file_begins_after_the_election(t
 
     assert words in " ".join(texts(reader, "unseen"))
     assert len(texts(reader, "is-leads")) == 2 * bars  # The legend has the second one.
+
+
+def test_a_write_that_begins_before_the_first_line_has_its_pin(tmp_path):
+    line = '{"level":"warn","ts":"2024-05-01T10:00:0%dZ","msg":"slow fdatasync","took":"3s","local-member-id":"a"}\n'
+    (tmp_path / "a.log").write_text(line % 5 + line % 9)
+
+    assert sorted(texts(dropped(tmp_path / "a.log"), "pin")) == ["1", "2"]
 
 
 def test_the_legend_has_the_colour_of_a_lost_election():

@@ -74,7 +74,7 @@ signs:
   files-gone: ['^fatal: …(purge|save|release|rename)…(wal|snap)…no such file or directory']
   damaged-files:  # "failed to open" alone proves no damage.
     - '^fatal: …(?P<behind>(?P<error>failed to find database snapshot file|database snapshot file path error))'
-    - '^fatal: …(?P<error>((?<!/)(wal|walpb|snap): |crc mismatch|database file…(missing|does not match)|cannot be repaired).*)'
+    - '^fatal: …(?P<error>((?<!/)((?P<wal>wal|walpb)|snap): ((?P<bad_length>max entry size)|(?P<bad_sum>crc mismatch))?|crc mismatch|database file…(missing|does not match)|cannot be repaired).*)'
     - '^fatal: …(?P<error>(failed to (recover (v3|from snap)|repair WAL)|recovering backend from|freepages|invalid (freelist )?page).*)'
     - '^fatal: …(?P<error>(invalid database|checksum error|file size too small|page \d+ already freed|page expected to be).*)'
     - '^fatal: …(?P<error>cannot use none as id)'
@@ -161,15 +161,16 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: A data directory contains the ID of its node, so no other node can use it.
     - text: "{?panic}If {owner} is down, start it with its old data."
   empty-majority:
-    - text: "If {rest} still <rest:runs|run>, stop <rest:it|them> at once. Copy the data directory."
-      reason: Each new request mixes more new keys into the old data.
+    - text: "If {rest} still <rest:runs|run>, stop <rest:it|them> at once. Then copy <rest:its|their> data <rest:directory|directories> to a safe place."
+      reason: Each new request mixes more new keys into the old data. If the copy has the old keys, you can restore them later.
     - text: If all nodes still have their old data, correct `--data-dir` or the mounts, and skip the restore.
-    - text: Stop all nodes. Restore each one from the same copy or backup.
+    - text: Stop all nodes. Restore each one from the same file with the old keys.
+      is_fallback: true
       command: &restore |-
         etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
           --initial-cluster ALL --initial-cluster-token NEW \
           --initial-advertise-peer-urls PEER_URL
-      reason: &from-copy "For a copy of `member/snap/db`, add `--skip-hash-check`. Before 3.5, use `etcdctl`. Risk: newer changes are lost."
+      reason: &from-copy "If you have no recent snapshot, use etcd's database file as FILE, and add `--skip-hash-check`. This file is `member/snap/db` in the data directory of a node with good data. Before etcd 3.5, use `etcdctl`. Risk: changes that FILE lacks are lost."
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
   term-won-twice:
     - text: Stop the nodes that still have the old data, and copy their data directories. Don't delete any data.
@@ -185,29 +186,37 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: &undo-directory "If {node}'s data is still in the old place, undo the change of `--{directory_flag}`. Start {node}, and skip the next steps."
     - &repair
       - text: "{?too_few}Look for the old data of {misplaced}. If it is there, correct `--data-dir` or the mount."
-        reason: This can bring the majority back, and deletes nothing.
-      - text: "{?too_few}{?several}Get a majority back: start the nodes that still have good data."
-        reason: "Without a majority, you can't remove or add a node."
-      - text: "{?too_few}If too few nodes have good data, stop all nodes and copy {survivor}'s data. Start {survivor} with `--force-new-cluster`."
+        reason: "Data is also missing on {misplaced}. If you find this data, the majority can come back. This step deletes nothing."
+      - text: "{?too_few}Get a majority back: if {to_start} <to_start:is|are> down and <to_start:has|have> good data, start <to_start:it|them>."
+        reason: &needs-majority "Without a majority, you can't remove or add a node."
+      - text: "{?too_few}{?voters_unknown}Get a majority back: start each node that is down and has good data."
+        reason: *needs-majority
+      - text: "{?too_few}{?several}If the cluster has a majority again, remove {node}. Add it again with an empty directory."
         wipes: true
+      - text: "{?too_few}If only {survivor} has good data, stop all nodes and copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
+        wipes: true
+        is_fallback: true
         reason: &after-force "Then remove the flag, and add the other nodes with empty directories. Risk: changes that this node lacks are lost."
-      - text: "{?too_few}If too few nodes have good data, stop all nodes and copy the data of {survivors}. Start only the one with the newest good data, with `--force-new-cluster`."
+      - text: "{?too_few}If too few nodes have good data, stop all nodes and copy the data directories of {survivors} to a safe place. Start only the node with the newest good data, with `--force-new-cluster`."
         wipes: true
+        is_fallback: true
         reason: *after-force
-      - text: "{?no_survivor}If too little good data is left, restore the cluster from a backup."
+      - &from-backup
+        text: "{?no_survivor}{?no_other_way}If too little good data is left, restore the cluster from a backup."
         wipes: true
         command: *restore
         reason: *from-copy
-      - text: "{?too_few}{?several}If the old cluster has a majority again, remove {node}. Add it again with an empty directory."
-        wipes: true
+      - <<: *from-backup
+        text: "{?no_survivor}{?too_few}{?several}If too little good data is left, restore the cluster from a backup."
+        is_fallback: true
       - text: "{?enough}{?several}Check that all other nodes are healthy, and save a snapshot. Then remove {node}, and add it again with an empty directory."
         wipes: true
         command: |-
           etcdctl member remove {id}
           etcdctl member add {name} --peer-urls={peer_url}
         reason: >-
-          Move `{directory}` away, and start {node} with
-          `--initial-cluster-state=existing`. Risk: until then, one of the cluster's nodes is missing.
+          After these commands, move `{directory}` away, and start {node} with
+          `--initial-cluster-state=existing`. Risk: until {node} runs, another failure can stop the cluster.
     - text: "Find out why the data was gone: a new machine, a wrong volume, or an old backup."
   old-data: *lost-data
   wiped:
@@ -217,7 +226,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   damaged-files:
     - &copy {text: "Copy the data directory of {node} to a safe place.", command: "cp -a {directory} BACKUP_DIR"}
     - *repair
-    - text: Check the disk with `journalctl -k`.
+    - text: "Look for errors of {node}'s disk with `journalctl -k`."
   files-gone:
     - {text: "Look for {node}'s data. If it was only moved or unmounted, put it back and skip the repair.", command: "ls -lR {directory}; findmnt"}
     - *repair
@@ -282,7 +291,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdctl endpoint status --cluster -w table
         etcdctl alarm disarm
     - {text: "{?restart}If you have raised the limit on all nodes, remove the alarm, and you are done.", command: etcdctl alarm disarm}
-    - text: Free space, then remove the alarm.
+    - text: Make room in the database, then remove the alarm.
       command: |-
         etcdctl snapshot save backup.db
         etcdctl compact REVISION
@@ -345,7 +354,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: Then start them with empty directories.
     - text: "{?defaults}If {node} has only lost its settings, stop `{defaults}`. Start {node} with its old settings and data, and skip the next step."
       reason: With `--config-file`, etcd ignores all other flags and all `ETCD_` variables.
-    - text: Stop the wrong node and keep a copy of its data. If the others have a leader, remove the wrong node, and add it again with an empty directory.
+    - text: Stop the node that is in the wrong cluster, and keep a copy of its data. If the others have a leader, remove this node, and add it again with an empty directory.
       wipes: true
       reason: Start it with `--initial-cluster-state=existing`.
   stranger: *two-clusters
@@ -368,7 +377,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   certificate-expired: &certificates
     - text: Check the certificate, the CA file and the clock of every node.
       command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
-      reason: A certificate needs the node's address, and both server and client authentication.
+      reason: A certificate must list the node's address. It must allow both server and client authentication.
     - text: "{?unknown_ca}If an intermediate CA signed the certificate, add that CA's certificate to the end of the certificate file."
     - text: If you are changing the CA, put both CAs into the CA file of every node. Restart one node after the other.
     - text: If a certificate is wrong or has expired, replace it and restart its node.
@@ -436,14 +445,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Look for `--force-new-cluster` on the other nodes, and add their log files.
   other-address:
     - text: "{?too_few}Get a majority back: start {node} at {tried}, and start the nodes that are down."
-    - text: "If {address} is right, tell the cluster. Otherwise start {node} at {tried}."
+    - text: "If {address} is right, store this address in the cluster with the command below. Otherwise start {node} at {tried}."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: This command needs a majority. Don't delete any data.
   other-addresses:
     - text: "If the cluster has no leader, start {nodes} at their old addresses. Don't delete any data."
     - text: When there is a leader, change the address of one node after the other.
       command: etcdctl member update ID --peer-urls=PEER_URL
-    - text: If there is no leader after 5 minutes, stop all nodes. Restore each one from the same copy, with the new addresses.
+    - text: If there is no leader after 5 minutes, stop all nodes. Restore each one from the same file, with the new addresses.
       command: *restore
       reason: *from-copy
   discovery: [{text: Check that the discovery service answers., command: curl -s DISCOVERY_URL, reason: A token works for only one new cluster.}]
@@ -502,7 +511,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: iostat -x 1 5
     - text: Check if clients wrote much more than usual at this time.
   overloaded: &load
-    - {text: "Check if {node} gets enough CPU time.", command: vmstat 1 5; cat /sys/fs/cgroup/cpu.stat, reason: Look at `st` and `nr_throttled`.}
+    - {text: "Check if {node} gets enough CPU time.", command: vmstat 1 5; cat /sys/fs/cgroup/cpu.stat, reason: "If `st` is above 0 or `nr_throttled` grows, programs have to wait for the CPU."}
     - *fsync
   heartbeat-late: *load
   too-many-requests: *load

@@ -39,7 +39,7 @@ old-id:
     - "{?empty}{node} started without data, but with `--initial-cluster-state=new`. So it calculated its old ID again."
     - "The data directory of {node} still contains the old ID. The cluster refuses this ID."
   steps:
-    asked: "{node} refuses a connection for its new ID."
+    asked: "{node} refuses a connection that is meant for its new ID."
     empty: "{node} starts without data, but with its old ID."
     refused: "The cluster refuses {node}, and {node} stops itself."
     stop: [*begins, "{?stop.seen}{node} stops."]
@@ -121,6 +121,12 @@ damaged-files:
       stop: *stops
       last: "{count} lines in {node}'s log file show this error."
       back: *works
+    first:
+      - "{?bad_length}{node} stops with `{error}`: a record in its Raft log on disk (the WAL) has an impossible length."
+      - "{?wal}{?bad_sum}{node} stops with `{error}`: a record in its Raft log on disk (the WAL) has a wrong checksum."
+      - "{?wal}{node} stops with `{error}`: it can't use its Raft log on disk (the WAL)."
+      - "{node} stops with `{error}`."
+      - "{node} stops with `{text}`."
     attempt: "{?stop.seen}{node} tries to restart."
 inconsistent-data:
   unless: [node]
@@ -172,7 +178,7 @@ each-alone:
     - "{?restored}{nodes} were restored as separate clusters, with one node each."
     - "{nodes} are separate clusters, with one node each."
   effect: "From {time} on, several leaders can accept requests. Each cluster has its own data."
-  steps: {first: "{first} is its only voter, and elects itself.", other: "{other} does the same."}
+  steps: {first: "{first} is the only voter in its cluster, and elects itself.", other: "{other} does the same."}
 restored-differently:
   sign: other-cluster
   about: cluster
@@ -238,12 +244,12 @@ forced-new-cluster:
     - "{node} was started with `--force-new-cluster`, and left the other nodes."
   together: "{nodes} were started with `--force-new-cluster`. Each one left the other nodes."
   effect: ["{?rival}From {time} on, two clusters can accept writes. Each one has its own data.", "From {time} on, {node} is a cluster of its own. {gone} stopped because of this.", "From {time} on, {node} is a cluster of its own."]
-  steps: {first: "{node} removes all other nodes from its list.", told: "{told} learns that it was removed, and stops.", rival: "{rival} still runs, and has not logged that it steps down.", stop: *stops, elected: "{elected} is its only voter, and elects itself."}
+  steps: {first: "{node} removes all other nodes from its list.", told: "{told} learns that it was removed, and stops.", rival: "{rival} still runs, and has not logged that it steps down.", stop: *stops, elected: "{elected} is the only voter in its cluster, and elects itself."}
 certificate-expired:
   about: peer
   headline: "{node}'s certificate expired on {date}."
   together: "{nodes} have certificates that expired on {date}."
-  effect: &refuse "A connection fails at {time}. Connections that are already open can still work."
+  effect: &refuse "This affects new connections. Connections that are already open can still work."
   steps: &tls-steps
     first: "{first} refuses {peer}'s certificate: `{error}`."
     start: *restarts
@@ -348,14 +354,14 @@ other-address:
   when: [should_answer, has_another_address]
   unless: [node]
   headline: "{node} started with the address {address}, but {first} looked for it at {tried}."
-  effect: "A connection fails at {first.time}. The other nodes use the address that the cluster has stored, not the one in a node's flags."
+  effect: "The other nodes use the address that the cluster has stored, not the one in a node's flags."
   steps:
     first: "{first} can't connect to {node}: `{error}`."
     flags: "{node} starts with the address {address}."
     stop: *stops
 other-addresses:  # chains.py makes this kind from several cases of `other-address`.
   headline: "{nodes} started with addresses that the cluster doesn't know."
-  effect: "A connection fails at {first.time}. The other nodes use the address that the cluster has stored, not the one in a node's flags."
+  effect: "The other nodes use the address that the cluster has stored, not the one in a node's flags."
   steps:
     first: "{first} can't connect to {peer}: `{error}`."
     flags: "{flags} starts with the address {flags.url}."
@@ -600,9 +606,9 @@ needed-voter-removed:
     back: "{back} restarts."
 slow-disk:
   headline: ["{node}'s disk was too slow, so {new_leader} replaced it as the leader.", "{node}'s disk was slow."]
-  effect: ["From {time} on, {count} writes to disk were slow. The slowest took {took}.{?last}", "At {time}, a write to disk took {took}."]
+  effect: ["From {time} on, {count} writes to disk were slow. The slowest took {took}.{?last}", "A write to disk began at {time} and took {took}."]
   steps:
-    first_begins: "{node} has started a slow write to disk. Its log shows the write only at the end."
+    first_begins: "{node} begins a slow write to disk. The log line comes at the end of this write, at {first.time}."
     <<: &takeover
       new_leader: *leads
       election: "{election} hears no leader and starts an election."
@@ -675,7 +681,7 @@ not-listening:
   unless: [node]
   headline: ["{node} now listens at {new_address}, but the cluster still has its old address.", "{node} runs, but its address refuses connections."]
   together: ["{?new_address}{nodes} now listen at other addresses, but the cluster still has their old ones.", "{nodes} run, but their addresses refuse connections."]
-  effect: "A connection fails at {first.time}. {others} can't connect to {node}."
+  effect: "{others} can't connect to {node}."
   steps: {first: *no-connection, runs: "{node} still writes to its log file.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
 crashed:
   sign: down

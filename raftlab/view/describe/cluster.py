@@ -10,7 +10,7 @@ from raftlab.language import listed, shown, tr, tr_count
 from raftlab.view.clauses import (
     followed_by,
 )
-from raftlab.view.command_words import clock_text, describe_command, parameter_name, parameter_value
+from raftlab.view.command_words import CLOCK_EVENT, clock_text, describe_command, parameter_name, parameter_value
 from raftlab.view.describe.phrases import Words, capital, recorded_reason, short
 from raftlab.view.message_words import config_text
 
@@ -193,10 +193,7 @@ WORDS |= (
     short(e.NodeRestarted, lambda event: tr("{node} restarts as a follower", node=event.node)),
     short(e.NodePaused, lambda event: tr("{node} pauses. Messages to {node} have to wait", node=event.node)),
     short(e.NodeResumed, lambda event: tr("{node} runs again and can receive messages", node=event.node)),
-    short(
-        e.ClockChanged,
-        lambda event: tr("The clock of {node} now runs {rate}", node=event.node, rate=clock_text(event.rate_ppm)),
-    ),
+    short(e.ClockChanged, lambda event: clock_text(CLOCK_EVENT, str(event.node), event.rate_ppm)),
     short(e.NodeJoined, lambda event: tr("{node} joins with an empty log", node=event.node)),
     short(e.NodeRemoved, _removed),
 )

@@ -43,6 +43,7 @@ class TimeScale:
     """Draws when each node was the leader, cut off or down. `lanes[node]` is true if its log file is open.
 
     `is_unsure` means that each node has a file, but some leaders can still be missing.
+    The scale covers all `steps`, because a slow write or a pause can begin before the first log line.
     """
 
     def __init__(
@@ -53,6 +54,7 @@ class TimeScale:
         periods: list[Period],
         *,
         is_unsure: bool = False,
+        steps: Sequence[Step] = (),
     ) -> None:
         self._browser, self._timeline = browser, timeline
         self._lanes = dict(list(lanes.items())[:_MOST_LANES])
@@ -61,7 +63,7 @@ class TimeScale:
         self._bottom = _TOP + _LANE * len(self._lanes)
         self._periods = [it for kind in _KINDS for it in periods if it.kind == kind and it.node in ("", *self._y)]
         self._words = _KINDS if all(lanes.values()) and not is_unsure else _KINDS | {"gap": tr("no known leader")}
-        self._start_us = self._first_us = timeline.time_of(0)
+        self._start_us = self._first_us = min([timeline.time_of(0), *(it.at_us for it in steps)])
         self._length_us = self._whole_us = max(1, timeline.end_us - self._first_us)
         self._drawn: tuple[object, list[Period]] = None, []
 
