@@ -231,7 +231,7 @@ class _Writer:
         self.voters = set(voters)
         self.missing = [node for node in voters if node not in history.files]
         self.ending = state_at_the_end(history)
-        self.repeats: set[int] = set()  # The steps at these positions only count how often a fatal error was logged.
+        self.repeats: set[int] = set()  # The steps at these positions only say how often a fatal error was logged.
 
     def joined(self, groups: list[list[Case]]) -> Finding:
         """Return one finding for several nodes that have the same trouble. Each group has the cases of one node."""

@@ -27,7 +27,7 @@ _AFTER_EFFECTS: Final = {
     "error": 8 * SECOND,
     "stranger": _MINUTE,
 }
-"""Each of these events can still come this long after its cause has ended. For other events, the limit is 3 s."""
+"""This table says how long after the end of its cause an event can still come. For other events, it is 3 s."""
 
 _PAUSES: Final = ("paused", "paused-leader", "paused-follower", "paused-voter")
 _TOGETHER: Final = {
@@ -55,7 +55,7 @@ _INCLUDES: Final = {
     "own-certificate": "no-majority",
     "trusts-nobody": "no-majority",
 }
-"""If the main finding's kind is a key here, the kind in its value says nothing new about the same nodes."""
+"""A finding of the first kind in a pair makes a finding of the second kind about the same nodes unnecessary."""
 
 
 def find_cases(history: History) -> list[Case]:
@@ -65,7 +65,7 @@ def find_cases(history: History) -> list[Case]:
         signs = history.all(kind.sign or name)
         causes = [it for it in found if {"any", "node", it.kind} & set(kind.unless)]
         if name == "many-elections" and history.never_has_a_leader():
-            causes = []  # If no node ever leads, we report this even if a fault could explain it.
+            causes = []  # Always report a cluster that never has a leader, even if a fault explains it.
         about = zip(_subjects(kind, signs, history), signs, strict=True)
         for node, group in _groups(kind, _unexplained(kind, about, causes)):
             if len(group) < kind.least or (found and name in kind.unless and _repeats(found[-1], name, group[0])):

@@ -54,7 +54,7 @@ _STARTS: Final = ("started", "restarted")
 
 
 class History:
-    """A history finds the events that matter by name, node and time. The name "line" finds all of a node's own events.
+    """A history finds the events that matter by name, node and time. Use the name "line" to find all events of a node.
 
     `files` lists the nodes whose own log lines are in the trace. If somebody stopped all nodes at the end, `shutdown`
     is the first of these signals.
@@ -328,8 +328,8 @@ def _without_removed(signs: list[Sign]) -> list[Sign]:
 
     def is_expected(sign: Sign) -> bool:
         if sign.name == "connection-broke" and sign.node in gone:
-            # The peer restarted before the removal, as with `--force-new-cluster`.
-            # So this line shows that the peer stopped, and is no effect of the removal.
+            # The other node restarted before the removal, as with `--force-new-cluster`.
+            # So this line shows a stop of that node, not an effect of the removal.
             removed_us = gone[sign.node] + 2 * SECOND
             if any(it.node == sign.peer and sign.at_us < it.at_us <= removed_us for it in starts):
                 return sign.at_us >= gone.get(sign.peer, EVER)

@@ -56,7 +56,7 @@ def periods(history: History, findings: Sequence[Finding], end_us: int) -> list[
             else:
                 lead.to_us = end.at_us
     gaps = [it for it in _between(leads, history.end_us) if it.kind == "gap"]
-    for lead, stop_us in stops_us:  # A follower that stops says nothing about its leader.
+    for lead, stop_us in stops_us:  # The stop of a follower doesn't show that its leader stopped.
         unsure.append(replace(lead, kind="unsure", from_us=stop_us))
         lead.to_us = stop_us
     for lead in leads:
@@ -68,7 +68,7 @@ def periods(history: History, findings: Sequence[Finding], end_us: int) -> list[
                 unsure.append(Period("unsure", lead.node, line.at_us, lead.to_us, lead.term))
                 lead.to_us = line.at_us
     old = [it for it in _between(leads, history.end_us) if it.kind == "old"]
-    # A shorter bar shortens the time as an old leader, but it proves no time without a leader.
+    # The "old" periods use the shortened "leads" periods. The gaps don't, because the node may still have led.
     between = sorted([*old, *gaps], key=lambda it: it.from_us)
     stops = *_stops(history, end_us), *_pauses(history, findings)
     return [*leads, *unsure, *between, *cuts, *stops, *_lost(history.signs)]

@@ -29,7 +29,7 @@ def is_rejected_often(case: Case) -> bool:
     """Check that a connection is rejected at least 3 times. For a certificate error, count the lines of all nodes."""
     near = case.history.all(case.first.name, "", case.start_us - OLD_NEWS, case.end_us + OLD_NEWS)
     same = [it for it in near if all(it.values.get(key) == case.values.get(key) for key in ("address", "error"))]
-    # A client tries each node in turn, and so does a port scan. But only a client causes certificate errors.
+    # Clients and port scans both try one node after the other. But only a client causes certificate errors.
     is_repeated = any(sum(it.node == node for it in same) >= 3 for node in case.history.files)
     return len(case.signs) >= 3 or is_repeated or (len(same) >= 3 and "x509" in case.values.get("error", ""))
 

@@ -32,7 +32,7 @@ def should_answer(case: Case) -> bool:
 
 
 def find_lost_connection(case: Case) -> bool:
-    """Begin the case with the loss of the connection, if this comes shortly before the first failure."""
+    """If a connection was lost shortly before the first error, move the start of the case back to that loss."""
     history, first = case.history, case.marks["first"]
     for sign in history.all("disconnected", first.node, case.start_us - 10 * SECOND, case.start_us):
         again = history.all("connected", first.node, sign.at_us, first.at_us)
@@ -83,7 +83,7 @@ def only_one_link_fails(case: Case) -> bool:
 
 
 def gets_plain_http(case: Case) -> bool:
-    """Check that the node closes connections, and that its log lines at this time say that they don't use TLS."""
+    """Check that the node closes connections, and logs at the same time that these connections don't use TLS."""
     history, at_us = case.history, case.marks["first"].at_us
     flags = history.last("flags", case.node, end_us=at_us)
     rejected = history.all("connection-rejected", case.node, flags.at_us if flags else -EVER, case.end_us + OLD_NEWS)

@@ -55,7 +55,7 @@ def _waits_too_short(case: Case, leads: Sign, search: Sign) -> bool:
     settings = history.all("setting", search.node, end_us=search.at_us)
     timeouts = [duration_us(it.values["value"]) for it in settings if it.values["flag"] == "election-timeout"]
     if timeouts and 0 < timeouts[-1] < interval_us:
-        return True  # Requests of clients can replace the heartbeats for any length of time.
+        return True  # The election can come much later: entries from clients also reset the timer.
     return search.at_us <= leads.at_us + max(3 * SECOND, interval_us)
 
 
@@ -156,7 +156,7 @@ def few_answer(case: Case) -> bool:
     answered = {it.peer for it in _answers(case, end_us)}
     failed = case.history.all("unreachable", case.node, case.start_us - OLD_NEWS, end_us)
     errors = [(it.peer, it.values.get("error")) for it in failed]
-    # The last error says most. Its first line shows when it began.
+    # The last error is the most useful one. Use its first line for the time.
     case.mark("failed", next((failed[errors.index(it)] for it in reversed(errors) if it[1]), None))
     if case.history.is_etcd:  # Only etcd logs each answer to a vote request.
         # With more than 3 voters, a leader can step down although some nodes answer.
@@ -290,7 +290,7 @@ def was_not_planned(case: Case) -> bool:
     case.mark("election", history.last("election", new.node, end_us=new.at_us))
     case.values["absent"] = case.node not in history.files
     down = history.period("down", case.node, new.at_us)
-    if new.node == case.node and (won := history.leaders_around(new)[0]):  # It can win again after its own restart.
+    if new.node == case.node and (won := history.leaders_around(new)[0]):  # The old leader can restart and win again.
         down = history.last("down", case.node, won.at_us, new.at_us)
     if down and down.values["how"] != "unknown":
         return False

@@ -157,7 +157,7 @@ def until_resumed(case: Case) -> bool:
     case.mark_new_leader(case.node or (leader.node if leader else ""))
     if not case.node and (new := case.marks.get("new_leader")) and case.start_us < new.at_us <= case.end_us:
         case.values["until_leader_us"] = new.at_us - case.start_us
-    if crash := case.marks.get("crash"):  # An election after the crash is no effect of the pause.
+    if crash := case.marks.get("crash"):  # The pause doesn't explain an election after the crash.
         case.marks = {name: it for name, it in case.marks.items() if it.position <= crash.position}
     return True
 
