@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 
 from raftlab.core import events as e
-from raftlab.core.model import CRASHED, REMOVED
+from raftlab.core.model import CRASHED, PAUSED, REMOVED
 from raftlab.core.widths import cells
 from raftlab.language import tr, tr_as
 from raftlab.scene.reach import groups, reached, runs, share_of
@@ -26,6 +26,8 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 _DOWN: Final = tr_as("node", "down")
+_NONE: Final = tr_as("value", "none")
+_STOPPED: Final = {CRASHED: _DOWN, PAUSED: tr("paused")}
 
 
 class Table(Struct, frozen=True):
@@ -65,7 +67,7 @@ def _sessions(table: Table, timeline: Timeline, position: int) -> Iterator[tuple
 
 def _on_each_node(cluster: Cluster, name: str, read: Callable[[Machine, str], str | None]) -> tuple[Box, ...]:
     nodes = [node for node in cluster.nodes.values() if node.status is not REMOVED]
-    found = [f"{it.name}: {_DOWN if it.status is CRASHED else read(it.machine, name) or '-'}" for it in nodes]
+    found = [f"{it.name}: {_DOWN if it.status is CRASHED else read(it.machine, name) or _NONE}" for it in nodes]
     width = 14 if len(nodes) < 5 else 8
     return (Box("  ".join(text + " " * (width - cells(text)) for text in found).rstrip(), "strong"),)
 
@@ -107,7 +109,7 @@ def _times(
     full_us = max([full_us, *filter(None, times)])
     for node, time in zip(nodes, times, strict=True):
         if node is None or time is None:
-            yield (Box("-", "muted"),)
+            yield (Box(_STOPPED.get(node.status, _NONE) if node else _NONE, "muted"),)
         else:
             yield (Box(f"{round(time / 1000)} ms", "bar", node.current_term, time / full_us),)
 
@@ -224,7 +226,7 @@ def _clients(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[
     for row, name in enumerate(table.names):
         if not newest[name]:
             empty = tr("no second request yet") if name in table.names[:row] else tr("no request yet")
-            yield (Box(empty if table.names.count(name) == 2 else "-", "muted"),)
+            yield (Box(empty if table.names.count(name) == 2 else tr("no request yet"), "muted"),)
             continue
         request = newest[name].pop(0)
         first, last, answer = request.first, request.last, request.answer

@@ -6,7 +6,7 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 from raftlab.core.errors import CommandError
-from raftlab.language import tr, tr_as
+from raftlab.language import sentences, tr, tr_as
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
 from raftlab.tutor.exam import where_to_learn
@@ -163,7 +163,7 @@ class LessonControls:
         elif play.verdict is not None:
             self.reset()
         else:
-            self.said = play.step.wanted
+            self.said = self._wanted()
 
     def next(self) -> None:
         """Skip the animation. Then go to the next step, if the learner is allowed to."""
@@ -175,7 +175,16 @@ class LessonControls:
             self.show.watch()
             self.show.finish()
         else:
-            self.said = self.play.step.wanted
+            self.said = self._wanted()
+
+    def _wanted(self) -> str:
+        """Return what the learner must do before the next step. In a task, also name the help that is left."""
+        play = self.play
+        if play.kind != "act":
+            return play.step.wanted
+        return sentences(
+            play.step.wanted, tr("Press h for a hint.") if play.hints_left else tr("Press s for the solution.")
+        )
 
     def back(self) -> None:
         """Go to the previous step."""

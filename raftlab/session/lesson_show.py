@@ -92,7 +92,7 @@ class LessonShow:
             return ()
         lane, player = self.play.session.lanes[self.front], self.players[self.front]
         timeline, position = lane.timeline, lane.position
-        if self._now is not None or self.learners_turn:  # The clusters can be ahead of the last beat (see `AFTER_US`).
+        if self._now is not None or self._in_step:  # The clusters can be ahead of the last beat (see `AFTER_US`).
             seen = player.beat - (player.at_ms < player.show.result_ms(player.beat))
             timeline = player.show.timeline
             position = player.show.last_of(seen) if seen >= 0 else self._first_positions()[self.front]

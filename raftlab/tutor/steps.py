@@ -363,7 +363,7 @@ class ActStep(Step, frozen=True, kw_only=True):
     """The learner gives commands until the clusters reach the goal."""
 
     kind = "act"
-    wanted = tr("First do your task. Press h for a hint.")
+    wanted = tr("First do your task.")
     verdicts = (tr("Done."), tr("Not yet."))
     required = ("allow", "goal", "hints", "solution", "wrong")
     optional = ("holds-for", "within", "offer", "parameters", "experiment", "fail")

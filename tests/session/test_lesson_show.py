@@ -330,7 +330,7 @@ def test_while_a_task_waits_for_the_learner_the_table_shows_the_moment_of_the_pi
         show.finish()
 
     assert (show.learners_turn, show.players[0].scene().sentence) == (True, "n2 restarts.")
-    assert "n2: -" in show.tables()[-1][-1].text
+    assert "n2: none" in show.tables()[-1][-1].text
 
 
 @pytest.mark.parametrize(
@@ -390,3 +390,14 @@ def test_logs_that_already_conflict_do_not_wait_for_a_next_entry() -> None:
     show.solve()
 
     assert show.players[0].show.beats[-1].reason == "n2 has not yet replaced the conflicting entries of n1."
+
+
+def test_after_the_verdict_the_table_still_shows_the_moment_of_the_picture() -> None:
+    show = course_step("partition-recovery", "vanish")
+    for command in (Restart("n5"), Heal(), Propose("x=9", "n4")):
+        show.do(command)
+        show.finish()
+
+    assert show.play.passed
+    assert show.players[0].scene().sentence == "n4 commits `x=9`."
+    assert " ".join(show.tables()[-1][-1].text.split()) == "n1: 1 n2: 1 n3: 1 n4: 9 n5: 1"

@@ -172,6 +172,15 @@ async def test_n_says_what_is_wanted_first() -> None:
         assert "First answer the question." in words_in(app, "#text")
 
 
+async def test_n_offers_the_solution_when_no_hint_is_left() -> None:
+    async with showing(lambda: learning("stop-it")) as (app, pilot):
+        await pilot.press("n")
+        assert screen(app).controls.remark == "First do your task. Press h for a hint."
+
+        await pilot.press("h", "n")
+        assert screen(app).controls.remark == "First do your task. Press s for the solution."
+
+
 async def test_a_small_terminal_shows_picture_text_and_question_together() -> None:
     async with showing(lambda: learning("quorum"), SMALL) as (app, _pilot):
         assert "Count." in words_in(app, "#text")

@@ -257,6 +257,25 @@ def test_a_new_hint_is_not_hidden_behind_the_buttons(visit):
     assert 0 <= hint["y"] <= buttons["y"] - hint["height"]
 
 
+def test_quick_presses_of_enter_stop_at_the_explanation(visit):
+    page = visit("#/learn/quorum-math")
+    page.evaluate("window.time = 0; performance.now = () => time")  # Only this test moves the page's clock.
+
+    def press_enter_after(milliseconds):
+        page.evaluate(f"time += {milliseconds}")
+        page.keyboard.press("Enter")
+        page.wait_for_selector("body:not([data-state=busy])")
+
+    while not page.locator(".verdict").count():
+        press_enter_after(300)
+    for _ in range(4):
+        press_enter_after(300)
+    assert "step 1 of 8" in page.inner_text("h1")
+
+    press_enter_after(700)
+    assert "step 2 of 8" in page.inner_text("h1")
+
+
 def test_on_a_low_screen_a_lesson_keeps_its_steps_in_view_and_the_legend_covers_its_text(visit):
     page = visit("#/learn/odd-node-sizing", 1366, 768, reduced_motion="reduce")
     page.keyboard.press("n")

@@ -221,7 +221,7 @@ def test_a_task_at_rest_counts_for_the_leader_that_its_sentence_names():
 def test_every_step_of_a_finished_lesson_is_open():
     record = LessonRecord(at="summary", done=True)
     learner = Learner("elections", storage={"progress elections": write_records({"elections": record}).decode()})
-    learner.choose("Step 7")
+    learner.choose("Step 8")
     assert learner.play.step.id == "exam-refused"
 
 

@@ -174,12 +174,16 @@ class LessonPage(Page):
         if pick := controls.board_keys().get("enter"):
             yield self._board_button(pick)
         elif controls.has_failed:
-            yield button(tr("Try again"), controls.reset, main=True, data_keys="t enter", id="again")
+            yield button(
+                tr("Try again"), controls.reset, main=True, data_keys="t enter", id="again", data_leaves_reply=True
+            )
         elif words := controls.enter_words:
             draft = controls.typed or controls.choice + 1 or None
             yield button(
                 tr('Next lesson') if controls.is_over and self._following else words, self._enter, main=True,
-                id="enter", data_keys="enter", data_focus=controls.asks and not play.verdict and draft,
+                id="go-on" if telling else "enter",  # So a late click on "Go on" can't act as "Next step".
+                data_keys="enter", data_focus=controls.asks and not play.verdict and draft,
+                data_leaves_reply=play.passed and controls.reply() is not None,
             )  # fmt: skip
         is_stuck = play.tries > 0 or not play.hints_left
         is_second_try = play.passed and play.kind == "act" and (play.verdict is None or controls.has_failed)

@@ -10,6 +10,7 @@ const now = { keys: [] };
 const early = []; // These keys wait until Python has answered the previous key.
 const AHEAD = 6, ready = []; // Python works some frames ahead, so one slow frame doesn't stop the motion
 let worker, waiting, frame, lastTick, isQuick;
+let hurriedAt = -Infinity; // see `isHasty`
 let recording, held; // `held` collects Python's answers until Python reaches the end of the played recording.
 
 // -- Python ---------------------------------------------------------------------------------------------------------
@@ -122,6 +123,7 @@ function fail(text, reason = "bug") {
 
 function show(answer) {
   Object.assign(now, answer);
+  if ($("#go-on")) hurriedAt = performance.now();
   if (answer.view) patch($("#page"), [answer.view]);
   if (answer.went && answer.went !== location.hash) history.pushState(null, "", answer.went);
   if (answer.went) scrollTo(0, 0);
@@ -202,8 +204,17 @@ function copy(text) {
   removeEventListener("copy", fill);
 }
 
+// In a lesson, "Go on" turns into "Next step" when the explanation appears. This new button works only after a short
+// pause, or quick presses would skip the explanation.
+function isHasty(button) {
+  if (!button?.matches("[data-leaves-reply]") || performance.now() - hurriedAt > 600) return false;
+  hurriedAt = performance.now();
+  return true;
+}
+
 addEventListener("click", ({ target, clientX, clientY }) => {
   const [clicked, pointed, copied] = ["on-click", "on-point", "data-copy"].map((name) => target.closest(`[${name}]`));
+  if (isHasty(clicked)) return;
   if (target.matches("button.language")) return changeLanguage(target.lang);
   if (target.closest("[data-restart]")) return start();
   if (target.closest("[data-fullscreen]")) changeFullScreen();
