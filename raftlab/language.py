@@ -11,7 +11,7 @@ import io
 import os
 import re
 import sys
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import cache, lru_cache
 from pathlib import Path
@@ -46,6 +46,18 @@ def tr(text: str, /, **values: object) -> str:
         return text.format_map(values) if values else text
     found = _catalog().gettext(text)
     return _filled(found, values) if values else found
+
+
+def fast(text: str) -> Callable[..., str]:
+    """Return a function like `text.format` that is about 3 times as fast. It takes each value by its name.
+
+    Use this for a translated text that a search fills in a million times. The function has the text as an f-string.
+    """
+    fields = [(name, spec) for _, name, spec, _ in Formatter().parse(text) if name is not None]
+    if not all(name.isidentifier() and not spec for name, spec in fields):  # So a text can't contain code.
+        return text.format
+    function: Callable[..., str] = eval(f"lambda {', '.join(dict(fields))}: f{text!r}")  # not for people
+    return function
 
 
 def tr_count(one: str, many: str, count: int, /, **values: object) -> str:

@@ -16,7 +16,7 @@ from fontTools.ttLib import TTFont
 from raftlab.cli import main
 from raftlab.cli.options import language_first
 from raftlab.core import widths
-from raftlab.language import choose, compiled, typed
+from raftlab.language import choose, compiled, fast, typed
 from raftlab.scene import measure
 from raftlab.scene.cells import Canvas
 from raftlab.scene.cells.palette import palette
@@ -259,3 +259,15 @@ for rest in ("learners n3", "outgoing n2 auto", "outgoing n2 learners n3 learner
 )
 def test_only_full_width_characters_change_in_a_typed_command(text: str, meant: str) -> None:
     assert typed(text) == meant
+
+
+@pytest.mark.parametrize(
+    "text", ["{b} sends {a} to {b}", 'it\'s "{a}" \\ {{b}}\n{b}', "{a!r} 和 {b}", "{a.real} {b:>3}"]
+)
+def test_a_fast_text_is_filled_in_like_any_other(text: str) -> None:
+    assert fast(text)(a=1, b="x") == text.format(a=1, b="x")
+
+
+def test_a_fast_text_cannot_run_code() -> None:
+    with pytest.raises(KeyError):
+        fast("{a} {print(1)}")(a=1)

@@ -73,12 +73,11 @@ class Search:
         return self.found is not None or not self.frontier
 
     def advance(self, count: int) -> None:
-        """Try all steps from the next `count` states."""
+        """Try all steps from the next `count` states. A search with workers can take more states."""
         while count > 0 and not self.done:
-            states = self.frontier[self.place : self.place + count]
-            self._expand(states)
-            self.place += len(states)
-            count -= len(states)
+            expanded = self._expand_next(count)
+            self.place += expanded
+            count -= expanded
             if self.place == len(self.frontier) and self.found is None:
                 self.frontier, self.following, self.place = self.following, [], 0
                 if self.frontier:
@@ -86,8 +85,11 @@ class Search:
                 if self.depth == self.most_steps:
                     self.frontier = []
 
-    def _expand(self, states: list[int]) -> None:
+    def _expand_next(self, count: int) -> int:
+        """Expand up to `count` states of the frontier, from `place` on. Return the number of these states."""
+        states = self.frontier[self.place : self.place + count]
         self.model.expand(states, self)
+        return len(states)
 
     def path(self, state: int | None = None) -> list[int]:
         """Return the states from the start to `state`, which is `found` by default. If both are None, return []."""

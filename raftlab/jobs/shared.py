@@ -1,8 +1,8 @@
 """Run one search on several processes, with exactly the same result as on one process.
 
-The main process expands the first part of the waiting states, and each worker expands one of the next parts. A worker
-returns the states that it hasn't seen before. The main process adds these states in order, so it finds them in the same
-order as a single process.
+The main process expands the first part of the waiting states. The workers get the other states in pieces, from the
+front. When the main process has finished its part, it takes pieces from the back. Each piece gives a list of new
+states. The main process adds these lists in the order of the pieces, so it finds the states in the usual order.
 
 This could be better: the main process must store all states, so workers don't allow a larger search.
 """
@@ -23,17 +23,21 @@ from msgspec import Struct
 
 from raftlab.explore import Search
 from raftlab.jobs.packets import Packet, Translator
+from raftlab.jobs.reactions import News, Reactions
 from raftlab.jobs.workers import memory_bytes
 
 if TYPE_CHECKING:
-    from concurrent.futures import Executor
+    from collections.abc import Iterable, Iterator
+    from concurrent.futures import Executor, Future
 
     from raftlab.jobs.question import Question
 
 FEWEST_STATES = 1000
 """We use workers only if there are at least this many states. With fewer states, workers slow the search down."""
-_PIECES: Final = 6
-"""A worker gets its states in this many pieces. So we can add one answer while the worker computes the next."""
+_OWN_PART: Final = 0.85
+"""The first part is a little smaller than a fair share, because the main process must also add all new states."""
+SMALLEST_PIECE = 300
+_LARGEST_PIECE: Final = 25_000
 _MOST_REMEMBERED: Final = 2_000_000
 
 
@@ -44,6 +48,7 @@ class Answer(Struct, frozen=True):
     """
 
     packet: Packet
+    news: News
     parents: list[int]
     generated: int
     found: bool
@@ -51,96 +56,137 @@ class Answer(Struct, frozen=True):
     memory_bytes: int
 
 
+class _Worker:
+    """A worker, as the main process sees it. `running` has the tasks whose news we haven't read yet."""
+
+    def __init__(self, executor: Executor, search: Search) -> None:
+        self.executor, self.name = executor, uuid4().hex  # Workers in one Dask process need unique names.
+        self.translator, self.reactions = Translator(search), Reactions(search.model)
+        self.running: deque[Future[Answer]] = deque()
+        self.cpu_s, self.memory_bytes = 0.0, 0
+
+    def start(self, piece: list[int]) -> Future[Answer]:
+        task = self.executor.submit(_expand, self.name, self.reactions.write(), self.translator.pack(piece))
+        self.running.append(task)
+        return task
+
+    def read_news(self) -> None:
+        while self.running and self.running[0].done():
+            answer = self.running.popleft().result()
+            self.reactions.read(answer.news)
+            self.cpu_s += answer.cpu_s
+            self.memory_bytes = answer.memory_bytes
+
+
 class SharedSearch(Search):
-    """A search that shares its work with workers. Call `close` at the end. `cpu_s` has each worker's CPU time."""
+    """A search that shares its work with workers. Call `close` at the end."""
 
     def __init__(self, new: Search, question: Question, workers: list[Executor]) -> None:
         super().__init__(new.model, new.most_steps)
-        self._names = {worker: uuid4().hex for worker in workers}  # Workers in one Dask process need unique names.
-        self._workers = {worker: Translator(self) for worker in workers}
-        self._own_part = 0.8  # This process gets 0.8 times as many states as one worker.
-        self.cpu_s = dict.fromkeys(workers, 0.0)
-        self._memory_bytes = dict.fromkeys(workers, 0)
-        for begun in [worker.submit(_begin, self._names[worker], question) for worker in workers]:
+        self.workers = [_Worker(executor, self) for executor in workers]
+        self._level: Iterator[int] = iter(())
+        for begun in [worker.executor.submit(_begin, worker.name, question) for worker in self.workers]:
             begun.result()
-
-    @property
-    def slice(self) -> int:
-        """Return a good `count` for `advance`. With a small count, different workers often find the same states."""
-        return min(len(self.frontier) - self.place, 500_000) if self._workers else 1000
 
     def needed_bytes(self) -> int:
         """Return the bytes that this process and its local workers use, plus room for `parents` to grow."""
-        here = [size for worker, size in self._memory_bytes.items() if isinstance(worker, ProcessPoolExecutor)]
+        here = [worker.memory_bytes for worker in self.workers if isinstance(worker.executor, ProcessPoolExecutor)]
         return memory_bytes() + sum(here) + 2 * sys.getsizeof(self.parents)
 
     def close(self) -> None:
         """Tell the workers to delete their data for this search."""
-        for worker in self._workers:
+        for worker in self.workers:
             with suppress(BrokenExecutor):
-                worker.submit(_forget, self._names[worker]).result()
+                worker.executor.submit(_forget, worker.name).result()
 
-    def _expand(self, states: list[int]) -> None:
-        size = int(len(states) / (len(self._workers) + self._own_part) / _PIECES)
-        if len(states) < FEWEST_STATES or not size or not self._workers:
-            super()._expand(states)
-            return
-        begin_s, before_s = thread_time(), sum(self.cpu_s.values())
-        own = place = len(states) - size * _PIECES * len(self._workers)
-        tasks = []
-        for worker, translator in self._workers.items():
-            for _ in range(_PIECES):
-                piece = states[place : place + size]
-                tasks.append((worker, piece, worker.submit(_expand, self._names[worker], translator.pack(piece))))
-                place += size
-        super()._expand(states[:own])
-        for worker, piece, task in tasks:
-            if self.found is not None:
-                return
-            self._add(worker, piece, task.result())
-        # If the workers took longer than this process, give this process more states next time.
-        ratio = (sum(self.cpu_s.values()) - before_s) / len(self._workers) / max(thread_time() - begin_s, 1e-6)
-        self._own_part = min(max(self._own_part * ratio**0.6, 0.01), 4)
+    def _expand_next(self, count: int) -> int:
+        if expanded := next(self._level, 0):
+            return expanded
+        if len(self.frontier) - self.place < FEWEST_STATES or not self.workers:
+            return super()._expand_next(count)
+        self._level = self._share(self.frontier, self.place)
+        return next(self._level)
 
-    def _add(self, worker: Executor, piece: list[int], answer: Answer) -> None:
-        states, known = self._workers[worker].unpack(answer.packet), self.distinct
+    def _share(self, states: list[int], done: int) -> Iterator[int]:
+        """Expand `states[done:]`. After each piece that is next in the order, yield the size of this piece."""
+        processes = len(self.workers) + 1
+        # Our first part ends at `own`. The workers have got `states[own:front]`, and we have taken `states[back:]`.
+        own = front = done + int((len(states) - done) * _OWN_PART / processes)
+        back = len(states)
+        given: deque[tuple[_Worker, list[int], Future[Answer]]] = deque()
+        taken: list[tuple[int, Search]] = []
+        while done < own or front < back or given:
+            # The last pieces are small, so that all processes finish at nearly the same time.
+            size = max((back - front + own - done) // (8 * processes), SMALLEST_PIECE)
+            size = min(size, _LARGEST_PIECE)
+            for worker in self.workers:
+                worker.read_news()
+                while len(worker.running) < 3 and front < back:
+                    piece = states[front : min(front + size, back)]
+                    given.append((worker, piece, worker.start(piece)))
+                    front += len(piece)
+            if done < own:
+                piece = states[done : min(done + size, own)]
+                self.model.expand(piece, self)
+                done += len(piece)
+                yield len(piece)
+            elif given[0][2].done() or front == back:
+                yield self._add_answer(*given.popleft())
+            else:
+                piece, part = states[max(back - size, front) : back], Search(self.model)
+                self.model.expand(piece, part)
+                taken.append((len(piece), part))
+                back -= len(piece)
+        for size, part in reversed(taken):
+            parents = islice(part.parents.values(), 1, None)  # Each new search begins with the start state.
+            self._add(part.following, parents, part.generated - 1, part.found is not None)
+            yield size
+
+    def _add_answer(self, worker: _Worker, piece: list[int], task: Future[Answer]) -> int:
+        answer = task.result()
+        worker.read_news()
+        parents = map(piece.__getitem__, answer.parents)
+        self._add(worker.translator.unpack(answer.packet), parents, answer.generated, answer.found)
+        return len(piece)
+
+    def _add(self, states: list[int], parents: Iterable[int | None], generated: int, found: bool) -> None:
+        known = self.distinct
         # Only the main process can do this work. `deque` and `map` run the loop in C, which is faster.
-        deque(map(self.parents.setdefault, states, map(piece.__getitem__, answer.parents)), maxlen=0)
+        deque(map(self.parents.setdefault, states, parents), maxlen=0)
         self.following += list(islice(reversed(self.parents), self.distinct - known))[::-1]
-        if answer.found:
+        self.generated += generated
+        if found:
             self.found = self.following[-1]
-        self.generated += answer.generated
-        self.cpu_s[worker] += answer.cpu_s
-        self._memory_bytes[worker] = answer.memory_bytes
 
 
 # -- in a worker -------------------------------------------------------------------------------------------------
 
-_searches: dict[str, tuple[Search, Translator]] = {}
+_searches: dict[str, tuple[Search, Translator, Reactions]] = {}
 
 
 def _begin(name: str, question: Question) -> None:
     gc.set_threshold(1_000_000)  # A search makes little garbage, so run the collector less often.
     search = question.search()
-    _searches[name] = search, Translator(search)
+    _searches[name] = search, Translator(search), Reactions(search.model)
 
 
 def _forget(name: str) -> None:
     _searches.pop(name, None)
 
 
-def _expand(name: str, packet: Packet) -> Answer:
+def _expand(name: str, news: News, packet: Packet) -> Answer:
     if name not in _searches:  # Dask has restarted this worker.
         raise BrokenExecutor
     begin_s = thread_time()
-    search, translator = _searches[name]
+    search, translator, reactions = _searches[name]
+    reactions.read(news)
     if search.distinct > _MOST_REMEMBERED:
         search.parents.clear()
     states = translator.unpack(packet)
     search.following, search.generated = [], 0
-    search._expand(states)
+    search.model.expand(states, search)
     places: dict[int | None, int] = dict(zip(states, range(len(states)), strict=True))
     newest = islice(reversed(search.parents.values()), len(search.following))
     parents = list(map(places.__getitem__, newest))[::-1]
-    packet = translator.pack(search.following)
-    return Answer(packet, parents, search.generated, search.found is not None, thread_time() - begin_s, memory_bytes())
+    packet, found = translator.pack(search.following), search.found is not None
+    return Answer(packet, reactions.write(), parents, search.generated, found, thread_time() - begin_s, memory_bytes())

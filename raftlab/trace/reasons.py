@@ -21,6 +21,7 @@ from raftlab.trace.why import Reason
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from raftlab.core.model import Node
     from raftlab.trace.timeline import Timeline
 
 _ROUND_AND_ROUND = ("heartbeat", "quorum", "batch", "lease")
@@ -202,11 +203,12 @@ def _commit(past: Past, event: e.CommitAdvanced) -> list[Reason]:
     if node.role is not LEADER:
         committed = past.last(e.CommitAdvanced, where=lambda it: it.node == node.leader and it.index >= index)
         return _reason(committed, tr("as a result, entry {index} was already committed", index=index), ends=False)
-    return [*_stored(past, name, index), *_answers(past, name, index, event.cause)]
+    return [*_stored(past, name, index), *_answers(past, node, index, event.cause)]
 
 
-def _answers(past: Past, name: str, index: int, cause: int | None) -> list[Reason]:
+def _answers(past: Past, leader: Node, index: int, cause: int | None) -> list[Reason]:
     """Find the events in which the leader learned that other nodes have the entry. Leave out the event `cause`."""
+    name = leader.name
     found: list[Reason] = []
     asked = set() if cause is None else {getattr(past.timeline.event(cause), "peer", None)}
     elected = past.last(e.BecameLeader, node=name) or 0
@@ -219,6 +221,8 @@ def _answers(past: Past, name: str, index: int, cause: int | None) -> list[Reaso
                         position, tr("now {name} knows that {peer} has the entry", name=name, peer=belief.peer), True
                     )
                 )
+            if leader.progress and asked.issuperset(leader.progress):
+                break
     return found
 
 

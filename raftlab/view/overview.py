@@ -63,12 +63,13 @@ class Overview:
             if self.length == 0:
                 self.start_us = self._since_us = event.at_us
             self.end_us = event.at_us
-            led = event.node in self._leading
-            self._mark(event)
-            for look in _LOOKS.get(type(event), ()):
-                look(self, event)
-            if _is_turn(event, self._leading) or (led and event.node not in self._leading):
-                self.turns.append(self.length)
+            if type(event) not in _ROUTINE:
+                led = event.node in self._leading
+                self._mark(event)
+                for look in _LOOKS.get(type(event), ()):
+                    look(self, event)
+                if _is_turn(event, self._leading) or (led and event.node not in self._leading):
+                    self.turns.append(self.length)
             self.length += 1
 
     @property
@@ -128,13 +129,13 @@ class Overview:
 
 def _is_turn(event: e.Event, leading: dict[str, int]) -> bool:
     """Return whether an event is important. A commit or a new configuration is important only on a leader."""
-    if isinstance(event, e.MessageSent | e.MessageReceived | e.MessageDuplicated):
-        return False  # Messages are more than half of all events, so this test comes first.
     if type(event) is e.CommitAdvanced or type(event) is e.ConfigChanged:
         return event.node in leading
     return type(event) is e.ClusterCreated or event.importance() >= TURN
 
 
+_ROUTINE: Final = frozenset({e.MessageSent, e.MessageReceived, e.MessageDuplicated, e.TimerSet, e.ProgressChanged})
+"""Most events are of these kinds. An overview never shows them."""
 _MARKS: Final[dict[type[Any], str]] = {
     e.NodeCrashed: "crash",
     e.NodeRemoved: "crash",

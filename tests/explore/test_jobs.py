@@ -6,10 +6,13 @@ import json
 import os
 import signal
 from collections.abc import Callable, Iterator
-from concurrent.futures import Executor
+from concurrent.futures import Executor, ThreadPoolExecutor
 from contextlib import closing
+from functools import cache
 from itertools import pairwise
 from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
 from xml.etree import ElementTree
 
 import networkx as nx
@@ -24,6 +27,7 @@ from raftlab.explore.reference import LIMITS
 from raftlab.exports.state_graph import state_graph
 from raftlab.jobs import checkpoint, shared
 from raftlab.jobs.question import Question
+from raftlab.jobs.reactions import Reactions
 from raftlab.jobs.workers import workers
 
 QUESTIONS = [
@@ -39,6 +43,7 @@ QUESTIONS = [
 @pytest.fixture(autouse=True)
 def share_small_searches(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(shared, "FEWEST_STATES", 0)
+    monkeypatch.setattr(shared, "SMALLEST_PIECE", 20)
 
 
 @pytest.fixture(scope="module")
@@ -69,6 +74,44 @@ def test_workers_and_a_checkpoint_change_nothing(question: Question, others: lis
         checkpoint.load(search, question, path)
 
         assert finished(search) == finished(alone)
+
+
+class SlowWorker(ThreadPoolExecutor):
+    """A worker whose answer is never ready before somebody waits for it. So the main process takes all it can."""
+
+    def submit(self, function: Callable[..., Any], /, *arguments: Any, **named: Any) -> Any:
+        result = cache(lambda: function(*arguments, **named))
+        return SimpleNamespace(result=result, done=lambda: result.cache_info().currsize > 0)
+
+
+@pytest.mark.parametrize("question", QUESTIONS)
+def test_a_slow_worker_changes_nothing(question: Question) -> None:
+    with closing(shared.SharedSearch(question.search(), question, [SlowWorker()])) as search:
+        assert finished(search) == finished(question.search())
+
+
+def test_a_search_with_workers_can_stop_after_each_piece(others: list[Executor], tmp_path: Path) -> None:
+    question, path = Question(limits=Limits(commands=1)), str(tmp_path / "saved")
+    whole = finished(question.search())
+    with closing(shared.SharedSearch(question.search(), question, others)) as search:
+        while search.place < 100:
+            search.advance(1)
+        checkpoint.save(search, question, path)
+        checkpoint.load(continued := question.search(), question, path)
+
+        assert finished(search) == finished(continued) == whole
+
+
+def test_a_process_does_not_repeat_the_rules_of_another_process() -> None:
+    first, second = (Question(limits=Limits(commands=1)).search() for _ in range(2))
+    writer, reader, repeated = Reactions(first.model), Reactions(second.model), Reactions(second.model)
+    whole = finished(first)
+
+    reader.read(writer.write())
+    repeated.write()
+
+    assert finished(second) == whole
+    assert not repeated.write().rows
 
 
 def test_a_lost_worker_gives_one_message() -> None:

@@ -16,24 +16,25 @@ from raftlab.jobs.shared import SharedSearch
 from raftlab.jobs.workers import workers
 
 _TRIES = 3
-_SEARCHES = (("tla", "generated", LIMITS), ("engine", "distinct", Limits(terms=3, commands=2, restarts=1)))
+_SEARCHES = {
+    "tla": (Question(limits=LIMITS, model="tla"), "generated"),
+    "engine": (Question(limits=Limits(terms=3, commands=2, restarts=1)), "distinct"),
+    "engine.long": (Question(limits=Limits(terms=4, commands=2, restarts=1)), "distinct"),
+}
 
 
 def measure() -> Iterator[Figure]:
-    """For each model, yield the states per second, and how much faster two processes are than one."""
-    for model, counted, limits in _SEARCHES:
-        question = Question(limits=limits, model=model)
-        runs = [min((_run(question, jobs) for _ in range(_TRIES)), key=itemgetter("seconds")) for jobs in (1, 2)]
+    """For each search, yield the states per second, and how much faster two processes are than one."""
+    for name, (question, counted) in _SEARCHES.items():
+        # Take turns, because the speed of a machine can change from minute to minute.
+        tries = [_run(question, jobs) for _ in range(_TRIES) for jobs in (1, 2)]
+        runs = [min(same, key=itemgetter("seconds")) for same in (tries[::2], tries[1::2])]
         for run in runs:
-            rate = run[counted] / run["seconds"]
-            yield (
-                f"explore.{model}.{counted}_per_s",
-                rate,
-                "states/s",
-                {**run, "limits": limits.text(), "best of": _TRIES},
-            )
-        by_clock, by_cpu = (runs[0][name] / runs[1][name] for name in ("seconds", "busiest_cpu_s"))
-        yield f"explore.{model}.speedup", by_clock, "times", {"jobs": 2, "by CPU time": round(by_cpu, 2)}
+            details = {**run, "limits": question.limits and question.limits.text(), "best of": _TRIES}
+            yield f"explore.{name}.{counted}_per_s", run[counted] / run["seconds"], "states/s", details
+        by_clock, by_cpu = (runs[0][key] / runs[1][key] for key in ("seconds", "busiest_cpu_s"))
+        each = [round(one["seconds"] / two["seconds"], 2) for one, two in zip(tries[::2], tries[1::2], strict=True)]
+        yield f"explore.{name}.speedup", by_clock, "times", {"by CPU time": round(by_cpu, 2), "each try": each}
 
 
 def _run(question: Question, jobs: int) -> dict[str, float]:
@@ -44,8 +45,11 @@ def _run(question: Question, jobs: int) -> dict[str, float]:
         search = SharedSearch(question.search(), question, others)
         begin_s, begin_cpu_s = time.perf_counter(), time.process_time()
         while not search.done:
-            search.advance(search.slice)
-        seconds, cpu_s = time.perf_counter() - begin_s, max([time.process_time() - begin_cpu_s, *search.cpu_s.values()])
+            search.advance(1000)
+        seconds, cpu_s = (
+            time.perf_counter() - begin_s,
+            max([time.process_time() - begin_cpu_s, *(it.cpu_s for it in search.workers)]),
+        )
     gc.set_threshold(*thresholds)
     counts = {"jobs": jobs, "generated": search.generated, "distinct": search.distinct}
     return {**counts, "seconds": round(seconds, 2), "busiest_cpu_s": round(cpu_s, 2)}

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.times import format_us
-from raftlab.language import listed, tr, tr_count
+from raftlab.language import fast, listed, tr, tr_count
 from raftlab.view.clauses import (
     followed_by,
     one_after_another,
@@ -29,6 +29,14 @@ if TYPE_CHECKING:
 
 _MOST: Final = 4
 """A sentence names at most this many entries of a batch."""
+_BELIEVES: Final = fast(
+    tr(
+        "{node} believes that {peer} has all entries up to entry {match_index}. The next entry to send is entry "
+        "{next_index}"
+    )
+)
+_HEARS: Final = fast(tr("{node} hears that entry {index} is committed"))
+_APPLIES: Final = fast(tr("{node} applies entry {index}"))
 
 
 def _appended(event: e.EntryAppended) -> str:
@@ -111,12 +119,12 @@ def _commit(event: e.CommitAdvanced) -> str:
     if event.rule == "advance_commit":
         return tr("{node} commits its log up to entry {index}", node=event.node, index=event.index)
     if event.rule:
-        return tr("{node} hears that entry {index} is committed", node=event.node, index=event.index)
+        return _HEARS(node=event.node, index=event.index)
     return tr("{node} now has commit index {index}", node=event.node, index=event.index)
 
 
 def _applied(event: e.EntryApplied) -> str:
-    fact = tr("{node} applies entry {index}", node=event.node, index=event.index)
+    fact = _APPLIES(node=event.node, index=event.index)
     return fact if event.result is UNKNOWN else followed_by(fact, _outcome(event.index, (event.result,)))
 
 
@@ -129,6 +137,7 @@ def _batch_applied(event: e.EntriesApplied) -> str:
 
 
 @lru_cache
+@lru_cache  # All nodes get the same results.
 def _outcome(first: int, results: tuple[Result, ...]) -> str:
     """Return sentences about the results of the entries from index `first` on."""
     outcomes = {result.outcome for result in results}
@@ -171,14 +180,7 @@ def _progress(event: e.ProgressChanged) -> str:
             peer=event.peer,
         )
     # The sentence says "believes", because a leader with a broken rule can be wrong about the match index.
-    return tr(
-        "{node} believes that {peer} has all entries up to entry {match_index}. The next entry to send is entry "
-        "{next_index}",
-        node=event.node,
-        peer=event.peer,
-        match_index=event.match_index,
-        next_index=event.next_index,
-    )
+    return _BELIEVES(node=event.node, peer=event.peer, match_index=event.match_index, next_index=event.next_index)
 
 
 def _forgotten(event: e.PeerForgotten) -> str:

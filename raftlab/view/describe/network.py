@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from functools import lru_cache
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.times import format_span
-from raftlab.language import listed, tr
+from raftlab.language import fast, listed, tr
 from raftlab.view.clauses import (
     followed_by,
     one_after_another,
@@ -27,17 +26,25 @@ _FATES: Final = {
 }
 
 
+_ANSWERS: Final = fast(tr("{node} answers {to}: {quotation}"))
+_SENDS: Final = fast(tr("{node} sends {message} to {to}"))
+_SENDS_WORDS: Final = fast(tr("{node} sends {message} to {to}: {quotation}"))
+_RECEIVES: Final = fast(tr("{node} receives {message} from {sender}"))
+_RECEIVES_WORDS: Final = fast(tr("{node} receives {message} from {sender}: {quotation}"))
+_SETS_TIMER: Final = fast(tr("{node} sets its {timer} to {time}"))
+
+
 def _sent(event: e.MessageSent) -> str:
-    return _sent_text(event.node, event.to, event.fate, *message_parts(event.message))
-
-
-@lru_cache  # A search can describe a million events, and most of them repeat a recent sentence.
-def _sent_text(node: str, to: str, fate: str, message: str, said: str) -> str:
-    if message == AN_ANSWER:
-        words = tr("{node} answers {to}: {quotation}") if said else tr("{node} answers {to}")
+    node, to, (message, said) = event.node, event.to, message_parts(event.message)
+    if message != AN_ANSWER:
+        words = (
+            _SENDS_WORDS(node=node, message=message, to=to, quotation=said)
+            if said
+            else _SENDS(node=node, message=message, to=to)
+        )
     else:
-        words = tr("{node} sends {message} to {to}: {quotation}") if said else tr("{node} sends {message} to {to}")
-    return followed_by(words.format(node=node, message=message, to=to, quotation=said), _FATES.get(fate, ""))
+        words = _ANSWERS(node=node, to=to, quotation=said) if said else tr("{node} answers {to}", node=node, to=to)
+    return followed_by(words, _FATES[event.fate]) if event.fate in _FATES else words
 
 
 def _doubled(event: e.MessageDuplicated) -> str:
@@ -50,16 +57,10 @@ def _doubled(event: e.MessageDuplicated) -> str:
 
 
 def _received(event: e.MessageReceived) -> str:
-    return _received_text(event.node, event.sender, *message_parts(event.message))
-
-
-@lru_cache
-def _received_text(node: str, sender: str, message: str, said: str) -> str:
+    message, said = message_parts(event.message)
     if said:
-        words = tr("{node} receives {message} from {sender}: {quotation}")
-    else:
-        words = tr("{node} receives {message} from {sender}")
-    return words.format(node=node, message=message, sender=sender, quotation=said)
+        return _RECEIVES_WORDS(node=event.node, message=message, sender=event.sender, quotation=said)
+    return _RECEIVES(node=event.node, message=message, sender=event.sender)
 
 
 _LOSSES: Final = {
@@ -109,12 +110,8 @@ def link_text(model: LinkModel) -> str:
 
 
 def _timer_set(event: e.TimerSet) -> str:
-    return _timer_text(event.node, timer_name(event.timer), format_span(max(0, event.due_us - event.at_us)))
-
-
-@lru_cache(maxsize=1024)
-def _timer_text(node: str, timer: str, time: str) -> str:
-    return tr("{node} sets its {timer} to {time}", node=node, timer=timer, time=time)
+    span_us = event.due_us - event.at_us
+    return _SETS_TIMER(node=event.node, timer=timer_name(event.timer), time=format_span(span_us if span_us > 0 else 0))
 
 
 def _written(event: e.FsyncStarted | e.FsyncDone) -> str:
