@@ -32,11 +32,11 @@ if TYPE_CHECKING:
 
     from raftlab.jobs.question import Question
 
-FEWEST_STATES = 1000
+FEWEST_STATES = 3000
 """We use workers only if there are at least this many states. With fewer states, workers slow the search down."""
 _OWN_PART: Final = 0.85
 """The first part is a little smaller than a fair share, because the main process must also add all new states."""
-SMALLEST_PIECE = 300
+SMALLEST_PIECE = 600
 _LARGEST_PIECE: Final = 25_000
 _MOST_REMEMBERED: Final = 2_000_000
 
@@ -117,8 +117,7 @@ class SharedSearch(Search):
         taken: list[tuple[int, Search]] = []
         while done < own or front < back or given:
             # The last pieces are small, so that all processes finish at nearly the same time.
-            size = max((back - front + own - done) // (8 * processes), SMALLEST_PIECE)
-            size = min(size, _LARGEST_PIECE)
+            size = min(max((back - front + own - done) // (6 * processes), SMALLEST_PIECE), _LARGEST_PIECE)
             for worker in self.workers:
                 worker.read_news()
                 while len(worker.running) < 3 and front < back:
