@@ -227,7 +227,7 @@ def _condition(text: str, limits: Limits) -> Query:
     if unknown:
         raise RaftlabError(
             tr(
-                "raftlab doesn't know {unknown!r} in this cluster. Try a condition like `n1.term > 1`",
+                "there is no node or field {unknown!r}. Try a condition like `n1.term > 1`",
                 unknown=unknown[0],
             )
         )

@@ -95,7 +95,7 @@ class KnownNode:
         self.vote(self.name, term)
 
     def lead(self, term: int = UNKNOWN) -> None:
-        """Emit that the node becomes the leader."""
+        """Emit `BecameLeader` for this node."""
         self.hear_term(term)
         if self["vote"] is UNKNOWN:
             self.observe(vote=self.name)

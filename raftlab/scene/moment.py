@@ -34,7 +34,7 @@ if TYPE_CHECKING:
 ON_THE_WAY: Final = 0.5
 """A message that was just sent appears halfway between its sender and its receiver."""
 PARTITIONS: Final = 8
-"""The order of the rows depends on at most this many partitions."""
+"""Only the first 8 partitions of a run decide the order of the nodes in the picture."""
 
 
 class Known:
@@ -172,7 +172,7 @@ def _vote_bar(cluster: Cluster, node: Node, *, given: bool) -> Bar:
 
 
 def _confirmations(cluster: Cluster, event: Event) -> tuple[Bar, ...]:
-    """Return a bar with the nodes that have confirmed the entry that the leader wants to commit."""
+    """Return the bars that show which nodes have confirmed an entry. A joint configuration has two bars."""
     leader = cluster.leader()
     if leader is None or leader.role is not LEADER or not leader.progress or leader.log.last_index is UNKNOWN:
         return ()

@@ -68,7 +68,7 @@ class View(Struct, frozen=True):
         return tr("Nothing has happened yet.") if self.event is None else self.words_at(self.position)
 
     def words_at(self, position: int) -> str:
-        """Return the sentence for an event. Call an "unseen" message lost if its receiver was down the whole time."""
+        """Return the sentence for an event. An "unseen" message counts as lost if its receiver was down."""
         event = self.timeline.event(position)
         if isinstance(event, MessageDropped) and event.reason == "unseen" and event.cause is not None:
             ends = (where for it, where in self.down if isinstance(it, NodeCrashed) and it.node == event.node)

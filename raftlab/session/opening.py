@@ -123,7 +123,7 @@ def _open(
         return opened
     if kind is None and not copies and any(is_ours(path) for path in paths):
         if len(paths) > 1:
-            raise TraceError(tr("a trace of raftlab contains a whole cluster. Open one trace at a time"))
+            raise TraceError(tr("you can't open a trace together with other files. Open the trace alone"))
         timeline = Timeline.open(paths[0])
         if whole:
             timeline.load(progress)

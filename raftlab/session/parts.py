@@ -170,5 +170,10 @@ def _files(folder: Path, name: str) -> list[str]:
     """Return the log files of a recording in the lecture's folder."""
     found = sorted(str(path) for path in (folder / name).glob("*.log*"))
     if not found:
-        raise RaftlabError(tr("there is no recording {name!r} in the folder of the lecture", name=name))
+        raise RaftlabError(
+            tr(
+                "there is no recording {name!r}. Put its log files into a folder of that name, beside the lecture",
+                name=name,
+            )
+        )
     return found

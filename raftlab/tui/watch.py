@@ -31,7 +31,7 @@ class WatchScreen(Acting):
     BINDINGS: ClassVar[list[BindingType]] = [
         shown("right,enter,pagedown", "next", tr_as("key", "next"), tr("play the next step"), display="→"),
         shown("left,pageup", "back", tr_as("key", "back"), tr("go to the previous step"), display="←"),
-        shown("space", "play", tr_as("key", "play"), tr("play, or stop")),
+        shown("space", "play", tr_as("key", "play"), tr("play or pause")),
         *Acting.BINDINGS,
         shown("u", "undo", tr_as("key", "undo"), tr("undo your last action")),
         hidden("home", "end(0)", tr("go to the beginning")),

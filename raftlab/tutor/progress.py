@@ -61,7 +61,8 @@ class LessonRecord(Struct):
         return sum(step.credit for step in self.steps.values())
 
     def add(self, other: LessonRecord) -> None:
-        """Merge `other` into this record. Keep the better result of each step, but the worse first try in an exam."""
+        """Merge `other` into this record. For each step, keep the better result. For an exam question, keep the
+        worse of the two first tries."""
         for name, first in other.first_tries.items():
             self.first_tries[name] = min(self.first_tries.get(name, first), first, key=lambda it: it.right)
         self.hinted |= other.hinted

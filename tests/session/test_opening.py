@@ -79,7 +79,7 @@ def test_a_damaged_packed_file_says_so(place: int, name: str, tmp_path: Path) ->
 
 
 def test_a_trace_of_ours_is_opened_alone(ours: str) -> None:
-    with pytest.raises(TraceError, match="one trace at a time"):
+    with pytest.raises(TraceError, match="Open the trace alone"):
         open_traces([ours, *LOGS])
 
 

@@ -22,7 +22,8 @@ LOGS: tuple[Rule, ...] = (
             "A leader stores a client's command in its log and sends the command to the other nodes. A follower "
             "refuses a client's command. If the follower knows the leader, it tells the client the leader's name. With "
             "`forward-proposals`, as in etcd, the follower forwards the command to the leader instead. A node that no "
-            "longer leads ignores a forwarded command. In a real etcd, such a node can forward the command again."
+            "longer leads ignores a forwarded command. In a real etcd, this node can forward the command to the new "
+            "leader."
         ),
         "Leader Append-Only",
     ),
@@ -193,9 +194,9 @@ LOGS: tuple[Rule, ...] = (
         tr(
             "If `noop-on-election` is on, a new leader starts its term with an empty entry. etcd always does this. "
             "When this entry is committed, all earlier entries are committed, too. The leader then knows what is "
-            "committed, so it can answer linearizable reads (section 8 of the paper). A read, a lease or an unfinished "
-            "membership change can need the empty entry. If the setting is off, the leader adds the entry only in "
-            "these cases."
+            "committed, so it can answer linearizable reads (section 8 of the paper). If `noop-on-election` is off, "
+            "the leader adds the empty entry only when necessary. A read, a lease or an unfinished membership change "
+            "can need it."
         ),
         "Liveness",
     ),

@@ -71,7 +71,7 @@ DEBUG_KEYS: list[BindingType] = [
     ),
     *group(
         tr_as("key", "run"),
-        shown("space", "play", tr_as("key", "play"), tr("play, or stop")),
+        shown("space", "play", tr_as("key", "play"), tr("play or pause")),
         hidden("plus,equals_sign", "speed(1)", tr("play faster"), display="+"),
         hidden("minus", "speed(-1)", tr("play slower"), display="-"),
         hidden("r,f5", "do('breaks.run', 1)", tr("run to the next breakpoint"), display="r"),
