@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from msgspec.structs import replace
 
-from raftlab.core.commands import Restart
+from raftlab.core.commands import Crash, Propose, Restart
 from raftlab.core.log import Log
 from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK
@@ -70,3 +70,20 @@ def test_logs_with_the_same_end_can_differ_if_a_rule_is_off() -> None:
     cluster.nodes["n2"].log = Log([replace(it, text="x=9") for it in cluster.nodes["n2"].log])
 
     assert status(cluster) == "n1 leads, but the logs have different entries."
+
+
+@pytest.mark.parametrize("wait_ms", [115, 240, 260])
+def test_the_restarted_nodes_lack_the_entry_however_late_the_leader_has_crashed(wait_ms: int) -> None:
+    play = LessonPlay(*open_lesson("commit"), Progress(), "crash-it-now")
+    play.do(Propose("x=2"))
+    play.let_pass(wait_ms * 1000)
+    play.do(Crash("n1"))
+    assert play.verdict is not None
+    assert play.verdict.right
+    play.next()
+
+    play.answer("safe")
+    play.conclude()
+
+    nodes = play.session.lanes[0].state().nodes
+    assert nodes["n2"].leader in ("n2", "n3")

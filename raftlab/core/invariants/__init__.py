@@ -14,7 +14,7 @@ state machines. It checks these invariants:
 - Own Term: A leader commits an entry of an older term only together with an entry of its own term (5.4.2).
 - Candidate Term: Entries of a term appear only after a node has won the election of this term.
 - Linearizable Read: If a client has seen a state, no later linearizable read returns an older state.
-- At Most Once: A request takes effect only once, even if the client sends it several times.
+- At Most Once: With a session, a request takes effect only once, even if the client sends it several times.
 
 `branches` stores the logs, and `mirror` stores what the checker knows about one node. The other modules check the
 invariants, and `checker` passes the events to them.

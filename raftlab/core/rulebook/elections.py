@@ -256,7 +256,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "keep_to_leader",
         "dissertation 4.2.3",
         tr(
-            "While a node leads or still hears a leader, it ignores vote requests, except in a leadership transfer. "
+            "While a node leads or still hears a leader, it gives no vote and doesn't adopt a candidate's term. "
+            "A leadership transfer is the exception. "
             "This rule is on if you use `vote-heeds-leader`, CheckQuorum or `read-mode: lease`. With "
             "`pre-vote-heeds-leader` alone, the rule applies only to PreVote requests. With `read-mode: lease`, a "
             "restarted node gives no vote until the shortest election timeout has passed. Before the restart, the node "

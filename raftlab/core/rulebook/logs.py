@@ -195,8 +195,8 @@ LOGS: tuple[Rule, ...] = (
             "If `noop-on-election` is on, a new leader starts its term with an empty entry. etcd always does this. "
             "When this entry is committed, all earlier entries are committed, too. The leader then knows what is "
             "committed, so it can answer linearizable reads (section 8 of the paper). If `noop-on-election` is off, "
-            "the leader adds the empty entry only when necessary. A read, a lease or an unfinished membership change "
-            "can need it."
+            "the leader adds the empty entry only when necessary. A read, a key's lease or an unfinished membership "
+            "change can need it."
         ),
         "Liveness",
     ),

@@ -44,11 +44,11 @@ PROPERTY_NAMES = (
 
 GUARANTEES = {
     "Election Safety": tr("A term has at most one leader."),
-    "Leader Append-Only": tr("A leader never deletes an entry of its own log."),
+    "Leader Append-Only": tr("A leader never overwrites or deletes its entries, apart from snapshots."),
     "Log Matching": tr("If two logs have an entry with the same index and term, they match up to this entry."),
     "Leader Completeness": tr("A leader has every entry that was committed in an older term."),
     "State Machine Safety": tr("All nodes apply the same entry at each index."),
     "Linearizable Read": tr("A linearizable read never returns older data than a client has already seen."),
-    "At Most Once": tr("A request takes effect only once, even if the client repeats it."),
+    "At Most Once": tr("With a session, a request takes effect only once, even if the client repeats it."),
 }
 """These are the five guarantees in Figure 3 of the Raft paper, and two guarantees for clients."""

@@ -298,8 +298,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdctl defrag --endpoints=ONE_NODE
         etcdctl alarm disarm
       reason: >-
-        `etcdctl endpoint status -w json` shows the number for REVISION. Run `defrag` for one node after the other, the leader last.
-        Risk: older revisions are deleted, and a node doesn't answer during its `defrag`.
+        A revision is a number that grows with each change of the data. For REVISION, copy `Status.header.revision` from `etcdctl endpoint status -w json`.
+        `compact` keeps the current value of each key. Run `defrag` for one node after the other, the leader last.
+        Risk: you can't read replaced or deleted values any more, and a node doesn't answer during its `defrag`.
     - text: Turn on `--auto-compaction-retention`, or raise `--quota-backend-bytes`.
       reason: Give all nodes the same limit. One full node turns on the alarm for the whole cluster.
   each-alone:

@@ -89,7 +89,8 @@ def result_text(result: Result) -> str:
     elif lease is not None and lease.ttl_us is not None:
         parts.append(tr("Lease {lease} lasts {ttl}", lease=lease.lease, ttl=format_span(lease.ttl_us)))
     if result.compacted:
-        parts.append(tr("Values from before revision {compacted} are deleted", compacted=result.compacted))
+        parts.append(tr("The history before revision {compacted} is deleted", compacted=result.compacted))
+        parts.append(tr("Each key keeps its current value"))
     if not parts and result.answer is not None:
         parts.append(tr("The answer is {answer}", answer=code(result.answer)))
     if result.outcome == "else":
