@@ -2,7 +2,7 @@
 words:
   - A **node** is one computer, such as n1. All nodes together are the **cluster**.
   - A **client** sends **commands**, such as `x=1`. Each node keeps them in a list, its **log**. Each command there is an **entry**, and its place is its **index**.
-  - The **leader** is the node that takes commands. It copies them to the other nodes, the **followers**.
+  - The **leader** is the node that takes commands. It copies them to the other nodes, the **followers**. Its **heartbeat** is a message without entries.
   - A follower that hears no leader starts an **election**. It becomes a **candidate**, and asks each node for its **vote**. With votes from a majority, it becomes the leader.
   - A **majority** is more than half of the nodes, such as 2 of 3 nodes.
   - A **term** is a counter on each node. A candidate adds 1 to its term. A node that sees a higher term takes this term, and becomes a follower.
@@ -91,7 +91,7 @@ rules:
     title: Commit only checked entries
     sentence: A follower commits only as far as its log matches the leader's log.
     protects: State Machine Safety
-    why: The leader's commit index is only a number. A follower can have another entry at this index. So the follower must compare the logs first.
+    why: The leader sends only the index of its last committed entry. A follower can have another entry there. So the follower must compare the logs first.
     on_note: In the bad run, the leader also sent an extra heartbeat. That alone does no harm. This search leaves it out.
   acknowledge-past-message:
     title: Confirm only checked entries

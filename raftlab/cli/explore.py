@@ -178,7 +178,10 @@ def _print_text(result: Result, trace: str | None) -> None:
             (tr("{sentence}.", sentence=it.sentence.rstrip(".。")), it.reason) for it in tell(result.timeline).beats
         ]
         say("", *(f"  {sentences(*beat)}" for beat in beats), "")
-    say(*result.sentences[1:], result.progress.words())
+    from raftlab.explore.result import ABOUT_STATES
+
+    about = [ABOUT_STATES] if result.progress.runs is None else []
+    say(*result.sentences[1:], *about, result.progress.words())
     if trace:
         say(tr("To watch the run: raftlab show {trace}", trace=trace))
     elif result.found:

@@ -89,7 +89,7 @@ class AllRuns(SearchedRuns):
         timeline, sentences = self._found(path, name) if name else (None, list(self.not_found()))
         if self.guarantee:
             sentences.append(tr("This search checks only {guarantee}.", guarantee=shown(self.guarantee)))
-        sentences += [tr("The limits are `{limits}`.", limits=self._pasteable(self.limits)), STEPS[self.limits.step]]
+        sentences += [STEPS[self.limits.step], tr("The limits are `{limits}`.", limits=self._pasteable(self.limits))]
         if not self.limits.messages:
             sentences.append(tr("In these runs, no message arrives late or twice."))
         elif self.limits.step == "message" and self.limits.messages == 1:
@@ -108,7 +108,11 @@ class AllRuns(SearchedRuns):
         actions = [action for step in pairwise(path) for action in self.model.actions(*step)]
         timeline, broken = replay(self.model, actions, "" if self.reach else name)
         steps = len(path) - 1
-        shortest = tr("The run has {steps} steps. No run within the limits needs fewer steps.", steps=steps)
+        shortest = tr(
+            "The run has {steps} steps. A step can fill several lines above. "
+            "No run within the limits needs fewer steps.",
+            steps=steps,
+        )
         if steps < 2:
             shortest = tr("The run has only one step.") if steps else tr("This is already true at the start.")
         if self.reach is not None:

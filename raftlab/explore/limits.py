@@ -17,7 +17,9 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
 STEPS: Final = {
-    "round": tr("In one step, a node acts, and some nodes get its messages. Their direct answers are never lost."),
+    "round": tr(
+        "A step is one round: a node acts, and some nodes get its messages. Their direct answers are never lost."
+    ),
     "message": tr("In one step, one node acts or gets one message. Messages can be lost, late or repeated."),
 }
 _WORDS: Final = {

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Protocol
+from typing import TYPE_CHECKING, Final, Protocol
 
 from msgspec import Struct
 
@@ -11,6 +11,8 @@ from raftlab.language import tr
 if TYPE_CHECKING:
     from raftlab.explore.search import Search
     from raftlab.trace import Timeline
+
+ABOUT_STATES: Final = tr("The search counts states. A state is the whole cluster at one moment.")
 
 
 class Progress(Struct, frozen=True):

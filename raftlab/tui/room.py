@@ -45,6 +45,8 @@ class RoomScreen(Acting):
     BINDINGS: ClassVar[list[BindingType]] = [
         hidden("up", "move(-1)", tr("the line above")),
         hidden("down", "move(1)", tr("the line below")),
+        hidden("home", "end(-1)", tr("go to the beginning")),
+        hidden("end", "end(1)", tr("go to the end")),
         hidden("enter", "press('enter')", tr("choose the marked line, or continue")),
         hidden("right,space", "next", tr("show the next picture")),
         hidden("left", "press('left')", tr("show the previous picture")),
@@ -162,6 +164,14 @@ class RoomScreen(Acting):
             self.update_views()
         else:
             (self._list if panel.page else self._words).scroll_lines(way)
+
+    def action_end(self, way: int) -> None:
+        panel = self.room.panel()
+        if panel.options:
+            self._cursors[panel.id] = 0 if way < 0 else len(panel.options) - 1
+            self.update_views()
+        else:
+            self.action_move(way * 999)
 
     def action_next(self) -> None:
         if self.room.panel().goes_on:

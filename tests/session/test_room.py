@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from raftlab.core.commands import Propose, Read, SetTimer
+from raftlab.core.commands import Heal, Partition, Propose, Read, SetTimer
 from raftlab.core.errors import CommandError, RaftlabError
 from raftlab.explore import AllRuns, default_limits, explore
 from raftlab.session.experiment import VARIANTS
@@ -95,7 +95,7 @@ def test_the_experiments_show_the_secret_but_never_name_it(secret: str) -> None:
     assert "Not yet" in room.panel().news
     press(room, str(right))
     assert content().rules[secret].why in room.panel().news
-    assert f"This rule was off: **{content().rules[secret].title}**" in room.panel().text
+    assert f"The rule **{content().rules[secret].title}** was off" in room.panel().text
     with pytest.raises(CommandError):
         room.game.give(Propose("x=9", "n1"))
 
@@ -194,7 +194,7 @@ async def test_all_words_fit_in_a_small_terminal_and_the_experiment_waits() -> N
         await pilot.press("1", "enter", "w")
         await pilot.pause()
         assert "A node is one computer" in words_on(app)
-        assert all(it in words_on(app) for it in ("A crown marks", "grey crown", "dashed", "as far as"))
+        assert all(it in words_on(app) for it in ("heartbeat", "A crown marks", "grey crown", "dashed", "as far as"))
         await pilot.press("escape")
         await pilot.pause()
         assert "n1 starts an election" in words_on(app)
@@ -306,7 +306,7 @@ async def test_experiment_6_explains_its_moves_its_end_and_the_damage_in_a_small
         assert all(it in words_on(app) for it in ("still on their way", "esc Experiments"))
         await pilot.press("n", "5")
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("The rule: A follower", "n1 would run", "L Leave"))
+        assert all(it in words_on(app) for it in ("It says: A follower", "n1 would run", "L Leave"))
 
 
 def test_the_site_marks_the_sentence_of_a_switch_as_the_rule() -> None:
@@ -320,3 +320,37 @@ def test_the_game_tells_that_a_follower_asks_the_leader_before_a_read() -> None:
 
     assert "n2 is not the leader, so it asks n1 first." in story
     assert "n1 stores an empty entry 1." in story
+
+
+@pytest.mark.parametrize("command", [Propose("x=1", "n1"), Propose("x=1", "n2"), Read("x", "n1"), Read("x", "n2")])
+def test_after_a_repair_the_game_says_what_makes_two_leaders_talk(command: Propose | Read) -> None:
+    room = game_with("vote-twice")
+    press(room, "7")
+    for it in (SetTimer("n1", 0), Partition((("n1",), ("n2", "n3"))), SetTimer("n2", 0), Heal()):
+        room.game.give(it)
+    assert "no timer runs out" in room.panel().text
+    assert "send it a command or a read" in room.game.run.player.show.beats[-1].reason
+
+    room.game.give(command)
+
+    assert any("n1 steps down." in beat.reason for beat in room.game.run.player.show.beats)
+
+
+def test_figure_8_explains_the_heartbeat_the_mistake_and_the_last_vote() -> None:
+    player = at_the_end("figure-8", "2").panel().player
+    assert player is not None
+
+    story = " ".join(f"{beat.sentence} {beat.reason}" for beat in player.show.beats)
+
+    assert "A heartbeat checks the log, too. n3 refuses n1's message" in story
+    assert "Here n1 makes a mistake. Its wrong rule: A leader commits" in story
+    assert "term 4. n3 votes for n2. n2's last entry has a higher term than n3's." in story
+    assert story.count("last entry has a higher term") == 1
+
+
+@pytest.mark.parametrize(("keys", "name"), [(["down", "down", "home"], "game"), (["end"], "acknowledge-before-fsync")])
+async def test_home_and_end_go_to_the_ends_of_the_list(keys: list[str], name: str) -> None:
+    room = Room()
+    async with showing(lambda: RoomScreen(room), SMALL) as (_, pilot):
+        await pilot.press(*keys, "enter")
+        assert room.name == name

@@ -45,7 +45,7 @@ ELECTIONS: tuple[Rule, ...] = (
         (
             Variant(
                 "lead-on-in-higher-term",
-                tr("A leader adopts a higher term but does not become a follower. So one term can have two leaders."),
+                tr("A leader takes a higher term but does not become a follower. So one term can have two leaders."),
                 "old-leader-returns",
                 ("Election Safety", "State Machine Safety", "Log Matching"),
                 tr("paper 5.1"),
@@ -76,8 +76,8 @@ ELECTIONS: tuple[Rule, ...] = (
             Variant(
                 "stand-without-raising-term",
                 tr(
-                    "A candidate starts an election without raising its term. So it can vote for itself in a term in "
-                    "which it has already voted for another node."
+                    "A candidate starts an election without raising its term. So it can vote for itself "
+                    "after a vote for another node in this term."
                 ),
                 "second-election",
                 ("Candidate Term", "Vote Once", "Election Safety"),

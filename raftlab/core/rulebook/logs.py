@@ -59,7 +59,7 @@ LOGS: tuple[Rule, ...] = (
         (
             Variant(
                 "append-without-comparing",
-                tr("A follower accepts AppendEntries without comparing the term of the previous entry."),
+                tr("A follower accepts the leader's entries without comparing the term of the entry before them."),
                 "conflicting-entry",
                 ("Log Matching", "State Machine Safety"),
                 tr("paper 5.3"),
@@ -236,7 +236,7 @@ LOGS: tuple[Rule, ...] = (
         (
             Variant(
                 "acknowledge-before-fsync",
-                tr("A node sends votes and confirms entries before an fsync has saved them."),
+                tr("A node sends votes and confirms entries before it has saved them on disk."),
                 "acknowledge-before-fsync",
                 ("Quorum Commit", "Leader Completeness", "State Machine Safety"),
                 tr("dissertation 3.8, similar to etcd #14370"),

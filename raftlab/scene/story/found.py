@@ -21,7 +21,7 @@ from raftlab.view.quorum import majority, voters_of
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-    from raftlab.core.log import Entry
+    from raftlab.core.log import Entry, Log
     from raftlab.trace import Timeline
 
 LONGEST_REASON: Final = 85
@@ -234,7 +234,7 @@ def _own_step(step: NodeStep) -> tuple[str, ...]:
             tr("{name} saves {entries} on its disk.", name=name, entries=_named(saved))
             if saved
             else tr("{name} saves its term and vote on its disk.", name=name),
-            *([tr("{name} needs another fsync to save {entries}.", name=name, entries=_named(later))] if later else []),
+            *([tr("{name} has not saved {entries} yet.", name=name, entries=_named(later))] if later else []),
         )
     if isinstance(step.events[0], e.TimerFired) and step.all(e.MessageSent):
         arriving = [it.message for it in step.all(e.MessageSent) if it.fate == "deliver"]
@@ -242,7 +242,7 @@ def _own_step(step: NodeStep) -> tuple[str, ...]:
         return (
             tr("{name} sends {entries}.", name=name, entries=_named(entries))
             if entries
-            else tr("{name} sends a heartbeat.", name=name),
+            else tr("{name} sends a heartbeat: a message without entries.", name=name),
         )
     return ()
 
@@ -283,6 +283,7 @@ def _effects(step: NodeStep) -> Iterator[str]:
     name, old, new = step.name, step.before, step.after
     if step.all(e.BecameLeader) and old.role is not LEADER:
         return  # The win has its own beat.
+    message = getattr(step.events[0], "message", None)
     steps_down = old.role is LEADER and new.role is not LEADER
     if steps_down and new.current_term > old.current_term:
         yield tr("{name} steps down.", name=name)
@@ -290,16 +291,20 @@ def _effects(step: NodeStep) -> Iterator[str]:
         yield tr("{name} hears that {leader} leads this term, and gives up.", name=name, leader=new.leader)
     for vote in step.all(e.VoteGranted):
         yield tr("{name} votes for {candidate}.", name=name, candidate=vote.candidate)
+        if isinstance(message, m.RequestVote) and _wins_by_term(message, old.log):
+            yield tr("{candidate}'s last entry has a higher term than {name}'s.", name=name, candidate=vote.candidate)
     if step.all(e.VoteRefused) and not steps_down:
         yield tr("{name} refuses to vote.", name=name)
     for refused in step.all(e.AppendRefused):
         if refused.reason == "log":
-            yield tr(
+            why = tr("A heartbeat checks the log, too.") if message and is_heartbeat(message) else ""
+            refusal = tr(
                 "{name} refuses {leader}'s message: it lacks entry {prev_log_index} of {leader}.",
                 name=name,
                 prev_log_index=refused.prev_log_index,
                 leader=refused.leader,
             )
+            yield sentences(why, refusal)
         else:
             yield tr("{name} refuses {leader}'s message: {name} has a higher term.", name=name, leader=refused.leader)
     if old.role is LEADER and new.current_term == old.current_term:
@@ -327,7 +332,6 @@ def _effects(step: NodeStep) -> Iterator[str]:
             if entry.kind == "normal"
             else tr("{name} stores {what}.", name=name, what=what)
         )
-    message = getattr(step.events[0], "message", None)
     if isinstance(message, m.AppendEntries) and message.entries and not step.all(e.AppendRefused):
         entry = message.entries[-1]
         if new.log.term_at(entry.index) == entry.term and new.log.entry(entry.index) not in (entry, None):
@@ -342,6 +346,11 @@ def _effects(step: NodeStep) -> Iterator[str]:
         )
     if step.all(e.NodeRestarted) and new.config != old.config:
         yield tr("{name} uses an old list of voters again: {voters}.", name=name, voters=", ".join(new.config.voters))
+
+
+def _wins_by_term(request: m.RequestVote, log: Log) -> bool:
+    """Return whether a candidate's log is ahead of `log`, although it isn't longer. Such a vote surprises readers."""
+    return request.last_log_term > log.last_term and request.last_log_index <= log.last_index
 
 
 def _results(step: NodeStep) -> Iterator[Beat]:
@@ -460,7 +469,8 @@ def _add_mistakes(steps: list[NodeStep], beats: list[Beat]) -> None:
                 tr("Here {name} makes a mistake.", name=step.name),
                 {"node": step.name, "start": step.start},
             )
-            beats.insert(place, Beat("found.mistake", beat.position, beat.at_us, facts, 99, sentence, variant.sentence))
+            reason = tr("Its wrong rule: {sentence}", sentence=variant.sentence)
+            beats.insert(place, Beat("found.mistake", beat.position, beat.at_us, facts, 99, sentence, reason))
 
 
 def _wrong_steps(steps: list[NodeStep], off: tuple[str, ...], variant: str) -> dict[NodeStep, list[e.Event]]:

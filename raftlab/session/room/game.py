@@ -31,7 +31,14 @@ _NEEDS: Final = {
     "read-at-once": (Read, tr("No client reads in this experiment.")),
 }
 """Each of these variants is harmless without one kind of command. The sentence says that this command is missing."""
-_OWN: Final = Experiment(tr("Your own experiment"), tr("You decide everything. Can you make something go wrong?"))
+_OWN: Final = Experiment(
+    tr("Your own experiment"),
+    tr("You decide everything. Can you make something go wrong?"),
+    about=tr(
+        "Unlike in real Raft, no timer runs out here. "
+        "So a leader sends no regular heartbeats, and a client never asks again."
+    ),
+)
 _LEAVE: Final = Button(tr("Leave"), "", "L")  # The key isn't `escape`: players could press that by accident.
 
 
@@ -223,11 +230,10 @@ class Game:
 
     def _won(self) -> Panel:
         rule, (_, experiment) = content().rules[self._secret], _experiment_for(self._secret)
-        sentence = tr("The rule: {sentence}", sentence=rule.sentence)
         return Panel(
             "won",
             title=tr("You found it!"),
-            text=sentences(tr("This rule was off: **{title}**.", title=rule.title), sentence),
+            text=tr("The rule **{title}** was off. It says: {sentence}", title=rule.title, sentence=rule.sentence),
             news=sentences(tr("**Why the rule exists:** {why}", why=rule.why), experiment.damage),
             buttons=[Button(tr("Play again"), self._begin, "enter"), _LEAVE],
             player=self.run.player,

@@ -58,7 +58,7 @@ class SecretRun:
             events = enumerate(timeline.events(start), start)
             broken = [(at, it) for at, it in events if isinstance(it, InvariantBroken) and it.invariant in GUARANTEES]
             stop = broken[0][0] + 1 if broken else len(timeline)
-            beats += step_beats(timeline, start, stop) or [_beat(lane, _quiet_words(command), _working_link(command))]
+            beats += step_beats(timeline, start, stop) or [_beat(lane, _quiet_words(command), _quiet_reason(command))]
             if broken:
                 at, it = broken[0]
                 self.broken, sentence = it.invariant, tr("This run breaks {invariant}.", invariant=shown(it.invariant))
@@ -86,8 +86,10 @@ def _beat(lane: Lane, sentence: str, reason: str = "") -> Beat:
     return Beat("own", lane.position, lane.now_us, {}, 0, sentence, reason)
 
 
-def _working_link(command: AnyCommand) -> str:
-    """If only one link works after a partition, return a sentence that names this link. Otherwise return ""."""
+def _quiet_reason(command: AnyCommand) -> str:
+    """Return the second line for a command that causes no beat, or ""."""
+    if isinstance(command, Heal):  # A heartbeat here would end experiments 5 and 6 before their last move.
+        return tr("To make a leader talk in this game, send it a command or a read.")
     for group in command.groups if isinstance(command, Partition) else ():
         if len(group) == 2:
             return tr("Only the link between {one} and {other} is not cut.", one=group[0], other=group[1])

@@ -7,6 +7,7 @@ from time import monotonic
 from typing import Final
 
 from raftlab.explore import AllRuns, Exploration, Result, default_limits, explore, needs_clocks
+from raftlab.explore.result import ABOUT_STATES
 from raftlab.language import sentences, tr
 from raftlab.scene.scene import Show
 from raftlab.session.experiment import VARIANTS
@@ -98,7 +99,7 @@ class Trial:
                 "raftlab tries the short runs first, and checks whether something goes wrong.",
                 nodes=search.limits.nodes + search.limits.learners,
             )
-            count = tr("Situations checked so far: {count:,}", count=progress.distinct)
+            count = sentences(ABOUT_STATES, tr("States checked so far: {count:,}", count=progress.distinct))
         else:
             text, count = tr("This rule depends on time, so raftlab tries runs with random faults."), progress.words()
         text = paragraphs(text, self._rule.on_note if self._is_on else "", count if result is None else "")
