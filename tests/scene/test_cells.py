@@ -429,3 +429,27 @@ def test_a_narrow_picture_has_room_for_an_entry_and_the_one_before_it(longest: i
     picture = Picture(columns=(8, 9, 10, 11, 12), lit=11, longest=longest)
 
     assert all(places(picture, width, 15).columns >= 2 for width in range(70, 140))
+
+
+@pytest.mark.parametrize(
+    ("width", "nodes", "command", "count"), [(80, 3, "shop={}", 3), (80, 3, "x={}", 5), (98, 5, "x={}", 5)]
+)
+def test_a_short_log_is_shown_whole_beside_a_bar(width: int, nodes: int, command: str, count: int) -> None:
+    log = tuple(Cell(it, it, command.format(it), "committed") for it in range(1, count + 1))
+    names = tuple(f"n{it + 1}" for it in range(nodes))
+    rows = (Row("n1", "leader", log=log), *(Row(name) for name in names[1:]))
+    bar = Bar("n1", names, names)
+    picture = Picture(rows, (bar,), tuple(it.index for it in log), longest=len(log[0].text))
+
+    lines = CellDrawing(width, 13, DARK).draw(still(picture)).lines()
+
+    (line,) = (it for it in lines if log[-1].text in it)
+    assert all(text in line for text in (*names, *(it.text for it in log))), line
+
+
+@pytest.mark.parametrize(("words", "longest", "count"), [("writes x=1", 3, 5), ("writes shop=3", 6, 3)])
+def test_a_whole_log_leaves_room_for_the_words_of_a_client(words: str, longest: int, count: int) -> None:
+    client, columns = Client("client", words, "n1"), tuple(range(1, count + 1))
+    picture = Picture((Row("n1", "leader"),), columns=columns, client=client, longest=longest)
+
+    assert any(words in line for line in CellDrawing(80, 13, DARK).draw(still(picture)).lines())

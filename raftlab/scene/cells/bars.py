@@ -9,7 +9,7 @@ from raftlab.core.widths import cells
 from raftlab.language import tr
 from raftlab.scene.cells.canvas import BOLD
 from raftlab.scene.cells.palette import hue
-from raftlab.scene.cells.places import BAR, MARGIN
+from raftlab.scene.cells.places import MARGIN
 from raftlab.scene.picture import short_name
 from raftlab.scene.reach import share_of
 
@@ -58,7 +58,7 @@ class Bars:
         fits = ys[-1] + away <= self.places.bottom
         for bar, y in zip(bars, ys, strict=True):
             self._bar(bar, y, bar.title if is_titled and fits and y == ys[0] else "")
-        label = _label(bars, -1 if fits else 0)
+        label = _label(bars, -1 if fits else 0, self.places.bar)
         y = ys[-1] + away if fits else ys[0] - away
         self.canvas.text(MARGIN, y, f"{label} " if label else "", self.palette.ink, style=BOLD)
 
@@ -81,7 +81,8 @@ class Bars:
     def _bar(self, bar: Bar, y: int, title: str) -> None:
         canvas, high, count, term = self.canvas, self.places.high, len(bar.voters), hue(bar.term)
         palette, blocked = self.palette, bool(bar.blocked) and not bar.is_open
-        need, step = count // 2 + 1, (BAR - 1) / count if count > 5 else (BAR - 1) // max(2, count)
+        room = self.places.bar - 1
+        need, step = count // 2 + 1, room / count if count > 5 else room // max(2, count)
         edges = [MARGIN + round(place * step) + (2 if place >= need else 0) for place in range(count + 1)]
         for place, (x, end) in enumerate(pairwise(edges)):
             width = end - x - 1 - (2 if place == need - 1 and count > need - 1 else 0)
@@ -104,7 +105,7 @@ class Bars:
             canvas.text(x, line, "┃", colour, style=BOLD)
         if title:
             title = f" {tr('majority') if bar.is_open else title} "
-            title_x = max(MARGIN - 1, min(x - cells(title) // 2, MARGIN + BAR - cells(title)))
+            title_x = max(MARGIN - 1, min(x - cells(title) // 2, MARGIN + self.places.bar - cells(title)))
             ink, style = (colour, BOLD) if full or blocked else (palette.muted, 0)
             canvas.text(title_x, y - (2 if high else 1), title, ink, style=style)
 
@@ -116,7 +117,7 @@ def ballot(canvas: Canvas, x: int, y: int, width: int, name: str, term: int, pal
     canvas.text(x + (width - len(name)) // 2, y, name, palette.on_fills[term], style=BOLD)
 
 
-def _label(bars: list[Bar], nearest: int) -> str:
+def _label(bars: list[Bar], nearest: int, width: int) -> str:
     """Return one label for bars that are too close together to have a label each.
 
     If their counts differ, the label has the count of `bars[nearest]` and the name of its node.
@@ -132,5 +133,5 @@ def _label(bars: list[Bar], nearest: int) -> str:
             shared = (each if len(set(labels)) == 1 else named).format(
                 node=short_name(bar.node), count=count, total=total
             )
-            return shared if cells(shared) <= BAR else label
+            return shared if cells(shared) <= width else label
     return label

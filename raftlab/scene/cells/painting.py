@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 DIM: Final = 0.42
 FAINT: Final = 0.28
 LEAST_WAY: Final = 10
-"""At least this many columns stay free between a client's text and its node, so that a request can fly there."""
+"""Normally, this many columns stay free between a client's text and its node, so that a request can fly there."""
 SHORTER: Final = {
     JOINT: tr_as("entry", "joint"),
     tr_as("entry", "joint"): tr_as("entry", "both"),
@@ -284,7 +284,8 @@ class Painting:
         if client is None or client.node not in self.rows or self.picture.bars:
             return None
         name = cells(client.name)
-        room = self.x(self.rows[client.node]) - 1 - (MARGIN + 1) - LEAST_WAY
+        way = LEAST_WAY - min(3, BAR - self.places.bar)  # Beside a short bar, the way is only as wide as a request.
+        room = self.x(self.rows[client.node]) - 1 - (MARGIN + 1) - way
         if room <= name + 1:
             return None
         room -= 0 if self.places.high else name + 1
@@ -302,8 +303,9 @@ class Painting:
 
     def _cuts(self) -> None:
         """Draw a red line for each partition, and label the first line. A line doesn't cross a majority bar."""
+        bar = self.places.bar
         for place, y in enumerate(self.places.cuts):
-            x = MARGIN if y >= self.places.height or self.canvas.is_free(MARGIN, y, BAR) else MARGIN + BAR + 4
+            x = MARGIN if y >= self.places.height or self.canvas.is_free(MARGIN, y, bar) else MARGIN + bar + 4
             width = self.places.width - MARGIN - x
             words = " " + tr("no connection") if place == 0 else ""
             line = ("━━━ " * width)[: width - cells(words)]

@@ -15,7 +15,8 @@ if TYPE_CHECKING:
 
 MARGIN: Final = 2
 BAR: Final = 28
-"""Every majority bar has this width, even with 9 voters. So "more than half" always looks about the same."""
+"""A majority bar normally has this width, even with 9 voters. So "more than half" always looks about the same."""
+LEAST_BAR: Final = 19
 LEAST_FAN: Final = 11
 MOST_FAN: Final = 26
 """`LEAST_FAN` and `MOST_FAN` limit the width of the space in which messages fly."""
@@ -25,6 +26,7 @@ class Places(Struct, frozen=True):
     """The layout for one size of terminal, one number of nodes and one number of entries.
 
     Attributes:
+        bar: A majority bar has this width.
         column: An entry has this width, including the gap after it.
         high: If true, shapes are 2 lines high. Otherwise they are 1 line high.
         ys: This has the middle line of each row.
@@ -33,6 +35,7 @@ class Places(Struct, frozen=True):
 
     width: int
     height: int
+    bar: int
     forward_x: int
     forward_width: int
     line_x: int
@@ -66,6 +69,15 @@ def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> 
     least = 4 if many else 7 if narrow else 8
     if picture.longest > 5 and not many:  # We show fewer entries, so that long commands stay readable.
         least = max(least, min(picture.longest + 4, (room - LEAST_FAN) // (2 if narrow else 3)))
+    bar = BAR
+    if not many and not picture.only_ends and room - LEAST_FAN < wanted * least:
+        # If all entries fit with tight boxes and a shorter bar, we show them all.
+        tight = _tight_column(picture)
+        lacking = max(0, wanted * tight + LEAST_FAN - room)
+        shortest = max(LEAST_BAR, 5 * len(picture.rows) + 1, *(cells(it.label) for it in picture.bars))
+        if not lacking or BAR - lacking >= shortest:
+            bar, forward_x, room = BAR - lacking, forward_x - lacking, room + lacking
+            least = (room - LEAST_FAN) // wanted
     fewest = 2 if room >= 3 * least else 1  # We need at least two entries to show where logs begin to differ.
     columns = min(wanted, max(fewest, (room - LEAST_FAN) // least))
     column = max(least, min(11, (room - 20) // columns))
@@ -98,6 +110,12 @@ def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> 
         ys.append(y)
         y += pitch
     return Places(
-        width, height, forward_x, forward_width, line_x, line_width, line_x + line_width + gap, column, columns,
+        width, height, bar, forward_x, forward_width, line_x, line_width, line_x + line_width + gap, column, columns,
         high, tuple(ys), tuple(cuts), foot,
     )  # fmt: skip
+
+
+def _tight_column(picture: Picture) -> int:
+    """Return the smallest width in which each entry shows its term and its whole text, with the gap after it."""
+    texts = (len(str(it.term)) + cells(it.command or it.text) for row in picture.rows for it in row.log)
+    return 2 + max(4, 1 + picture.longest, *texts)
