@@ -435,8 +435,6 @@ class LearnScreen(Acting):
             return None
         if action == "do('reset')" and play.kind != "act":
             return tr("watch again")
-        if action == "do('hint')" and play.passed:
-            return tr("free hint")
         if (
             action == "do('enter')"
             and self.controls.asks

@@ -471,6 +471,13 @@ def test_nobody_sends_an_entry_before_leading() -> None:
         (3, 505, "", "n1 leads. n2 and n3 do not have the leader's log yet."),
         (3, 505, "{at: 400ms, partition: [[n1, n2], [n3]]}", "n1 leads. It gets no answers from n3."),
         (3, 505, "{at: 400ms, crash: n3}", "n1 leads. n3 does not run."),
+        (3, 505, "{at: 400ms, pause: n3}", "n1 leads. n3 does not run."),
+        (
+            3,
+            800,
+            "{at: 400ms, pause: n1}\n  - {at: 400ms, timer: {node: n2, after: 0s}}",
+            "n2 leads. n1 is paused and still thinks that it leads.",
+        ),
         (
             3,
             505,

@@ -449,6 +449,8 @@ def status(cluster: Cluster) -> str:
     behind = [name for name in voters if (logs[name].last_index, logs[name].last_term) != last]
     if silent != down:
         return tr("{leader} leads. It gets no answers from {nodes}.", leader=leader.name, nodes=listed(silent))
+    if len(down) == 1 and any(it.name == down[0] for it in cluster.leaders()):  # A crashed node is no leader.
+        return tr("{leader} leads. {node} is paused and still thinks that it leads.", leader=leader.name, node=down[0])
     if down:
         return tr_count(
             "{leader} leads. {nodes} does not run.",
