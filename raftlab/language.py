@@ -14,6 +14,7 @@ import sys
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import cache, lru_cache
+from keyword import iskeyword
 from pathlib import Path
 from string import Formatter
 from typing import Final
@@ -49,12 +50,13 @@ def tr(text: str, /, **values: object) -> str:
 
 
 def fast(text: str) -> Callable[..., str]:
-    """Return a function like `text.format` that is about 3 times as fast. It takes each value by its name.
+    """Return a function like `text.format` that is about 3 times as fast. It takes exactly the text's values, by name.
 
     Use this for a translated text that a search fills in a million times. The function has the text as an f-string.
     """
     fields = [(name, spec) for _, name, spec, _ in Formatter().parse(text) if name is not None]
-    if not all(name.isidentifier() and not spec for name, spec in fields):  # So a text can't contain code.
+    if not all(name.isidentifier() and not iskeyword(name) and not spec for name, spec in fields):
+        # An f-string with such a field could run code, or be invalid.
         return text.format
     function: Callable[..., str] = eval(f"lambda {', '.join(dict(fields))}: f{text!r}")  # not for people
     return function

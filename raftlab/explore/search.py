@@ -73,9 +73,11 @@ class Search:
         return self.found is not None or not self.frontier
 
     def advance(self, count: int) -> None:
-        """Try all steps from the next `count` states. A search with workers can take more states."""
+        """Try all steps from the next `count` states. A search with workers can take more or fewer states."""
         while count > 0 and not self.done:
             expanded = self._expand_next(count)
+            if not expanded:
+                return
             self.place += expanded
             count -= expanded
             if self.place == len(self.frontier) and self.found is None:

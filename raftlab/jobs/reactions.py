@@ -58,4 +58,5 @@ class Reactions:
             key = ours[old], values[action]
             if new not in ours:
                 ours[new] = nodes.react(*key).node
-            nodes.prepared[key] = Reaction(ours[new], values[sent], values[facts])
+            if key not in nodes.reactions:
+                nodes.prepared[key] = Reaction(ours[new], values[sent], values[facts])

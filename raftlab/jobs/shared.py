@@ -100,7 +100,7 @@ class SharedSearch(Search):
                 worker.executor.submit(_forget, worker.name).result()
 
     def _expand_next(self, count: int) -> int:
-        if expanded := next(self._level, 0):
+        if (expanded := next(self._level, None)) is not None:
             return expanded
         if len(self.frontier) - self.place < FEWEST_STATES or not self.workers:
             return super()._expand_next(count)
@@ -108,7 +108,10 @@ class SharedSearch(Search):
         return next(self._level)
 
     def _share(self, states: list[int], done: int) -> Iterator[int]:
-        """Expand `states[done:]`. After each piece that is next in the order, yield the size of this piece."""
+        """Expand `states[done:]`. Yield the size of each piece when its new states are added to the search.
+
+        After other work or a short wait, yield 0. So the caller can stop the search even if a worker hangs.
+        """
         processes = len(self.workers) + 1
         # Our first part ends at `own`. The workers have got `states[own:front]`, and we have taken `states[back:]`.
         own = front = done + int((len(states) - done) * _OWN_PART / processes)
@@ -129,13 +132,18 @@ class SharedSearch(Search):
                 self.model.expand(piece, self)
                 done += len(piece)
                 yield len(piece)
-            elif given[0][2].done() or front == back:
+            elif given[0][2].done():
                 yield self._add_answer(*given.popleft())
+            elif front == back:
+                with suppress(TimeoutError):
+                    given[0][2].exception(timeout=0.1)  # This call only waits for the task.
+                yield 0
             else:
                 piece, part = states[max(back - size, front) : back], Search(self.model)
                 self.model.expand(piece, part)
                 taken.append((len(piece), part))
                 back -= len(piece)
+                yield 0
         for size, part in reversed(taken):
             parents = islice(part.parents.values(), 1, None)  # Each new search begins with the start state.
             self._add(part.following, parents, part.generated - 1, part.found is not None)

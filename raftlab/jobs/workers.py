@@ -59,7 +59,8 @@ def memory_bytes() -> int:
 def code_version() -> str:
     """Return a checksum of the code that decides what a search or a random run finds."""
     root = Path(__file__).parent.parent
-    files = sorted(file for it in ("core", "engine", "sim", "explore", "jobs") for file in (root / it).rglob("*.py"))
+    packages = ("core", "engine", "sim", "trace", "explore", "jobs")
+    files = sorted(file for it in packages for file in (root / it).rglob("*.py"))
     return sha256(b"".join(file.read_bytes() for file in files)).hexdigest()
 
 

@@ -11,6 +11,7 @@ from contextlib import closing
 from functools import cache
 from itertools import pairwise
 from pathlib import Path
+from threading import Event
 from types import SimpleNamespace
 from typing import Any
 from xml.etree import ElementTree
@@ -54,7 +55,8 @@ def others() -> Iterator[list[Executor]]:
 
 def finished(search: Search) -> tuple[object, ...]:
     """Return the counts, and the steps to the last state."""
-    search.advance(10**9)
+    while not search.done:
+        search.advance(10**9)
     path = search.path(next(reversed(search.parents)))
     steps = [search.model.successors(one).index(other) for one, other in pairwise(path)]
     return search.generated, search.distinct, search.levels, search.found is None, steps
@@ -81,12 +83,27 @@ class SlowWorker(ThreadPoolExecutor):
 
     def submit(self, function: Callable[..., Any], /, *arguments: Any, **named: Any) -> Any:
         result = cache(lambda: function(*arguments, **named))
-        return SimpleNamespace(result=result, done=lambda: result.cache_info().currsize > 0)
+        return SimpleNamespace(
+            result=result, exception=lambda timeout: result(), done=lambda: result.cache_info().currsize > 0
+        )
 
 
 @pytest.mark.parametrize("question", QUESTIONS)
 def test_a_slow_worker_changes_nothing(question: Question) -> None:
     with closing(shared.SharedSearch(question.search(), question, [SlowWorker()])) as search:
+        assert finished(search) == finished(question.search())
+
+
+def test_a_hanging_worker_does_not_block_the_caller() -> None:
+    question, released = Question(limits=Limits(commands=1)), Event()
+    with ThreadPoolExecutor(1) as worker, closing(shared.SharedSearch(question.search(), question, [worker])) as search:
+        hang = worker.submit(released.wait, 20)
+        for _ in range(3):
+            search.advance(10**9)
+        is_hanging = not hang.done()
+        released.set()
+
+        assert is_hanging
         assert finished(search) == finished(question.search())
 
 

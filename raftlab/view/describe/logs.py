@@ -137,7 +137,6 @@ def _batch_applied(event: e.EntriesApplied) -> str:
 
 
 @lru_cache
-@lru_cache  # All nodes get the same results.
 def _outcome(first: int, results: tuple[Result, ...]) -> str:
     """Return sentences about the results of the entries from index `first` on."""
     outcomes = {result.outcome for result in results}
