@@ -6,18 +6,20 @@ import re
 from typing import Any, Final
 
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.history import History
-from raftlab.diagnose.playbook import Advice, System
+from raftlab.diagnose.history import OLD_NEWS, History
+from raftlab.diagnose.playbook import Advice, System, kinds
 from raftlab.diagnose.signs import Sign
 from raftlab.language import tr
 
 _DATA_IS_GONE: Final = ("wiped", "already-bootstrapped", "entries-missing", "files-gone")
 _DATA_IS_DAMAGED: Final = ("damaged-files", "inconsistent-data", "memory-fault", "unknown-peer-removal")
+_PAST_FORM: Final = re.compile(r"\[[\w' ]+\|")
 _PLACEHOLDERS: Final = {
     "ALL": tr("ALL lists all nodes, as in `n1=http://10.0.0.1:2380,n2=…`."),
     "BACKUP_DIR": tr("BACKUP_DIR is a new directory for the copy."),
     "CERT": tr("CERT is the certificate file."),
-    "CONTROLLER": tr("CONTROLLER is the address of a controller."),
+    "CLIENT_URL": tr("CLIENT_URL is an address in the node's `--listen-client-urls`."),
+    "CONTROLLER": tr("CONTROLLER is the host and port of a controller."),
     "DATA_DIR": tr("DATA_DIR is the node's data directory."),
     "DIRECTORY": tr("DIRECTORY is the node's data directory."),
     "DISCOVERY_URL": tr("DISCOVERY_URL is the value of `--discovery`."),
@@ -30,6 +32,7 @@ _PLACEHOLDERS: Final = {
     "NAME": tr("NAME is the node's `--name`."),
     "NEW": tr("NEW is any new word, the same on all nodes."),
     "NEW_DIR": tr("NEW_DIR is a new directory: use it as `--data-dir` afterwards."),
+    "NEW_ID": tr("NEW_ID is the ID of the added node in `etcdctl member list`."),
     "ONE_NODE": tr("ONE_NODE is the client URL of one node."),
     "OTHER_NODE": tr("OTHER_NODE is the address of another node."),
     "PEER": tr("PEER.crt is the file in `--peer-cert-file`."),
@@ -43,10 +46,20 @@ _PLACEHOLDERS: Final = {
 
 
 def mark_comeback(case: Case, system: System) -> None:
-    """If the advice would wipe a node that works again later, add the mark "works_again" to the case."""
+    """Add the mark "works_again" to the case if its nodes are back in the cluster at the end of the files.
+
+    This matters only if the advice would wipe a node, or if the headline has a past form.
+    """
+    wipes = any(it.wipes for it in system.advice.get(case.kind, ()))
+    has_past_form = "back" not in case.marks and _PAST_FORM.search(str(kinds()[case.kind].headline))
     # A node with wrong data also seems to work, if somebody turns off the check.
-    if case.kind != "inconsistent-data" and any(it.wipes for it in system.advice.get(case.kind, ())):
-        case.mark("works_again", _comeback(case.history, case.node, case.last.at_us))
+    if case.kind == "inconsistent-data" or "works-again" not in system.advice or not (wipes or has_past_form):
+        return
+    nodes = case.values["returned"] = [case.node] if case.node else case.nodes
+    find = _reunion if case.kind == "forced-new-cluster" else _comeback
+    signs = [sign for node in nodes if (sign := find(case.history, node, case.last.at_us))]
+    if signs and len(signs) == len(nodes):
+        case.mark("works_again", max(signs, key=lambda it: it.at_us))
 
 
 def advice_for(case: Case, system: System) -> tuple[Advice, ...]:
@@ -56,7 +69,7 @@ def advice_for(case: Case, system: System) -> tuple[Advice, ...]:
         return system.advice.get("removed-later", advice)
     if "works_again" not in case.marks:
         return advice
-    last = max(place for place, it in enumerate(advice) if it.wipes)
+    last = max((place for place, it in enumerate(advice) if it.wipes), default=-1)
     return system.advice["works-again"] + advice[last + 1 :]
 
 
@@ -106,3 +119,23 @@ def _comeback(history: History, node: str, after_us: int) -> Sign | None:
     signs = (it for it in history.all("follows", start_us=start.at_us) if it.node != it.peer)
     leads = history.first("leads", node, start.at_us) if len(history.voters(node)) > 1 else None
     return next((it for it in signs if node in (it.node, it.peer)), leads)
+
+
+def _reunion(history: History, node: str, forced_us: int) -> Sign | None:
+    """Return the event in which a node that forced a new cluster is in one cluster with an old voter again.
+
+    The node must have joined the old voters without its data, or all old voters with a log file must have joined it.
+    """
+    if history.first("forced-new-cluster", node, forced_us + 1):
+        return None
+    starts = history.all("started", node, forced_us + OLD_NEWS)
+    if starts and not _comeback(history, node, forced_us):
+        return None
+    if empty := next((it for it in starts if it.values.get("term") == 0), None):
+        return next((it for it in history.all("follows", node, empty.at_us) if it.peer != node), None)
+    leads = history.first("leads", node, forced_us)
+    if not leads:
+        return None
+    old = set(history.voters(node, forced_us - 1)).intersection(history.files) - {node}
+    joins = [it for it in history.all("follows", start_us=leads.at_us) if it.node in old and it.peer == node]
+    return joins[0] if joins and old == {it.node for it in joins} else None

@@ -175,7 +175,7 @@ def fill(choices: Sentences, values: dict[str, Any]) -> str:
 
     def choose(found: re.Match[str]) -> str:
         if found[1]:
-            return found[2 if "back" in values else 1]
+            return found[2 if "back" in values or "works_again" in values else 1]
         return found[4 if len(values[found[3]]) == 1 else 5]
 
     for sentence in (choices,) if isinstance(choices, str) else choices:
@@ -247,6 +247,7 @@ class _Writer:
         names_one = any(re.search(name, it.text) for it in first.do_first for name in names)
         more = [Action(fill(tr("Repeat the steps about {node} for {rest}."), values))] if names_one else []
         effect = self._when_shown([case.first.at_us for cases in groups for case in cases])
+        effect = sentences(effect, self._how_it_ended([cases[-1] for cases in groups]))
         return replace(
             first, headline=fill(kinds()[first.kind].together, values), effect=effect,
             nodes=tuple(nodes), from_us=min(it.from_us for it in found), to_us=max(it.to_us for it in found),
@@ -258,10 +259,11 @@ class _Writer:
 
         Otherwise prefer a case in which the leader changed, and then the longest case.
         """
-        has_ended = "back" in cases[-1].marks or all("back" not in it.marks for it in cases)
-        case = (
-            max(cases, key=lambda it: ("new_leader" in it.marks, it.end_us - it.start_us)) if has_ended else cases[-1]
-        )
+        ended = [it for it in cases if "back" in it.marks or "works_again" in it.marks]
+        possible = [cases[-1]] if ended and cases[-1] not in ended else cases
+        if "works_again" in cases[-1].marks:
+            possible = ended
+        case = max(possible, key=lambda it: ("new_leader" in it.marks, it.end_us - it.start_us))
         kind, values = kinds()[case.kind], self._values(case)
         steps: dict[int, Step] = {}
         for mark, choices in kind.steps.items():
@@ -282,11 +284,21 @@ class _Writer:
             again = tr("This happened {count:,} times, first at {time}.")
             first_us = min(it.first.at_us if kind.sign == "higher-term" else it.start_us for it in cases)
             effect = sentences(effect, again.format(count=len(cases), time=self._time(first_us)))
+        effect = sentences(effect, self._how_it_ended([case]))
         actions = tuple(_action(it, values) for it in advice_for(case, self.system) if fill(it.text, values))
         return Finding(
             case.kind, fill(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
             tuple(ranked), next((it.event for it in ranked), case.first.position), actions,
         )  # fmt: skip
+
+    def _how_it_ended(self, cases: list[Case]) -> str:
+        """Return a sentence that says when the nodes are back in the cluster. With the mark "back", a step says it."""
+        if any("works_again" not in it.marks or "back" in it.marks for it in cases):
+            return ""
+        time = self._time(max(it.marks["works_again"].at_us for it in cases))
+        nodes = sorted({node for it in cases for node in it.values["returned"]})
+        text = tr("This has ended: at {time}, {nodes} <nodes:works|work> with other nodes again.")
+        return fill(text, {"time": time, "nodes": nodes})
 
     def _when_shown(self, times_us: list[int]) -> str:
         """Return a sentence with the earliest time. It says "first" if the trouble begins at different times."""
@@ -471,6 +483,7 @@ class _Writer:
         values["never_a_leader"] = history.never_has_a_leader()
         values.setdefault("group", self.timeline.header.group)
         values["no_other_way"] = not (too_few and values["several"])
+        values["region"] = values["group"] if "raft-rs" in self.timeline.header.source else ""
         values["no_group"] = not values["group"]
         values["one_moment"] = values["time"] == values["end"]
         for key in [key for key in values if key.endswith("_us")]:

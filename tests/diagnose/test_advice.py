@@ -124,3 +124,67 @@ def test_if_nobody_can_write_the_start_comes_before_the_search_for_the_reason(tm
 @pytest.mark.parametrize(("name", "is_undone"), [("newca-35", True), ("halftls-35", False)])
 def test_the_advice_undoes_only_a_change_of_a_certificate_flag(name: str, is_undone: bool) -> None:
     assert ("If it was, undo it" in as_text(diagnosed(OUTAGES / name), 500)) == is_undone
+
+
+FORCED = "healthy; 10 c stops; 11 c forces; 11 c starts 2; 11 c voters 12; 11.1 ab is-out; 12 c leads 3"
+OLD_SIDE = f"{FORCED}; 41 ab starts 2; 41 ab voters 10 11 12; 44 a leads 4; 44 b follows a 4"
+REJOINS = "50 c stops; 55 a removes c; 60 c starts 0; 61 c voters 10 11 12; 61 c follows a 4"
+RESTARTS = "50 c stops; 60 c starts 2; 61 c follows a 2"
+NEW_SIDE = f"{FORCED}; 50 c removes a; 50 c removes b; 60 a starts 0; 61 a follows c 3"
+NO_DNS = "c warns could not resolve host x:1"
+
+
+def text_of(outage: str, folder: Path) -> str:
+    write_logs(outage, folder / "logs")
+    return as_text(diagnosed(folder / "logs"), 500)
+
+
+@pytest.mark.parametrize(
+    ("outage", "past"),
+    [
+        (f"{OLD_SIDE}; {REJOINS}", "c was a cluster of its own"),
+        (f"{NEW_SIDE}; 70 b starts 0; 71 b follows c 3", "Then: Remove `--force-new-cluster`"),
+        (f"healthy; 20 ab is-foreign-to c; {RESTARTS}", "c had a different cluster ID"),
+        (f"healthy; 20 b is-taken-for c; {RESTARTS}", "c's address had the ID of b"),
+        (f"healthy; 20 {NO_DNS}; {RESTARTS}", "c could not find"),
+    ],
+)
+def test_trouble_has_ended_if_the_node_is_back_in_the_cluster(outage: str, past: str, tmp_path: Path) -> None:
+    text = text_of(outage, tmp_path).partition("Also found")[0]
+
+    assert past in text
+    assert "This has ended: at 02:01:01" in text
+    assert "empty director" not in text
+
+
+@pytest.mark.parametrize(
+    "outage",
+    [
+        OLD_SIDE,
+        NEW_SIDE,
+        f"{OLD_SIDE}; 50 c stops; 60 c starts 3; 61 c leads 4",
+        f"{OLD_SIDE}; {REJOINS}; 200 c forces; 200 c starts 4; 200 c voters 12; 201 c leads 5",
+        f"healthy; 20 {NO_DNS}; 22 {NO_DNS}; {RESTARTS}; 900 {NO_DNS}",
+    ],
+)
+def test_trouble_has_not_ended_if_a_node_is_still_apart(outage: str, tmp_path: Path) -> None:
+    assert "This has ended" not in text_of(outage, tmp_path)
+
+
+@pytest.mark.parametrize("source", ["etcd", "hashicorp", "raft-rs", "kafka", "rabbitmq", "dragonboat"])
+def test_no_command_has_a_made_up_address(source: str) -> None:
+    commands = [it.command for actions in system_of(source).advice.values() for it in actions]
+
+    assert not [it for it in commands if re.search(r"localhost|\d\.\d+\.\d|:\d{4}", it)]
+
+
+@pytest.mark.parametrize(
+    ("name", "pattern"),
+    [
+        ("addstop-35", r"etcdctl member remove [0-9a-f]{12,16}\n"),
+        ("wipe-34", r"snapshot save FILE\n +etcdctl member remove"),
+        ("forcenew-35", r"changes that only n\d has are lost"),
+    ],
+)
+def test_the_advice_has_the_commands_and_the_risks_of_its_steps(name: str, pattern: str) -> None:
+    assert re.search(pattern, as_text(diagnosed(OUTAGES / name), 500))

@@ -90,6 +90,20 @@ def test_the_advice_for_tikv_names_the_region_and_explains_the_numbers(tmp_path:
 
     assert action.command == "pd-ctl region 393"
     assert "396 is a peer ID" in action.reason
+    assert "`down_peers`" in action.reason
+
+
+def test_an_ignored_peer_of_tikv_does_not_prove_that_its_region_is_down(tmp_path: Path) -> None:
+    line = TIKV.replace("FATAL", "INFO").replace("lib.rs", "raft.rs") + (
+        '["[logterm: 7, index: 9, vote: 394] ignored vote from 394 [logterm: 7, index: 9]: lease is not expired"] '
+        "[msg type=MsgRequestPreVote] [remaining ticks=10] [term=7] [msg_index=9] [msg_term=7] [from=394] "
+        "[vote=394] [log_index=9] [log_term=7] [raft_id=396] [peer_id=396] [region_id=393]"
+    )
+
+    (finding,) = of_lines(tmp_path, [line] * 4).findings
+
+    assert finding.headline == "In region 393, peer 394 heard no leader, but peer 396 still had one."
+    assert "doesn't prove that the region was down" in finding.effect
 
 
 def test_the_advice_for_a_refused_candidate_names_the_node_that_nobody_reaches(tmp_path: Path) -> None:

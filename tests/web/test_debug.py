@@ -604,6 +604,16 @@ def test_the_legend_has_the_colour_of_a_lost_election():
     assert circle.startswith(legend)
 
 
+@pytest.mark.parametrize(("term", "has_number"), [(7, True), (412, False), (0, False)])
+def test_the_legend_explains_the_number_only_if_a_circle_has_one(term, has_number):
+    timeline = open_traces([str(LOGS[0])]).timeline
+    lost = Period("lost", "n1", timeline.end_us, timeline.end_us, term)
+
+    view = TimeScale(Browser(), timeline, {"n1": True}, [lost]).view((), 0, print)
+
+    assert ("the number is the term" in view.text) == has_number
+
+
 def test_why_says_that_a_fatal_error_ends_a_running_node():
     reader = dropped(*sorted((OUTAGES / "waltwo-35").glob("*.gz")))
 

@@ -151,6 +151,7 @@ def name_all_who_stop(case: Case) -> bool:
     stop = case.history.period("down", case.node, case.history.end_us)
     if leads and stop and "back" not in stop.marks and not case.history.first("down", leads.node, leads.at_us):
         case.mark("old_side", leads)
+    case.values["no_later_start"] = not case.history.first("started", case.node, case.last.at_us + OLD_NEWS)
     case.values["no_side_chosen"] = "old_side" not in case.marks
     return True
 

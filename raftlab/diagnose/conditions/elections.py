@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from itertools import pairwise
 from typing import Final
 
@@ -192,6 +193,7 @@ def needs_the_new_voter(case: Case) -> bool:
     new = case.values["new"] = [name for name in silent if name not in old]
     if len(new) != 1 or any(it.peer in new for it in history.all("connected", "", added.at_us, case.start_us)):
         return False
+    case.values["new_id"] = new[0] if re.fullmatch("[0-9a-f]{12,16}", new[0]) else ""
     case.values["also"] = [name for name in silent if name in old]
     return 2 * len(old.difference(silent)) > len(old) and case.mark("added", added)
 

@@ -145,7 +145,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: This changes nothing. It shows the leader, the terms and the alarms.
     - text: "{?has_log_files}Give raftlab the log files of all nodes for the same 5 minutes."
   works-again:
-    - text: "{node} is back in the cluster at {works_again.time}. Keep its data, and check that all nodes are healthy."
+    - text: "{returned} <returned:is|are> back in the cluster at {works_again.time}. Keep <returned:its|their> data, and check that all nodes are healthy."
       command: etcdctl endpoint health --cluster
   crashed: &on-purpose [{text: "Open this run with `raftlab debug`, and press `f` to go to the next fault.", reason: A command in `raftlab etcd up` caused this fault.}]
   pause: *on-purpose
@@ -158,6 +158,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl member list -w table
       reason: Correct a wrong address with `etcdctl member update`.
     - text: "If {node} has a copy of {owner}'s data, stop {node}. Remove it, and add it again with an empty directory."
+      wipes: true
       reason: A data directory contains the ID of its node, so no other node can use it.
     - text: "{?panic}If {owner} is down, start it with its old data."
   empty-majority:
@@ -212,6 +213,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - text: "{?enough}{?several}Check that all other nodes are healthy, and save a snapshot. Then remove {node}, and add it again with an empty directory."
         wipes: true
         command: |-
+          etcdctl --endpoints=ONE_NODE snapshot save FILE
           etcdctl member remove {id}
           etcdctl member add {name} --peer-urls={peer_url}
         reason: >-
@@ -315,7 +317,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: If the revision went back, they can miss changes. Next time, restore with `--bump-revision` and `--mark-compacted`.
   restored-differently:
     - text: If a majority has a leader and the right data, let it run. Remove each other node, and add it again with an empty directory.
+      wipes: true
     - text: Otherwise stop all nodes. Restore the same file on each one, with the same `--initial-cluster` and `--initial-cluster-token`.
+      wipes: true
       command: *restore
       reason: "Risk: all changes after the snapshot are lost. Keep the old directories."
     - *watchers
@@ -369,12 +373,18 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?only_one}{?some_left}Remove `--force-new-cluster`. If other nodes still run, stop {node} at once."
       reason: Otherwise two clusters take requests, and their data differs more and more.
     - text: "{?only_one}{?no_side_chosen}Choose the side whose data you keep. If you keep {node}'s data, add the other nodes with empty directories."
+      wipes: true
     - text: "{?only_one}{?no_side_chosen}If you keep the other side, stop {node}. Then start each other node that is down, with its old data."
+      wipes: true
       is_fallback: true
-      reason: "Keep a copy of {node}'s data, but don't start {node} with it: the other nodes would stop. When they have a leader, remove {node}. Add it again with an empty directory."
+      reason: "Keep a copy of {node}'s data, but don't start {node} with it: the other nodes would stop. When they have a leader, remove {node}. Add it again with an empty directory. Risk: changes that only {node} has are lost, even if {node} confirmed them to a client."
     - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with it."
-      reason: "With that data, {node} makes the other nodes stop. Remove {node} from their cluster, and add it again with an empty directory."
+      wipes: true
+      reason: "With that data, {node} makes the other nodes stop. Remove {node} from their cluster, and add it again with an empty directory. Risk: changes that only {node} has are lost, even if {node} confirmed them to a client."
     - text: "{?several_forced}Choose the side whose data you keep. Add the other nodes to it with empty directories."
+      wipes: true
+    - text: "{?works_again}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
+      reason: With this flag, each restart removes all other nodes again.
   certificate-expired: &certificates
     - text: Check the certificate, the CA file and the clock of every node.
       command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
@@ -454,6 +464,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: When there is a leader, change the address of one node after the other.
       command: etcdctl member update ID --peer-urls=PEER_URL
     - text: If there is no leader after 5 minutes, stop all nodes. Restore each one from the same file, with the new addresses.
+      wipes: true
       command: *restore
       reason: *from-copy
   discovery: [{text: Check that the discovery service answers., command: curl -s DISCOVERY_URL, reason: A token works for only one new cluster.}]
@@ -465,6 +476,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: The setting can also come from an environment variable that begins with `ETCD_`. Don't delete any data.
   not-added:
     - text: "Remove broken nodes first, and also {node} if the cluster still lists it. Then add {node}."
+      wipes: true
       command: "etcdctl member add {name} --peer-urls={peer_url}"
       reason: Start it with the settings that this command prints. etcd can refuse the command while a voter is down or has just started.
   peer-url-mismatch:
@@ -482,11 +494,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "The cluster has a leader again at {back.time}. Check that each voter in this list runs."
       command: etcdctl member list -w table
       reason: Remove a voter that will never start. Next time, add a node with `--learner`.
-    - text: "{?not_back}Get {also} back. Then there is a majority, and you can remove {new} and skip the other steps."
+    - text: "{?not_back}Get {also} back. When there is a leader again, remove {new}, and you are done."
+      command: "etcdctl member remove {new_id}"
     - text: "{?not_back}If {new} doesn't run, start it with `--initial-cluster-state=existing`, at the address that you added."
       is_fallback: true
       reason: Without a majority, you can't remove it or change its address.
-    - text: "{?not_back}Wait up to 5 minutes. If there is a leader then, skip the last step."
+    - text: "{?not_back}Wait up to 5 minutes. If there is a leader then, you are done."
     - text: "{?not_back}Stop all nodes and copy {node}'s data. Start {node} once with `--force-new-cluster`."
       is_fallback: true
       reason: "Risk: this removes all other nodes. Next time, add the node with `--learner`."
@@ -504,7 +517,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   slow-disk:
     - &fsync
       text: "Measure {node}'s disk."
-      command: curl -s http://127.0.0.1:2379/metrics | grep wal_fsync_duration
+      command: curl -s CLIENT_URL/metrics | grep wal_fsync_duration
       reason: 99 % of the writes must take less than 10 ms.
     - text: Move other programs off this disk, or give etcd its own SSD.
   slow-disks:

@@ -11,7 +11,7 @@ signs:
 advice:
   votes-refused: &describe
     - text: Compare the logs of the controllers.
-      command: kafka-metadata-quorum.sh --bootstrap-controller CONTROLLER:9093 describe --replication
+      command: kafka-metadata-quorum.sh --bootstrap-controller CONTROLLER describe --replication
       reason: Don't format a controller before a majority of the others has all entries.
   refuses-votes: *describe
   voter-lost-data: *describe

@@ -15,7 +15,9 @@
 # steps:    Each mark of the case (see case.py) can have a sentence. Put the most important first: at most 4 are shown.
 #
 # In a list of sentences, the first whose {values} are all known is used. {?value} must be known, but isn't shown.
-# {mark} is the node of a mark. [is|was] depends on the mark `back`. <nodes:is|are> depends on the number of `nodes`.
+# {mark} is the node of a mark. <nodes:is|are> depends on the number of `nodes`.
+# [is|was] depends on the marks `back` and `works_again`. A headline with such a choice gets `works_again` (advice.py)
+# if its node restarts and is back in the cluster.
 # Nodes log much trouble only after a timeout. So say when the files show it, and don't say that it begins then.
 # A translation needs the same {values}. It can leave out the other brackets.
 
@@ -24,7 +26,7 @@ swapped:
   sign: wrong-id
   about: cluster
   when: [ids_are_swapped]
-  headline: "{nodes} have each other's data directory or address."
+  headline: "{nodes} [have|had] each other's data directory or address."
   effect: "From {time} on, messages reach the wrong node."
   steps:
     first: "The process at {peer}'s address has the ID of {owner}."
@@ -49,7 +51,7 @@ wrong-id:
   unless: [swapped, old-id]
   headline:
     - "{?single}{first} has the ID {owner}, but another node expects {node} at this address."
-    - "The process at {node}'s address has the ID of {owner}."
+    - "The process at {node}'s address [has|had] the ID of {owner}."
   effect: "The files show this at {first.time}. The process uses {owner}'s data or a copy of it, or the address is wrong."
   steps:
     first: "The process refuses a connection for {node}, because its own ID is that of {owner}."
@@ -226,24 +228,24 @@ cluster-id-mismatch:
   unless: [restored-differently, restore-mistake, new-instead-of-join]
   headline:
     - "After {node} stopped, etcd started as `{defaults}` without a `--data-dir` setting, and made a cluster of its own."
-    - "{?unsure}{first} and {peer} have different cluster IDs. raftlab can't tell which one is wrong."
-    - "{node} has a different cluster ID from the nodes that it talks to."
+    - "{?unsure}{first} and {peer} [have|had] different cluster IDs. raftlab can't tell which one [is|was] wrong."
+    - "{node} [has|had] a different cluster ID from the nodes that it [talks|talked] to."
   together: "{nodes} talk to nodes that have a different cluster ID."
   effect: *mismatch
   steps: {<<: *mismatch-steps, defaults: "`{defaults}` starts with the default data directory.", start: *restarts}
 stranger:
   unless: [restored-differently, restore-mistake, new-instead-of-join, cluster-id-mismatch]
-  headline: "{node} and another node have different cluster IDs."
+  headline: "{node} and another node [have|had] different cluster IDs."
   together: "{nodes} talk to nodes of another cluster."
   effect: *mismatch
   steps: &line-steps {first: *logs, last: *again}
 forced-new-cluster:
   when: [name_all_who_stop]
   headline:
-    - "{node} was started with `--force-new-cluster`, but {rival} still leads the old cluster."
+    - "{node} was started with `--force-new-cluster`, but {rival} still [leads|led] the old cluster."
     - "{node} was started with `--force-new-cluster`, and left the other nodes."
   together: "{nodes} were started with `--force-new-cluster`. Each one left the other nodes."
-  effect: ["{?rival}From {time} on, two clusters can accept writes. Each one has its own data.", "From {time} on, {node} is a cluster of its own. {gone} stopped because of this.", "From {time} on, {node} is a cluster of its own."]
+  effect: ["{?rival}From {time} on, two clusters [can|could] accept writes. Each one [has|had] its own data.", "From {time} on, {node} [is|was] a cluster of its own. {gone} stopped because of this.", "From {time} on, {node} [is|was] a cluster of its own."]
   steps: {first: "{node} removes all other nodes from its list.", told: "{told} learns that it was removed, and stops.", rival: "{rival} still runs, and has not logged that it steps down.", stop: *stops, elected: "{elected} is the only voter in its cluster, and elects itself."}
 certificate-expired:
   about: peer
@@ -274,7 +276,7 @@ tls-internal:
   steps: {first: "{first} connects to {node}, and gets `{error}`.", last: "The nodes have logged this {times}."}
 plain-http:
   about: peer
-  headline: "{node} speaks plain HTTP, but {others} <others:expects|expect> TLS."
+  headline: "{node} [speaks|spoke] plain HTTP, but {others} <others:expects|expect> TLS."
   steps: {first: "{first} connects to {node} with TLS, and gets an answer without TLS.", start: *restarts, stop: *stops}
 trusts-nobody:
   symptom: true
@@ -325,7 +327,7 @@ expects-tls:
   about: peer
   when: [should_answer, gets_plain_http]
   unless: [node]
-  headline: "{node} expects TLS, but gets connections without TLS. {others} could not connect to it."
+  headline: "{node} [expects|expected] TLS, but [gets|got] connections without TLS. {others} could not connect to it."
   steps:
     plain: "{node} refuses a connection without TLS."
     first: "{first} can't connect to {node}: `{error}`."
@@ -374,12 +376,12 @@ not-a-member:
 
 # -- a start fails -----------------------------------------------------------------------------------------------
 discovery:
-  headline: "{node} can't use the discovery service."
+  headline: "{node} [can't|could not] use the discovery service."
   together: "{nodes} can't use the discovery service."
   steps: &error-steps {first: ["{first} gets the error `{error}`.", *logs], last: *again}
 dns:
   symptom: true
-  headline: ["{node} can't find `{host}` in DNS.", "{node} can't find a name in DNS."]
+  headline: ["{node} [can't|could not] find `{host}` in DNS.", "{node} [can't|could not] find a name in DNS."]
   together: "{nodes} can't find `{host}` in DNS."
   steps: *error-steps
 wrong-flags:
@@ -437,7 +439,7 @@ already-running:
   steps: {<<: *line-steps, stop: *stops}
 version-skew:
   when: [find_unused_id]
-  headline: "{node}'s version of etcd doesn't fit the cluster."
+  headline: "{node}'s version of etcd [doesn't|didn't] fit the cluster."
   together: "{nodes} report a conflict between versions of etcd."
   steps: {<<: *line-steps, stop: *stops}
 unknown-peer-removal:
@@ -445,7 +447,7 @@ unknown-peer-removal:
   effect: *start-fails
   steps: *fatal-steps
 file-limit:
-  headline: "{node} can't open enough files and connections."
+  headline: "{node} [can't|could not] open enough files and connections."
   together: "{nodes} can't open enough files and connections."
   effect: *can-be-fatal
   steps: *line-steps
@@ -810,8 +812,13 @@ one-way-network:
   about: peer
   when: [arrive_one_by_one]
   unless: [node, cut]
-  headline: ["{node} could not hear leader {leader}, but its own messages reached {others}.", "{node} heard no leader, but {others} still had one."]
-  effect: "From {time} to {end}, {node} asked for votes without success."
+  headline:
+    - "In region {region}, peer {node} heard no leader, but <others:peer|peers> {others} still had one."
+    - "{node} could not hear leader {leader}, but its own messages reached {others}."
+    - "{node} heard no leader, but {others} still had one."
+  effect:
+    - "From {time} to {end}, peer {node} asked for votes without success. This doesn't prove that the region was down. Region {region} works while its leader reaches a majority of its peers. These lines don't show if requests failed."
+    - "From {time} to {end}, {node} asked for votes without success."
   steps:
     first: "{first} thinks that the cluster still has a leader, so it ignores {node}'s request."
     first_try: "{node} hears no leader and asks for votes."

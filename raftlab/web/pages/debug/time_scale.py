@@ -110,16 +110,19 @@ class TimeScale:
             go(min(near, key=lambda it: abs(self._timeline.time_of(it) - time_us)))
 
         shown = self._shown()
+        radii = list(self._radii(shown))
         drawing = tag(
             "svg", self._names(), self._times(), self._pins(steps, position, go),
             tag("path.now", d=f"M{self._x(now_us)} {_TOP - 4}V{self._bottom + 2}"),
-            map(self._period, shown, self._radii(shown)),  # Draw the periods last, so no line covers their numbers.
+            map(self._period, shown, radii),  # Draw the periods last, so no line covers their numbers.
             viewBox=f"0 0 {self._width} {self._bottom + 22}", on_point=point, role="img", aria_label=tr('Time scale'),
         )  # fmt: skip
         kinds = dict.fromkeys(it.kind for it in shown)
         # A circle and a leader's bar have the colour of their term. The legend shows the first of these colours.
         fills = {it.kind: f"--fill:{term_colour(it.term)}" for it in reversed(shown) if it.term}
-        words = self._words | {"lost": tr("got too few votes (the number is the term)")}
+        words = self._words
+        if any(map(_has_number, shown, radii)):
+            words = words | {"lost": tr("got too few votes (the number is the term)")}
         signs = (tag(f"span.is-{it}", words[it], style=fills.get(it)) for it in kinds)
         missing = not all(self._lanes.values()) and tag("span.is-missing", tr("no log file"))
         more = tr_count("{count} more node isn't shown", "{count} more nodes aren't shown", self._left_out)
@@ -214,7 +217,8 @@ class TimeScale:
             case "lost" | "crashed" if radius < 9:
                 shapes = kind == "crashed" and line, radius > 0 and tag("circle", cx=x, cy=y, r=radius)
             case "lost":
-                shapes = tag("circle", cx=x, cy=y, r=radius), tag("text", str(term) if 0 < term < 100 else "", x=x, y=y)
+                has_number = _has_number(period, radius)
+                shapes = tag("circle", cx=x, cy=y, r=radius), tag("text", str(term) if has_number else "", x=x, y=y)
             case "crashed":
                 circle = tag("circle", cx=x, cy=y, r=min(10, radius))
                 shapes = line, circle, tag("path.sign", d=f"M{x - 4} {y - 4}l8 8m0 -8l-8 8")
@@ -237,3 +241,8 @@ class TimeScale:
                     tag("circle", cx=middle, cy=13, r=12), tag("text", str(number), x=middle, y=13),
                     on_click=partial(go, step.event), aria_current=step.event == position and "step",
                 )  # fmt: skip
+
+
+def _has_number(period: Period, radius: int) -> bool:
+    """Return whether the period is a lost election whose term fits into its circle."""
+    return period.kind == "lost" and radius >= 9 and 0 < period.term < 100
