@@ -116,10 +116,14 @@ def _times(
 
 def _timers(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
     def left_us(node: Node) -> int | None:
-        timer = node.timers.get("election")
+        timer = node.timers.get("election") or after_step.nodes[node.name].timers.get("election")
         return None if timer is None else max(0, timer.due_us - cluster.now_us)
 
-    cluster = timeline.state(position)
+    # A beat can stop inside a node's step: the old timer has run out, and the new one starts a few events later.
+    last = position
+    while last + 1 < len(timeline) and not timeline.event(last + 1).starts_step:
+        last += 1
+    cluster, after_step = timeline.state(position), timeline.state(last)
     return _times(table, cluster, left_us, cluster.parameters.election_timeout_max_us)
 
 

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import re
+from typing import TYPE_CHECKING
+
 import pytest
 from msgspec.structs import replace
 
@@ -13,7 +16,10 @@ from raftlab.scene.story import status
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
 from raftlab.tutor import Progress
-from raftlab.tutor.library import open_lesson
+from raftlab.tutor.library import lesson_names, open_lesson
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
 
 
 def at(name: str, step: int) -> LessonShow:
@@ -87,3 +93,35 @@ def test_the_restarted_nodes_lack_the_entry_however_late_the_leader_has_crashed(
 
     nodes = play.session.lanes[0].state().nodes
     assert nodes["n2"].leader in ("n2", "n3")
+
+
+def results(show: LessonShow) -> Iterator[None]:
+    """Solve the step, and stop at the result of each beat."""
+    show.solve()
+    while show.telling:
+        player = show.players[show.front]
+        player.at_ms = player.show.result_ms(player.beat)
+        yield
+        show.skip()
+
+
+@pytest.mark.parametrize("name", lesson_names())
+def test_only_a_leader_has_no_timer_in_the_table(name: str) -> None:
+    for number, step in enumerate(open_lesson(name)[0].steps, 1):
+        if any(table.kind == "timers" for table in step.tables):
+            for _ in results(show := at(name, number)):
+                player = show.players[show.front]
+                leaders = {row.name for row in player.show.act(player.beat).end.rows if row.role == "leader"}
+                assert set(re.findall(r"(n\d): none", show.tables()[0][1].text)) <= leaders, step.id
+
+
+def test_in_the_race_the_far_nodes_of_the_slower_cluster_are_never_ahead() -> None:
+    for _ in results(show := at("odd-node-sizing", 5)):
+        three, four = (it.scene().after.rows[2].log for it in show.players)
+        assert len(three) >= len(four)
+
+
+def test_a_cut_into_equal_halves_names_both_sides() -> None:
+    show = at("odd-node-sizing", 3)
+    show.solve()
+    assert show.players[0].show.beats[0].sentence == "The network has two halves: n1 and n2 can't reach n3 and n4."

@@ -216,12 +216,19 @@ class Faults:
         cluster = self.walk.cluster
         # We use the list of voters that the `rest` had when the partition began.
         voters = voters_of(configuration(self.walk.timeline.state(self._first), rest))
+        whole_side = away
         away = [name for name in away if runs(cluster, name)] or away
         text = tr_count(
             "{nodes} is cut off from the others.", "{nodes} are cut off from the others.", len(away), nodes=listed(away)
         )
         if len(away) > 1 and len(sides(cluster)) > 2:
             text = tr("{nodes} are cut off from the others, and from each other.", nodes=listed(away))
+        elif len(whole_side) == len(rest) and len(sides(cluster)) == 2:
+            text = tr(
+                "The network has two halves: {nodes} can't reach {others}.",
+                nodes=listed(whole_side),
+                others=listed(rest),
+            )
         leaders = [name for name in away if cluster.nodes[name].role is LEADER]
         if leaders:
             config, near = config_of(cluster, leaders[0]), reached(cluster, leaders[0])
