@@ -102,7 +102,7 @@ rules:
     title: Count only in your own term
     sentence: A leader commits an older entry only together with one of its own term.
     protects: Leader Completeness
-    why: Voters first compare the terms of the last entries. So a node can win although it lacks an old entry that a majority has. This danger ends when a majority stores an entry of the leader's own term.
+    why: Voters first compare the terms of the last entries. So a node can win although it lacks an old entry that a majority has. This danger ends when a majority stores an entry of the leader's own term. This majority then refuses to vote for such a node.
   acknowledge-before-fsync:
     title: Save before you answer
     sentence: A node confirms entries and sends votes only after they are on disk.

@@ -180,8 +180,11 @@ def _print_text(result: Result, trace: str | None) -> None:
         say("", *(f"  {sentences(*beat)}" for beat in beats), "")
     from raftlab.explore.result import ABOUT_STATES
 
-    about = [ABOUT_STATES] if result.progress.runs is None else []
-    say(*result.sentences[1:], *about, result.progress.words())
+    say(*result.sentences[1:])
+    if result.progress.runs is not None:
+        say(result.progress.words())
+    elif not result.found:
+        say(ABOUT_STATES, result.progress.words())
     if trace:
         say(tr("To watch the run: raftlab show {trace}", trace=trace))
     elif result.found:

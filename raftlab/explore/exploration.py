@@ -89,7 +89,14 @@ class AllRuns(SearchedRuns):
         timeline, sentences = self._found(path, name) if name else (None, list(self.not_found()))
         if self.guarantee:
             sentences.append(tr("This search checks only {guarantee}.", guarantee=shown(self.guarantee)))
-        sentences += [STEPS[self.limits.step], tr("The limits are `{limits}`.", limits=self._pasteable(self.limits))]
+        limits = self._pasteable(self.limits)
+        sentences += [
+            STEPS[self.limits.step],
+            tr(
+                "The limits are `{limits}`. They say how much can happen in a run. Change them with --limit.",
+                limits=limits,
+            ),
+        ]
         if not self.limits.messages:
             sentences.append(tr("In these runs, no message arrives late or twice."))
         elif self.limits.step == "message" and self.limits.messages == 1:

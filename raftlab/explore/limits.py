@@ -18,7 +18,8 @@ if TYPE_CHECKING:
 
 STEPS: Final = {
     "round": tr(
-        "A step is one round: a node acts, and some nodes get its messages. Their direct answers are never lost."
+        "A step is one action of a node, such as the start of an election. The node's messages can get lost. If a "
+        "receiver answers at once, this answer always arrives in the same step."
     ),
     "message": tr("In one step, one node acts or gets one message. Messages can be lost, late or repeated."),
 }

@@ -170,6 +170,9 @@ class RoomScreen(Acting):
         if panel.options:
             self._cursors[panel.id] = 0 if way < 0 else len(panel.options) - 1
             self.update_views()
+        elif panel.player is not None and not panel.news:
+            panel.player.go(0 if way < 0 else len(panel.player.show.beats) - 1)
+            self.update_views()
         else:
             self.action_move(way * 999)
 

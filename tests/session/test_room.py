@@ -354,3 +354,15 @@ async def test_home_and_end_go_to_the_ends_of_the_list(keys: list[str], name: st
     async with showing(lambda: RoomScreen(room), SMALL) as (_, pilot):
         await pilot.press(*keys, "enter")
         assert room.name == name
+
+
+async def test_home_and_end_go_to_the_ends_of_a_run() -> None:
+    room = at_the_end("double-vote", "1")
+    player = room.panel().player
+    assert player is not None
+    player.go(2)
+    async with showing(lambda: RoomScreen(room), SMALL) as (_, pilot):
+        await pilot.press("home")
+        assert player.beat == 0
+        await pilot.press("end")
+        assert player.beat == len(player.show.beats) - 1
