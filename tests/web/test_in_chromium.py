@@ -268,11 +268,19 @@ def test_quick_presses_of_enter_stop_at_the_explanation(visit):
 
     while not page.locator(".verdict").count():
         press_enter_after(300)
-    for _ in range(4):
+    for _ in range(2):
         press_enter_after(300)
     assert "step 1 of 8" in page.inner_text("h1")
+    assert page.get_attribute("#enter", "aria-disabled") == "true"
 
-    press_enter_after(700)
+    page.evaluate("time += 100")  # The presses have not made the pause longer.
+    page.wait_for_selector("#enter:not([aria-disabled])")
+    held = "new KeyboardEvent('keydown', {key: 'Enter', repeat: true, bubbles: true, cancelable: true})"
+    assert not page.evaluate(f"document.activeElement.dispatchEvent({held})")
+    page.wait_for_selector("body:not([data-state=busy])")
+    assert "step 1 of 8" in page.inner_text("h1")
+
+    press_enter_after(0)
     assert "step 2 of 8" in page.inner_text("h1")
 
 

@@ -10,7 +10,7 @@ const now = { keys: [] };
 const early = []; // These keys wait until Python has answered the previous key.
 const AHEAD = 6, ready = []; // Python works some frames ahead, so one slow frame doesn't stop the motion
 let worker, waiting, frame, lastTick, isQuick;
-let hurriedAt = -Infinity; // see `isHasty`
+let explainedAt = -Infinity, pauseTimer; // see `pauseAtExplanation`
 let recording, held; // `held` collects Python's answers until Python reaches the end of the played recording.
 
 // -- Python ---------------------------------------------------------------------------------------------------------
@@ -123,8 +123,8 @@ function fail(text, reason = "bug") {
 
 function show(answer) {
   Object.assign(now, answer);
-  if ($("#go-on")) hurriedAt = performance.now();
-  if (answer.view) patch($("#page"), [answer.view]);
+  if ($("#go-on")) explainedAt = performance.now();
+  if (answer.view) patch($("#page"), [answer.view]), pauseAtExplanation();
   if (answer.went && answer.went !== location.hash) history.pushState(null, "", answer.went);
   if (answer.went) scrollTo(0, 0);
   if (answer.title) document.title = answer.title;
@@ -206,15 +206,18 @@ function copy(text) {
 
 // In a lesson, "Go on" turns into "Next step" when the explanation appears. This new button works only after a short
 // pause, or quick presses would skip the explanation.
-function isHasty(button) {
-  if (!button?.matches("[data-leaves-reply]") || performance.now() - hurriedAt > 600) return false;
-  hurriedAt = performance.now();
-  return true;
+function pauseAtExplanation() {
+  const button = $("[data-leaves-reply]"), leftMs = explainedAt + 700 - performance.now();
+  clearTimeout(pauseTimer);
+  $(".button[aria-disabled]")?.removeAttribute("aria-disabled");
+  if (!button || leftMs <= 0) return;
+  button.setAttribute("aria-disabled", "true"); // With `disabled`, the button would lose the focus.
+  pauseTimer = setTimeout(pauseAtExplanation, leftMs);
 }
 
 addEventListener("click", ({ target, clientX, clientY }) => {
   const [clicked, pointed, copied] = ["on-click", "on-point", "data-copy"].map((name) => target.closest(`[${name}]`));
-  if (isHasty(clicked)) return;
+  if (clicked?.hasAttribute("aria-disabled")) return;
   if (target.matches("button.language")) return changeLanguage(target.lang);
   if (target.closest("[data-restart]")) return start();
   if (target.closest("[data-fullscreen]")) changeFullScreen();
@@ -291,6 +294,7 @@ addEventListener("keydown", (event) => {
   if (isEarly(event)) return early.push(event.key), event.preventDefault();
   const { target } = event;
   const key = KEY_NAMES[event.key] ?? (event.key.length > 1 ? event.key.toLowerCase().replace("arrow", "") : event.key);
+  if (event.repeat && key === "enter" && $("[data-leaves-reply]")) return event.preventDefault(); // A held key must not skip an explanation.
   const isShortcut = key === "escape" || (target.inputMode === "numeric" && /^[a-z]$/.test(key));
   if (target.matches("input, textarea, select") && !isShortcut) {
     if (key === "enter") act(target, "on-enter", target.value);
