@@ -12,6 +12,7 @@ from msgspec.structs import replace
 
 from raftlab.core.errors import ScenarioError
 from raftlab.core.scenario import StoryLine
+from raftlab.documents.commands import word_of
 from raftlab.language import tr
 from raftlab.scene.scene import Show
 from raftlab.scene.story import status
@@ -206,7 +207,7 @@ class LessonShow:
         """
         self.hold()
         self.play.do(command)
-        self._follow()
+        self._follow(to_the_end=word_of(command) == self.play.step.tested_by)
 
     def wait(self) -> None:
         """Let time pass without an action, and animate what happens."""
@@ -253,8 +254,11 @@ class LessonShow:
         lanes = self.play.session.lanes
         return [min(first, lane.position) for lane, first in zip(lanes, self._from, strict=True)]
 
-    def _follow(self) -> None:
-        """Simulate the future on copies of the clusters, and show the beats. The judge doesn't see these events yet."""
+    def _follow(self, *, to_the_end: bool = False) -> None:
+        """Simulate the future on copies of the clusters, and show the beats. The judge doesn't see these events yet.
+
+        With `to_the_end`, the picture doesn't pause before the try fails.
+        """
         if self.play.step.experiment:
             self.watch()  # The learner can't act again, so the clusters need not wait for the picture.
             return
@@ -267,7 +271,7 @@ class LessonShow:
             ahead.move_to(now_us + max(LEAST_AHEAD_US, 3 * longest_us))
             shows.append(Show(ahead.timeline, start=first + 1))
             aheads.append(ahead)
-        can_prevent = self.play.verdict is None and not self.play.allowed <= _REQUESTS
+        can_prevent = self.play.verdict is None and not to_the_end and not self.play.allowed <= _REQUESTS
         self._begin(shows, self._lost_us(aheads) if can_prevent else None)
 
     def _lost_us(self, aheads: Sequence[Lane]) -> int | None:

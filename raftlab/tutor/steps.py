@@ -38,7 +38,8 @@ class Step(Struct, frozen=True, kw_only=True):
     reach any of the `fails`.
 
     `allow` names the commands that the learner can use. `parameters` names what the command `set` can change. With
-    `experiment`, the learner gives only one command, and then the clusters run until there is a verdict.
+    `experiment`, the learner gives only one command, and then the clusters run until there is a verdict. After the
+    command `tested_by`, the picture doesn't pause before the try fails.
 
     `beats` are moments that the picture must show, in this order. Their times count from the start of the step.
 
@@ -63,6 +64,7 @@ class Step(Struct, frozen=True, kw_only=True):
     allow: tuple[str, ...] = ()
     parameters: tuple[str, ...] = ()
     experiment: bool = False
+    tested_by: str = ""
     real_etcd: tuple[str, ...] = ()  # These are names of optional demonstrations from `lab.demos`.
     game: bool = False  # If this is true, the step offers the game in which the learner tries to break Raft.
     beats: tuple[StoryLine, ...] = ()
@@ -366,7 +368,7 @@ class ActStep(Step, frozen=True, kw_only=True):
     wanted = tr("First do your task.")
     verdicts = (tr("Done."), tr("Not yet."))
     required = ("allow", "goal", "hints", "solution", "wrong")
-    optional = ("holds-for", "within", "offer", "parameters", "experiment", "fail")
+    optional = ("holds-for", "within", "offer", "parameters", "experiment", "tested-by", "fail")
 
     @staticmethod
     def read(fields: StepFields) -> dict[str, Any]:
@@ -380,6 +382,7 @@ class ActStep(Step, frozen=True, kw_only=True):
             "offer": fields["offer"].texts() if "offer" in fields else (),
             "parameters": tuple(item.choice(PARAMETERS) for item in parameters),
             "experiment": "experiment" in fields and fields["experiment"].boolean(),
+            "tested_by": fields["tested-by"].choice(fields.commands) if "tested-by" in fields else "",
             "hints": fields["hints"].integer(1, 9),
             "solution": fields.actions("solution"),
             "wrong": wrong,

@@ -376,8 +376,6 @@ def test_a_cluster_that_commits_after_the_crash_and_the_cut_gets_a_reason() -> N
     show.do(Partition((("n1",), ("n2", "n3", "n4", "n5"))))
     assert told(show)[-2:] == ["n3 asks the others for their votes.", "n3 becomes the leader of term 3."]
     show.do(Propose("x=2"))
-    show.finish()
-    show.wait()
 
     assert told(show)[-1] == "n3 commits `x=2`."
     assert show.play.verdict is not None
