@@ -84,16 +84,19 @@ def nodes_with_data(case: Case, running: list[str]) -> dict[str, Any]:
     """Return the values that name the nodes with good data, and the nodes whose data is perhaps in another place."""
     history = case.history
     lost = _still_without_data(history, _DATA_IS_GONE)
-    bad = {case.node, *lost, *_still_without_data(history, _DATA_IS_DAMAGED), *history.gone()}
+    damaged = _still_without_data(history, _DATA_IS_DAMAGED)
+    bad = {case.node, *lost, *damaged, *history.gone()}
     to_start = [it for it in case.voters if it not in bad and (it not in running or it not in history.files)]
-    good = [it for it in running if it not in lost and (it != case.node or "back" in case.marks)]
-    good = sorted({*good, *to_start}) if good else []  # A node that is down can have the newest data.
+    good = [it for it in running if it not in lost | damaged and (it != case.node or "back" in case.marks)]
+    if good or any(it in history.files for it in to_start):
+        good = sorted({*good, *to_start})  # A node that is down can have the newest data.
+    misplaced = sorted(lost.intersection(case.voters) - {case.node})
     return {
-        "to_start": to_start,
+        "to_start": to_start if 2 * len({*good, *to_start, *misplaced}) > len(case.voters) else [],
         "voters_unknown": not case.voters,
         "survivor" if len(good) == 1 else "survivors": good,
         "no_survivor": bool(case.voters) and not good,
-        "misplaced": sorted(lost.intersection(case.voters) - {case.node}),
+        "misplaced": misplaced,
     }
 
 

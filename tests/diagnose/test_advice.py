@@ -188,3 +188,36 @@ def test_no_command_has_a_made_up_address(source: str) -> None:
 )
 def test_the_advice_has_the_commands_and_the_risks_of_its_steps(name: str, pattern: str) -> None:
     assert re.search(pattern, as_text(diagnosed(OUTAGES / name), 500))
+
+
+WRONG_CHECKSUM = "C | etcdserver: read wal error (walpb: crc mismatch)"
+
+
+def advice_after(folder: Path, story: str, **last_lines: str) -> str:
+    write_logs(story, folder)
+    for node, line in last_lines.items():
+        path = folder / f"{node}.log"
+        lines = [*path.read_text("utf-8").splitlines(), f"2026-03-09 02:00:{line}"]
+        path.write_text("\n".join(sorted(lines, key=lambda it: it[:26])) + "\n", "utf-8")
+    return as_text(diagnosed(folder), 500)
+
+
+def test_a_node_with_damaged_data_gets_no_forced_start(tmp_path: Path) -> None:
+    text = advice_after(
+        tmp_path / "logs",
+        "healthy; 4 c stops; 9 a stops; 12 b reloads; 14 b asks 3; 22 b asks 4",
+        a=f"20.000000 {WRONG_CHECKSUM}",
+        b="06.000000 C | mvcc: store.keyindex: put with unexpected smaller revision [{5 0} / {9 0}]",
+        c=f"15.000000 {WRONG_CHECKSUM}",
+    )
+
+    assert "restore the cluster from a backup" in text
+    assert "--force-new-cluster" not in text
+
+
+def test_the_last_good_node_is_used_even_if_it_is_down(tmp_path: Path) -> None:
+    story = "healthy; 5 b stops; 8 a stops; 9 c stops"
+    text = advice_after(tmp_path / "logs", story, a=f"20.000000 {WRONG_CHECKSUM}", b=f"15.000000 {WRONG_CHECKSUM}")
+
+    assert "If only c has good data" in text
+    assert "Get a majority back" not in text
