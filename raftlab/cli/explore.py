@@ -111,13 +111,14 @@ def command(
     if len(set(outputs)) < len(outputs):
         raise click.UsageError(tr("--output, --graph and --checkpoint need different files"))
     refuse_input(trace, ())
-    for path in filter(None, (trace, graph)):
+    refuse_input(checkpoint, ())
+    for path in filter(None, (trace, graph, checkpoint)):
         output_target(path)  # Report a bad path now, and not after a long search.
     if graph:
         refuse_other_kind(Path(graph), r'<svg [^>]* font-family="sans-serif" font-size="14">\n<rect')  # not for people
     if trace:
         keep_others(Path(trace))
-    work(exploration, question, Means(max_seconds, max_memory, checkpoint, jobs, dask))
+    failure = work(exploration, question, Means(max_seconds, max_memory, checkpoint, jobs, dask))
     result = exploration.result()
     written = None
     try:
@@ -129,6 +130,8 @@ def command(
     finally:  # Print the result of the search even if the trace can't be written.
         with beside_trace(trace):
             (_print_document if form == "json" else _print_text)(result, written)
+    if failure:
+        raise failure
     if graph and isinstance(exploration, AllRuns):
         _draw(exploration, graph)
     if result.found and reach is None:

@@ -8,7 +8,7 @@ import re
 import signal
 import sys
 import time
-from contextlib import closing
+from contextlib import closing, contextmanager
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 import click
@@ -17,6 +17,8 @@ from raftlab.cli.output import say, say_progress
 from raftlab.language import tr
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
+
     from raftlab.explore import Exploration, Progress
     from raftlab.jobs.question import Question
     from raftlab.jobs.shared import SharedSearch
@@ -45,23 +47,28 @@ def memory_limit(context: click.Context, option: click.Parameter, text: str | No
     return int(float(size[1]) * (1 << 20 if size[2] == "M" else 1 << 30))
 
 
-def work(exploration: Exploration, question: Question, means: Means) -> None:
+def work(exploration: Exploration, question: Question, means: Means) -> Exception | None:
     """Run the search until it is complete, time or memory runs out, or the user presses Ctrl+C.
 
     If the checkpoint file exists, continue from it. If the search stops early, save its state in that file.
+    If a worker ends or the last save fails, return the error. So the caller can print the result so far first.
     """
+    from concurrent.futures import BrokenExecutor
+
     from raftlab.explore import AllRuns
     from raftlab.explore.reference import ReferenceRuns
     from raftlab.jobs import checkpoint
     from raftlab.jobs.shared import SharedSearch
-    from raftlab.jobs.workers import workers
+    from raftlab.jobs.workers import lost_worker, workers
 
     path = None if means.checkpoint is None else os.path.abspath(means.checkpoint)
     if not isinstance(exploration, AllRuns | ReferenceRuns):
         if path or means.dask or means.jobs > 1:
             say(tr("This variant needs random runs, so raftlab ignores --jobs, --dask and --checkpoint."), err=True)
-        _advance(exploration, None, means)
-        return
+        with _noted_signals(is_saving=False) as stops:
+            _advance(exploration, None, means, stops)
+        return None
+    failure: Exception | None = None
     with (
         workers(means.jobs - 1, means.dask) as others,
         closing(SharedSearch(exploration.search, question, others)) as search,
@@ -71,23 +78,64 @@ def work(exploration: Exploration, question: Question, means: Means) -> None:
             checkpoint.load(search, question, path)
         elif path:
             checkpoint.save(search, question, path)  # Report a bad path now, and not after a long search.
-        _advance(exploration, search, means)
-        if path and not search.done:
-            checkpoint.save(search, question, path)
-            say(
-                tr(
-                    "raftlab saved the search in {checkpoint}. To continue, run the command again.",
-                    checkpoint=means.checkpoint,
-                ),
-                err=True,
-            )
+        with _noted_signals(is_saving=path is not None) as stops:
+            try:
+                _advance(exploration, search, means, stops)
+            except BrokenExecutor:  # A failed task adds no states, so we can still save the search.
+                failure = lost_worker()
+            if path and not search.done:
+                try:
+                    _save(search, question, path, means)
+                except OSError as error:
+                    return error
+    if ends := [number for number in stops if number != signal.SIGINT]:
+        raise SystemExit(128 + ends[0])
+    return failure
 
 
-def _advance(exploration: Exploration, search: SharedSearch | None, means: Means) -> None:
+@contextmanager
+def _noted_signals(*, is_saving: bool) -> Iterator[list[int]]:
+    """Yield a list that collects Ctrl+C, so it can't interrupt the block. With `is_saving`, also SIGTERM and SIGHUP."""
+    stops: list[int] = []
+    # Keep ignoring a signal that is already ignored, such as SIGHUP under `nohup`.
+    ends = [it for it in (signal.SIGTERM, signal.SIGHUP) if is_saving and signal.getsignal(it) is not signal.SIG_IGN]
+    before = {it: signal.signal(it, lambda number, frame: stops.append(number)) for it in (signal.SIGINT, *ends)}
+    try:
+        yield stops
+    finally:
+        for number, handler in before.items():
+            signal.signal(number, handler)
+
+
+@contextmanager
+def _if_anyone_listens() -> Iterator[None]:
+    """If the block can't write to standard error, discard that output. A closed terminal must not prevent a save."""
+    try:
+        yield
+    except OSError:
+        with open(os.devnull, "wb") as nowhere:
+            os.dup2(nowhere.fileno(), sys.stderr.fileno())
+
+
+def _save(search: SharedSearch, question: Question, path: str, means: Means) -> None:
+    from raftlab.jobs import checkpoint
+
+    with _if_anyone_listens():
+        say(tr("Saving…"), err=True)
+    if checkpoint.save(search, question, path):
+        text = tr("raftlab saved the search in {checkpoint}. To continue, run the command again.")
+    else:
+        text = tr(
+            "{checkpoint} already has more states of this search, so raftlab didn't replace it. "
+            "To continue, run the command again."
+        )
+    with _if_anyone_listens():
+        say(text.format(checkpoint=means.checkpoint), err=True)
+
+
+def _advance(exploration: Exploration, search: SharedSearch | None, means: Means, stops: list[int]) -> None:
     begin = shown = time.monotonic()
     known = exploration.progress().distinct
-    stops: list[int] = []
-    handler = signal.signal(signal.SIGINT, lambda number, frame: stops.append(number))
     thresholds = gc.get_threshold()
     gc.set_threshold(1_000_000)  # A search leaves little garbage, so collect it rarely.
     count = 1000
@@ -100,19 +148,17 @@ def _advance(exploration: Exploration, search: SharedSearch | None, means: Means
             exploration.advance(count)
             if sys.stderr.isatty() and time.monotonic() - shown > 0.2:
                 shown = time.monotonic()
-                say_progress(progress_line(exploration.progress(), known, shown - begin))
+                with _if_anyone_listens():
+                    say_progress(progress_line(exploration.progress(), known, shown - begin))
     finally:
         gc.set_threshold(*thresholds)
-        signal.signal(signal.SIGINT, handler)
         if shown != begin:
-            say_progress()
+            with _if_anyone_listens():
+                say_progress()
     if count < 1:
-        say(
-            tr(
-                "The search stopped at the memory limit of {size:,} MB. Raise --max-memory.", size=means.max_bytes >> 20
-            ),
-            err=True,
-        )
+        text = tr("The search stopped at the memory limit of {size:,} MB. Raise --max-memory.")
+        with _if_anyone_listens():
+            say(text.format(size=means.max_bytes >> 20), err=True)
 
 
 def progress_line(progress: Progress, known: int, seconds: float) -> str:

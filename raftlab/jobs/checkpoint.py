@@ -6,7 +6,9 @@ is the header. Each later record has some states, followed by their parents.
 
 from __future__ import annotations
 
+import os
 import struct
+from contextlib import ExitStack, suppress
 from itertools import islice
 from typing import IO, TYPE_CHECKING, Final, TypeVar
 from zlib import crc32
@@ -14,7 +16,7 @@ from zlib import crc32
 from msgspec import Struct, msgpack
 
 from raftlab.core.errors import TraceError
-from raftlab.files import JSON_ERRORS, check_readable, whole_file
+from raftlab.files import JSON_ERRORS, check_readable, locked, output_target, whole_file
 from raftlab.jobs.packets import Packet, Translator
 from raftlab.jobs.question import Question
 from raftlab.jobs.workers import code_version
@@ -38,15 +40,37 @@ class _Header(Struct, frozen=True):
     place: int
 
 
-def save(search: Search, question: Question, path: str) -> None:
-    """Write an unfinished search to the file `path`."""
+class _LargerSearchError(Exception):
+    """The file already has more states of the same search."""
+
+
+def save(search: Search, question: Question, path: str) -> bool:
+    """Write an unfinished search to the file `path`. If that file has more states of it, keep them and return False."""
     translator = Translator(search)
+    header = _Header(code_version(), question, search.generated, search.distinct, search.levels, search.place)
     pairs = ((state, parent) for state, parent in search.parents.items() if parent is not None)
-    with whole_file(path) as file:
-        file.write(_FIRST_LINE)
-        _write(file, _Header(code_version(), question, search.generated, search.distinct, search.levels, search.place))
-        while some := dict(islice(pairs, _STATES_IN_A_RECORD)):
-            _write(file, translator.pack([*some, *some.values()]))
+    try:
+        with ExitStack() as until_renamed, whole_file(path) as file:
+            file.write(_FIRST_LINE)
+            _write(file, header)
+            while some := dict(islice(pairs, _STATES_IN_A_RECORD)):
+                _write(file, translator.pack([*some, *some.values()]))
+            # Compare only now, because another process can replace the file while we write.
+            until_renamed.enter_context(locked(output_target(path).parent))
+            if _has_more_states(path, header):
+                raise _LargerSearchError
+    except _LargerSearchError:
+        return False
+    return True
+
+
+def _has_more_states(path: str, ours: _Header) -> bool:
+    if os.path.isfile(path):
+        with suppress(OSError, *JSON_ERRORS, ValueError, struct.error), open(path, "rb") as file:
+            if file.read(len(_FIRST_LINE)) == _FIRST_LINE:
+                old = _read(file, _Header)
+                return (old.version, old.question) == (ours.version, ours.question) and old.distinct > ours.distinct
+    return False
 
 
 def load(search: Search, question: Question, path: str) -> None:

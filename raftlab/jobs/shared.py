@@ -94,10 +94,10 @@ class SharedSearch(Search):
         return memory_bytes() + sum(here) + 2 * sys.getsizeof(self.parents)
 
     def close(self) -> None:
-        """Tell the workers to delete their data for this search."""
+        """Tell the workers to delete their data for this search. Don't wait long for a worker that hangs."""
         for worker in self.workers:
-            with suppress(BrokenExecutor):
-                worker.executor.submit(_forget, worker.name).result()
+            with suppress(BrokenExecutor, TimeoutError):
+                worker.executor.submit(_forget, worker.name).exception(timeout=3)
 
     def _expand_next(self, count: int) -> int:
         if (expanded := next(self._level, None)) is not None:

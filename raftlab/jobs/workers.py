@@ -35,15 +35,18 @@ def workers(processes: int, dask: str | None = None) -> Iterator[list[Executor]]
         stack.callback(sys.setswitchinterval, sys.getswitchinterval())
         sys.setswitchinterval(0.0002)  # Switch threads often, so the threads that serve workers don't wait.
         try:
-            started.extend(_start_process() for _ in range(processes))
+            started.extend(_LocalWorker() for _ in range(processes))
             yield started
         except BrokenExecutor:
-            raise RaftlabError(
-                tr("a worker process has ended too early. Check that it has enough memory, and try again")
-            ) from None
+            raise lost_worker() from None
         finally:
             for worker in started:
                 worker.shutdown(cancel_futures=True)
+
+
+def lost_worker() -> RaftlabError:
+    """Return the error for a worker that has ended too early."""
+    return RaftlabError(tr("a worker process has ended too early. Check that it has enough memory, and try again"))
 
 
 def memory_bytes() -> int:
@@ -64,15 +67,30 @@ def code_version() -> str:
     return sha256(b"".join(file.read_bytes() for file in files)).hexdigest()
 
 
-def _start_process() -> Executor:
-    process = ProcessPoolExecutor(1, get_context("spawn"))
-    before = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT})
-    try:
-        # This call starts the process while SIGINT is blocked, so the worker never gets Ctrl+C.
-        process.submit(_end_with_parent)
-    finally:
-        signal.pthread_sigmask(signal.SIG_SETMASK, before)
-    return process
+class _LocalWorker(ProcessPoolExecutor):
+    """One process that leaves Ctrl+C, SIGTERM and SIGHUP to the main process.
+
+    This could be better: it uses private attributes, because Python before 3.14 has no public way to kill a worker.
+    """
+
+    def __init__(self) -> None:
+        # A new process inherits the blocked signals.
+        stops = {signal.SIGINT, signal.SIGTERM, signal.SIGHUP}
+        before = signal.pthread_sigmask(signal.SIG_BLOCK, stops)
+        try:
+            super().__init__(1, get_context("spawn"))  # This starts Python's resource tracker, which unblocks signals.
+            signal.pthread_sigmask(signal.SIG_BLOCK, stops)
+            self.submit(_end_with_parent)  # This starts the worker.
+        finally:
+            signal.pthread_sigmask(signal.SIG_SETMASK, before)
+        (self._process,) = self._processes.values()
+        # Close our copies of the worker's pipe ends. Otherwise we wait for ever if it ends in the middle of a message.
+        vars(self)["_result_queue"]._writer.close()
+        vars(self)["_call_queue"]._reader.close()
+
+    def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
+        self._process.kill()  # A worker that hangs would never end. All its open tasks now fail.
+        super().shutdown(wait)
 
 
 def _end_with_parent() -> None:
@@ -118,6 +136,11 @@ class _DaskWorker(ThreadPoolExecutor):
     def __init__(self, client: Any, address: str) -> None:
         super().__init__(1)
         self._client, self._address = client, address
+        self._is_needed = True
+
+    def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
+        self._is_needed = False
+        super().shutdown(wait, cancel_futures=cancel_futures)
 
     def submit(self, function: Callable[..., Any], /, *arguments: Any, **named: Any) -> Future[Any]:
         return super().submit(self._call, partial(function, *arguments, **named))
@@ -130,7 +153,8 @@ class _DaskWorker(ThreadPoolExecutor):
                 try:
                     return future.result(timeout=2)
                 except TimeoutError:
-                    if self._address not in client.nthreads():  # The worker is gone, and Dask would wait for ever.
+                    # If the worker hangs or is gone, Dask would wait for ever.
+                    if not self._is_needed or self._address not in client.nthreads():
                         raise
         except Exception as error:
             if client.status != "running" or isinstance(error, OSError | CancelledError):

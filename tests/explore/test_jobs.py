@@ -24,9 +24,11 @@ from raftlab.cli import main
 from raftlab.cli.explore_work import progress_line
 from raftlab.core.errors import RaftlabError
 from raftlab.explore import Limits, Progress, Search, default_limits, defaults, explore
+from raftlab.explore.cluster import ClusterModel
 from raftlab.explore.reference import LIMITS
 from raftlab.exports.state_graph import state_graph
 from raftlab.jobs import checkpoint, shared
+from raftlab.jobs.packets import Translator
 from raftlab.jobs.question import Question
 from raftlab.jobs.reactions import Reactions
 from raftlab.jobs.workers import workers
@@ -131,6 +133,42 @@ def test_a_process_does_not_repeat_the_rules_of_another_process() -> None:
     assert not repeated.write().rows
 
 
+def test_a_packet_tells_that_a_node_was_stuck() -> None:
+    sender, receiver = Question().search(), Question().search()
+    assert isinstance(sender.model, ClusterModel)
+    assert isinstance(receiver.model, ClusterModel)
+    sender.model.nodes.stuck = True
+
+    Translator(receiver).unpack(Translator(sender).pack([]))
+
+    assert receiver.model.nodes.stuck
+
+
+def test_the_memory_of_local_workers_counts(others: list[Executor], monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(shared, "memory_bytes", lambda: 0)
+    with closing(shared.SharedSearch(Question().search(), Question(), others)) as search:
+        before = search.needed_bytes()
+        search.workers[0].memory_bytes, search.workers[1].memory_bytes = 100, 20
+
+        assert search.needed_bytes() == before + 120
+
+
+def test_a_search_of_another_version_is_refused(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    checkpoint.save(Question().search(), Question(), str(tmp_path / "saved"))
+    monkeypatch.setattr(checkpoint, "code_version", lambda: "newer")
+
+    with pytest.raises(RaftlabError, match="another version"):
+        checkpoint.load(Question().search(), Question(), str(tmp_path / "saved"))
+
+
+def test_the_estimate_is_never_below_the_known_states() -> None:
+    search = Question().search()
+    search.levels = [1, 1000, 200, 30, 2, 1]  # Rounding makes 1,200 of these 1,234 states.
+    search.parents = dict.fromkeys(range(1234))
+
+    assert search.estimate() == 1234
+
+
 def test_a_lost_worker_gives_one_message() -> None:
     with pytest.raises(RaftlabError, match="ended too early"), workers(1) as (worker,):
         worker.submit(os._exit, 1).result()
@@ -194,6 +232,8 @@ def test_a_wrong_file_stays_as_it_is(change: Callable[[bytes], bytes], more: str
         ("--model tla --limit reads=1", 2, "only these limits"),
         ("--model tla --off vote-twice", 2, "raftlab's own rules"),
         ("--checkpoint no/folder", 2, "no folder"),
+        ("--checkpoint sub/", 2, "is a folder"),
+        ("--checkpoint=", 2, "is empty"),
         ("--dask nowhere", 2, "such as tcp"),
         ("--graph states.png", 2, ".svg"),
     ],

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from raftlab.core import events as e
 from raftlab.core.commands import Heal, Partition
-from raftlab.core.model import CRASHED, FOLLOWER, LEADER
+from raftlab.core.model import CRASHED, FOLLOWER, LEADER, REMOVED
 from raftlab.view.overview import Overview, Span
 
 NODES = ("n1", "n2", "n3")
@@ -41,6 +41,12 @@ def test_spans_say_who_led() -> None:
         Span(320, 500, 2, "n2"),
         Span(500, 600, None),
     ]
+
+
+def test_a_leader_that_a_log_file_shows_as_removed_stops_leading() -> None:
+    overview = Overview()
+    overview.extend([*story()[:4], e.NodeObserved(200, "n1", None, None, status=REMOVED), story()[-1]])
+    assert overview.spans[1:] == [Span(120, 200, 1, "n1"), Span(200, 600, None)]
 
 
 def test_marks_say_what_befell_the_cluster() -> None:
