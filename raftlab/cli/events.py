@@ -62,7 +62,7 @@ class _WithKinds(click.Command):
     "--import-kind",
     "import_kind",
     metavar="KIND",
-    help=tr("The log format, or a YAML file with patterns. In other commands, `--kind` means the same."),
+    help=tr("The log format, or a YAML file with patterns. In other commands, this option is called `--kind`."),
 )
 @format_option
 def command(

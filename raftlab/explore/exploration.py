@@ -245,5 +245,5 @@ def _condition(text: str, limits: Limits) -> Query:
     if not query.about_state_alone or "cut" in query.asks_for or query.fields & {"hears", "reaches"}:
         raise RaftlabError(tr("a search can't check events, times or links. Ask about the nodes, as in `n1.term > 1`"))
     if left_out := query.fields & _LEFT_OUT:
-        raise RaftlabError(tr("a search leaves out `{field}`. Remove it from your condition", field=min(left_out)))
+        raise RaftlabError(tr("a search can't check `{field}`. Remove it from your condition", field=min(left_out)))
     return query

@@ -323,7 +323,7 @@ class Diagram:
         return relation_of(self.relations, self.rows[place].moment)
 
     def paint_mark(self, place: int, relation: Relation, extra: int) -> None:
-        """Draw a row's symbol on the line of its node. Add the term if it has changed, and the short labels."""
+        """Draw a row's symbol on the line of its node. Add the short labels. If the term has changed, add it, too."""
         theme, plan = self.theme, self.plan
         row, y = self.rows[place], self.y(place)
         name = str(row.moment.lane)

@@ -301,7 +301,10 @@ def test_an_event_explains_a_surprise(name: str, sentence: str) -> None:
 @pytest.mark.parametrize(
     ("name", "sentence"),
     [
-        ("back-off-by-term", "n3 reports that its own entry is from term 3, which begins at entry 7 in its log."),
+        (
+            "back-off-by-term",
+            "n3 reports that its entry at this index is from term 3. Its first entry of this term is entry 7.",
+        ),
         ("back-off-by-term", "n2 reports that its first missing entry is entry 10."),
         ("back-off-by-term", "The next entry that n1 plans to send to n3 is entry 7."),
         ("back-off-by-term", "n1 now expects an answer from n3 about entries 7 to 10."),

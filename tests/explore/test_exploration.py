@@ -244,7 +244,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--reach leader=='n9'", 2, "'n9'"),
         ("--reach n1.match_index('N2')==1", 2, "'N2'"),
         ("--reach len(n1.hears)==1", 2, "can't check events, times or links"),
-        ("--reach n1.transfer_to==n2", 2, "leaves out `transfer_to`"),
+        ("--reach n1.transfer_to==n2", 2, "can't check `transfer_to`"),
         ("--limit terms=1 --reach len(n1.term)>0", 0, "in any state"),
         ("--limit terms=1 --reach leader.term>1", 0, "In some states"),
         ("--limit terms=1 --reach n1.reads>0", 0, "`--limit reads=1`"),

@@ -39,7 +39,7 @@ ELECTIONS: tuple[Rule, ...] = (
         "5.1",
         tr(
             "When a node receives a message with a higher term, it usually adopts this term and becomes a follower. "
-            "The exception is a vote request or a PreVote that the node ignores (rule `keep_to_leader`)."
+            "The exception is a vote request or a PreVote while the rule `keep_to_leader` applies."
         ),
         "Election Safety",
         (
@@ -68,7 +68,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "5.2",
         tr(
             "A node raises its term when it starts an election. It votes for itself and asks the other voters for "
-            "their votes. A removed voter might not know yet that its removal is committed. This node can still start "
+            "their votes. A voter can have the entry that removes it, without knowing that this entry is committed. "
+            "This node can still start "
             "an election, but its own vote doesn't count. The rule `leave_cluster` says more about removed nodes."
         ),
         "Candidate Term",

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     Handler = Callable[["Builder", "Member", Fact], str | None]
 
 SAME_STEP_US: Final = 10_000
-"""An event counts as the cause of a node's line only if the line follows within this many microseconds."""
+"""This is the longest time between an event and a log line that it has caused, in microseconds."""
 
 
 class Member(KnownNode):

@@ -297,7 +297,11 @@ def _effects(step: NodeStep) -> Iterator[str]:
         yield tr("{name} refuses to vote.", name=name)
     for refused in step.all(e.AppendRefused):
         if refused.reason == "log":
-            why = tr("A heartbeat checks the log, too.") if message and is_heartbeat(message) else ""
+            why = (
+                tr("{leader}'s heartbeat checks the log, too.", leader=refused.leader)
+                if message and is_heartbeat(message)
+                else ""
+            )
             refusal = tr(
                 "{name} refuses {leader}'s message: it lacks entry {prev_log_index} of {leader}.",
                 name=name,

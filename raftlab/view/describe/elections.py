@@ -123,7 +123,7 @@ _PRE_VOTE_REFUSALS: Final = {
         "behind the log of {node}"
     ),
     "term": tr("{node} would not vote for {candidate} in an election: the PreVote has an old term"),
-    "learner": tr("{node} would not vote for {candidate} in an election: it believes that it is a learner"),
+    "learner": tr("{node} believes that it is a learner, so it would not vote for {candidate} in an election"),
     "lease": tr("{node} would not vote for {candidate} in an election: it sees no need for a new leader yet"),
     "restarted": tr(
         "{node} would not vote for {candidate} in an election: "
@@ -158,8 +158,8 @@ _REFUSALS: Final = {
         tr("{node} refuses a vote request from {candidate}: the request has an old term"),
     ),
     "learner": (
-        tr("{node} refuses a vote request from {candidate} for term {term}: it believes that it is a learner"),
-        tr("{node} refuses a vote request from {candidate}: it believes that it is a learner"),
+        tr("{node} believes that it is a learner, so it refuses a vote request from {candidate} for term {term}"),
+        tr("{node} believes that it is a learner, so it refuses a vote request from {candidate}"),
     ),
 }
 """Each reason has two sentences. The second one is used if the term is unknown."""

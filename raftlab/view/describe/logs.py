@@ -109,7 +109,10 @@ def _refused(event: e.AppendRefused) -> str:
     if not event.conflict_index:
         return fact
     if event.conflict_term:
-        hint = tr("{node} reports that its own entry is from term {term}, which begins at entry {index} in its log")
+        hint = tr(
+            "{node} reports that its entry at this index is from term {term}. Its first entry of this term is entry "
+            "{index}"
+        )
     else:
         hint = tr("{node} reports that its first missing entry is entry {index}")
     return followed_by(fact, hint.format(node=event.node, term=event.conflict_term, index=event.conflict_index))
