@@ -736,3 +736,16 @@ def test_if_the_text_does_not_know_the_last_leader_the_legend_does_not_know_it_e
 
     assert "don't show if the cluster has a leader" in reader.view.text
     assert set(texts(reader, "is-gap")) == {"no known leader"}
+
+
+@pytest.mark.parametrize(("terms", "places"), [((7, 8, 9), (0, 2, 90)), ((98, 99, 100), (0, 40, 90))])
+def test_all_lost_elections_look_alike_if_one_has_no_room_for_its_number(terms, places):
+    timeline = open_traces([str(LOGS[0])]).timeline
+    times = [timeline.end_us - (timeline.end_us - timeline.time_of(0)) * it // 200 for it in places]
+    lost = [Period("lost", "n1", at_us, at_us, term) for at_us, term in zip(times, terms, strict=True)]
+
+    view = TimeScale(Browser(), timeline, {"n1": True}, lost).view((), 0, print)
+
+    assert len({it.attributes["r"] for it in view.walk() if it.tag == "circle"}) == 1
+    assert not {it.text for it in view.walk() if it.tag == "text"} & set(map(str, terms))
+    assert "the colour changes with the term" in view.text

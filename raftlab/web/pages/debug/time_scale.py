@@ -110,19 +110,24 @@ class TimeScale:
             go(min(near, key=lambda it: abs(self._timeline.time_of(it) - time_us)))
 
         shown = self._shown()
-        radii = list(self._radii(shown))
+        radii = _with_one_size(shown, list(self._radii(shown)))
+        circles = [(it, radius) for it, radius in zip(shown, radii, strict=True) if it.kind == "lost" and radius]
+        has_numbers = bool(circles) and all(radius >= 9 and 0 < it.term < 100 for it, radius in circles)
         drawing = tag(
             "svg", self._names(), self._times(), self._pins(steps, position, go),
             tag("path.now", d=f"M{self._x(now_us)} {_TOP - 4}V{self._bottom + 2}"),
-            map(self._period, shown, radii),  # Draw the periods last, so no line covers their numbers.
+            # Draw the periods last, so no line covers their numbers.
+            map(partial(self._period, has_number=has_numbers), shown, radii),
             viewBox=f"0 0 {self._width} {self._bottom + 22}", on_point=point, role="img", aria_label=tr('Time scale'),
         )  # fmt: skip
         kinds = dict.fromkeys(it.kind for it in shown)
         # A circle and a leader's bar have the colour of their term. The legend shows the first of these colours.
         fills = {it.kind: f"--fill:{term_colour(it.term)}" for it in reversed(shown) if it.term}
         words = self._words
-        if any(map(_has_number, shown, radii)):
+        if has_numbers:
             words = words | {"lost": tr("got too few votes (the number is the term)")}
+        elif len({it.term for it, _ in circles}) > 1:
+            words = words | {"lost": tr("got too few votes (the colour changes with the term)")}
         signs = (tag(f"span.is-{it}", words[it], style=fills.get(it)) for it in kinds)
         missing = not all(self._lanes.values()) and tag("span.is-missing", tr("no log file"))
         more = tr_count("{count} more node isn't shown", "{count} more nodes aren't shown", self._left_out)
@@ -184,7 +189,7 @@ class TimeScale:
             room = (abs(x - at) // 2 for at in marks.values() if at != x)
             yield min([11, *room, bars.get((period.node, x), 11)]) if place in marks else 0
 
-    def _period(self, period: Period, radius: int) -> Element:
+    def _period(self, period: Period, radius: int, *, has_number: bool) -> Element:
         kind, term = period.kind, period.term
         x, y = self._x(period.from_us), self._y.get(period.node, 0)
         width = max(2, self._x(period.to_us) - x)
@@ -217,7 +222,6 @@ class TimeScale:
             case "lost" | "crashed" if radius < 9:
                 shapes = kind == "crashed" and line, radius > 0 and tag("circle", cx=x, cy=y, r=radius)
             case "lost":
-                has_number = _has_number(period, radius)
                 shapes = tag("circle", cx=x, cy=y, r=radius), tag("text", str(term) if has_number else "", x=x, y=y)
             case "crashed":
                 circle = tag("circle", cx=x, cy=y, r=min(10, radius))
@@ -243,6 +247,8 @@ class TimeScale:
                 )  # fmt: skip
 
 
-def _has_number(period: Period, radius: int) -> bool:
-    """Return whether the period is a lost election whose term fits into its circle."""
-    return period.kind == "lost" and radius >= 9 and 0 < period.term < 100
+def _with_one_size(periods: list[Period], radii: list[int]) -> list[int]:
+    """Return `radii`, with the smallest size for all lost elections. Different sizes would seem to mean something."""
+    pairs = list(zip(periods, radii, strict=True))
+    least = min((radius for it, radius in pairs if it.kind == "lost" and radius), default=0)
+    return [least if it.kind == "lost" and radius else radius for it, radius in pairs]
