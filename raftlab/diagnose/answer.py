@@ -418,7 +418,8 @@ class _Writer:
         lost = {"node": broke.node, "peer": broke.peer} if broke and broke.peer not in named else {}
         loss = fill(tr("At the very end, {node} loses its connection to {peer}."), lost)
         same_term = fill(SAME_TERM, leaders_of_one_term(history))
-        return sentences(same_term, fill(SENTENCES, self.ending), fill(LAST_LEADER, self.ending), loss, removal)
+        state = fill(SENTENCES, self.ending)
+        return sentences(same_term, state, fill(LAST_LEADER, self.ending | {"is_first": not state}), loss, removal)
 
     def surely_missing(self) -> tuple[str, ...]:
         """Return the voters that have no lines in the files."""

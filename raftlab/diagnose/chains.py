@@ -151,6 +151,8 @@ def _is_part_of(main: Case, case: Case, stops: int) -> bool:
         return True
     if not {*(main.nodes or [main.values.get("owner", "")]), *main.values.get("new", ())} >= set(case.nodes):
         return False
+    if case.node in main.values.get("also", ()):  # This node's trouble is a second cause.
+        return False
     if case.kind == "stopped" and stops == 1:  # This restart may be the start of the main trouble.
         return main.first.name != "down" and case.start_us <= main.first.at_us <= case.end_us + 2 * OLD_NEWS
     return case.kind == _INCLUDES.get(main.kind) and abs(case.start_us - main.start_us) < _MINUTE

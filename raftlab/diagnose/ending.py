@@ -14,11 +14,8 @@ _NO_LONGER_LEADS: Final = ("down", "search", "follower", "removed", "removed-sti
 SENTENCES: Final = (
     tr("{?too_few}{?shutdown}Before the shutdown at the end, nobody can write: {down} <down:is|are> down."),
     tr("{?too_few}At the end of these files, nobody can write: {down} <down:is|are> down."),
-    tr(
-        "{?too_few}{?shutdown}Before the shutdown at the end, nobody can write: {searching} "
-        "<searching:has|have> no leader."
-    ),
-    tr("{?too_few}At the end of these files, nobody can write: {searching} <searching:has|have> no leader."),
+    tr("{?too_few}{?searching}{?shutdown}Before the shutdown at the end, nobody can write: no leader has a majority."),
+    tr("{?too_few}{?searching}At the end of these files, nobody can write: no leader has a majority."),
     tr("{?shutdown}Before the shutdown at the end, {searching} <searching:has|have> no leader."),
     tr("At the end of these files, {searching} <searching:has|have> no leader."),
     tr("At the end of these files, a node of another cluster answers at {replaced}'s address."),
@@ -26,7 +23,10 @@ SENTENCES: Final = (
     tr("At the end of these files, {down} <down:is|are> down."),
     tr("{?no_leader}These files don't show if the cluster has a leader at the end."),
 )
-LAST_LEADER: Final = tr("{?enough}The last known leader is {leader}.")
+LAST_LEADER: Final = (
+    tr("{?enough}{?is_first}At the end of these files, the last known leader is {leader}."),
+    tr("{?enough}The last known leader is {leader}."),
+)
 SAME_TERM: Final = (
     tr("{?many}{leaders} all led term {term}. The terms begin again in a new cluster, and after a restore."),
     tr("{?restored}{first} and {second} both led term {term}, because the terms begin again after a restore."),

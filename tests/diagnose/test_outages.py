@@ -211,7 +211,7 @@ def test_another_data_directory_is_no_loss_of_data(tmp_path: Path) -> None:
     ("name", "words"),
     [
         ("cid-35", "n2 and n3 both led term 2, but in different clusters."),
-        ("disk-35", "The last known leader is n1."),
+        ("disk-35", "At the end of these files, the last known leader is n1."),
     ],
 )
 def test_the_remarks_explain_a_surprising_leader(name: str, words: str) -> None:

@@ -195,6 +195,10 @@ def needs_the_new_voter(case: Case) -> bool:
         return False
     case.values["new_id"] = new[0] if re.fullmatch("[0-9a-f]{12,16}", new[0]) else ""
     case.values["also"] = [name for name in silent if name in old]
+    downs = (history.period("down", name, case.start_us) for name in case.values["also"])
+    if stop := next((it for it in downs if it and it.values["how"] == "signal"), None):
+        case.mark("stopped", stop)
+        case.mark("restarted", stop.marks.get("back") if stop.end_us <= case.end_us else None)
     return 2 * len(old.difference(silent)) > len(old) and case.mark("added", added)
 
 
@@ -243,7 +247,20 @@ def _is_asleep(case: Case, leader: str, last: Sign) -> bool:
 def name_all_who_search(case: Case) -> bool:
     """Add to the case all nodes that look for a leader at the same time."""
     case.nodes = sorted({it.node for it in case.history.all("search", "", case.start_us, case.end_us)})
+    case.values["nobody_leads"] = _nobody_leads(case)
     return True
+
+
+def _nobody_leads(case: Case) -> bool:
+    """Return whether the case lasts from the step down of the last leader to the election of the next leader."""
+    history = case.history
+    old, new = history.last("new-leader", end_us=case.start_us), history.first("new-leader", start_us=case.start_us)
+    if not (old and new and old.node == case.node and "gave_up" in case.marks):
+        return False
+    # The nodes without log files must be too few to elect a leader that the files don't show.
+    seen = [it for it in case.voters if history.first("line", it, end_us=case.start_us)]
+    seen = [it for it in seen if history.last_us[it] >= new.at_us - SECOND]
+    return abs(new.at_us - case.end_us) < SECOND and case.is_majority(len(seen))
 
 
 def all_are_alone(case: Case) -> bool:

@@ -483,7 +483,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Copy the names and addresses of this list to `--initial-cluster` and `--initial-advertise-peer-urls`.
       command: etcdctl member list -w table
       reason: "If {node} isn't in the list, run `etcdctl member add` first."
-  already-running: [{text: Find the other process., command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop it before you know if it is the working node.}]
+  already-running:
+    - {text: Find the other process., command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop it before you know if it is the working node.}
+    - text: "{?address}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."
+      reason: If you change the port for the other nodes, also run `etcdctl member update`.
   version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: Upgrade only one minor version at a time. You can't go back to an older minor version by only replacing the program.}]
   no-access:
     - text: Check that the directory and its files belong to the user who runs etcd.
@@ -502,7 +505,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?not_back}Wait up to 5 minutes. If there is a leader then, you are done."
     - text: "{?not_back}Stop all nodes and copy {node}'s data. Start {node} once with `--force-new-cluster`."
       is_fallback: true
-      reason: "Risk: this removes all other nodes. Next time, add the node with `--learner`."
+      reason: "Risk: this removes all other nodes. Add them again one by one, each with an empty data directory. Next time, add the node with `--learner`."
   many-elections:
     - text: Measure the network between the nodes.
       command: ping -c 20 OTHER_NODE

@@ -845,7 +845,7 @@ cut-off:
   headline:
     - "{?absent}{node} could not hear leader {leader}. The others went on."
     - "{node} was cut off from the majority. The others went on with leader {leader}."
-  effect: &no-leader ["{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} to at least {end}, {node} finds no leader."]
+  effect: &no-leader ["{?nobody_leads}The cluster had no leader for {length}, from {time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} to at least {end}, {node} finds no leader."]
   steps: &search-steps
     first_try: ["{node} asks for votes {tries}. It gets no answer from {silent}.", "{node} asks for votes {tries}."]
     gave_up: *gives-up
@@ -865,6 +865,8 @@ new-voter-missing:
   steps:
     added: "{new} becomes a voter. From now on, it counts for the majority."
     gave_up: *gives-up
+    stopped: "{stopped} gets a signal and shuts down."
+    restarted: "{restarted} restarts."
     failed: "{node} can't connect to {failed.peer}: `{failed.error}`."
     back: *follows
 all-cut-off:

@@ -3,6 +3,9 @@
 addrepair-35:
 - Somebody added 72b0ebd01a503979, but it didn't answer. n2 didn't answer either, so leader n3 lost its majority.
 - n2 ended suddenly. Its log file doesn't say why.
+addreturn-35:
+- Somebody added 6933d48a1e26e548, but it didn't answer. n3 didn't answer either, so leader n1 lost its majority.
+- n3 was stopped with a signal.
 addrestart-35:
 - Somebody added 32d4bed68e6298d2, but it didn't answer. So leader n1 lost its majority.
 - n1 ended suddenly. Its log file doesn't say why.
