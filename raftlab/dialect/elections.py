@@ -1,6 +1,6 @@
 """The elections of etcd, where they differ from ours.
 
-A candidate counts its own vote when that vote is on disk. If a majority refuses, the candidate becomes a follower
+A candidate counts its own vote when that vote is on disk. If too many voters refuse, the candidate becomes a follower
 again. If a node knows its term's leader, it gives no new vote in that term. A PreVote changes no
 term, and asks about the candidate's next term. Nodes answer an old leader only if PreVote or CheckQuorum is on.
 Otherwise the old leader must learn the higher term in another way.

@@ -218,7 +218,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--limit step=message --limit terms=1 --limit depth=3", 0, "Only one message can be on its way"),
         ("--off stand-without-raising-term --property state-machine-safety --limit commands=2", 1, "another command"),
         ("--off timeout-below-round-trip", 1, "`timeout-below-round-trip` means: "),
-        ("--off vote-twice --property leader-completeness --limit terms=2 --limit commands=2", 1, "without entry 1"),
+        ("--off vote-twice --property leader-completeness --limit terms=2 --limit commands=2", 1, "lacks the entry"),
         ("--off commit-old-term-by-counting --property state-machine-safety", 1, "Here n1 makes a mistake."),
         ("--off vote-twice --property at-most-once --limit commands=2 --limit retries=1 --limit depth=5", 0, "No run"),
         ("--off change-before-own-commit", 1, "Here n1 makes a mistake."),

@@ -130,7 +130,8 @@ class Commits:
         self._report(
             "Leader Completeness",
             stored(
-                "{name} leads term {term} without entry {index}, which was committed in term {commit_term}",
+                "{name} leads term {term}, but lacks the entry that was committed at index {index} in term "
+                "{commit_term}",
                 name=name,
                 term=term,
                 index=index,

@@ -48,7 +48,9 @@ GUARANTEES = {
     "Log Matching": tr("If two logs have an entry with the same index and term, they match up to this entry."),
     "Leader Completeness": tr("A leader has every entry that was committed in an older term."),
     "State Machine Safety": tr("All nodes apply the same entry at each index."),
-    "Linearizable Read": tr("A linearizable read never returns older data than a client has already seen."),
+    "Linearizable Read": tr(
+        "A linearizable read sees every change that a client had finished or seen before this read began."
+    ),
     "At Most Once": tr("With a session, a request takes effect only once, even if the client repeats it."),
 }
 """These are the five guarantees in Figure 3 of the Raft paper, and two guarantees for clients."""

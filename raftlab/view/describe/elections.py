@@ -68,7 +68,7 @@ _STEPS_DOWN: Final = {
         "{node} becomes a follower in term {term}: too few voters have answered it during the last election timeout"
     ),
     "leave_cluster": tr("{node} becomes a follower in term {term}: it is no longer a voter"),
-    "count_vote": tr("{node} becomes a follower in term {term}: a majority refused to vote for it"),
+    "count_vote": tr("{node} becomes a follower in term {term}: too many voters refused, so it can't get a majority"),
 }
 """For each rule, this table says why a leader or a candidate becomes a follower."""
 
