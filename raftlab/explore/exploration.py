@@ -89,8 +89,18 @@ class AllRuns(SearchedRuns):
         timeline, sentences = self._found(path, name) if name else (None, list(self.not_found()))
         if self.guarantee:
             sentences.append(tr("This search checks only {guarantee}.", guarantee=shown(self.guarantee)))
+        if not (path and self._is_standard):
+            sentences += self._about_limits()
+        return Result(bool(path), self.done, name, timeline, self.progress(), asdict(self.limits), tuple(sentences))
+
+    @property
+    def _is_standard(self) -> bool:
+        """Whether the user has only switched rules off. This user needs no details about steps and limits."""
+        return bool(self.off) and self.reach is None and self.limits == default_limits(self.off)
+
+    def _about_limits(self) -> list[str]:
         limits = self._pasteable(self.limits)
-        sentences += [
+        sentences = [
             STEPS[self.limits.step],
             tr(
                 "The limits are `{limits}`. They say how much can happen in a run. Change them with --limit.",
@@ -105,7 +115,7 @@ class AllRuns(SearchedRuns):
             sentences.append(tr("In each run, n1 starts the first election."))
         if self.limits.elections == "won":
             sentences.append(tr("The search tries only elections that the candidate wins in one round."))
-        return Result(bool(path), self.done, name, timeline, self.progress(), asdict(self.limits), tuple(sentences))
+        return sentences
 
     def _pasteable(self, limits: Limits) -> str:
         """Return a text for `--limit` that gives the same limits, with these broken rules and with the true rules."""
@@ -120,7 +130,9 @@ class AllRuns(SearchedRuns):
             "No run within the limits needs fewer steps.",
             steps=steps,
         )
-        if steps < 2:
+        if self._is_standard:
+            shortest = tr("The search has found no shorter run. docs/explore.md explains which runs it tries.")
+        elif steps < 2:
             shortest = tr("The run has only one step.") if steps else tr("This is already true at the start.")
         if self.reach is not None:
             assert self.reach.holds(timeline.state(len(timeline) - 1)), "the simulation doesn't reach the condition"

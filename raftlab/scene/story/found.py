@@ -253,9 +253,9 @@ def _missing(step: NodeStep) -> Iterator[str]:
     lost = sorted({it.to for it in sent} - {it.to for it in sent if it.fate == "deliver"})
     if lost:
         yield (
-            tr("The message to {name} is lost.", name=lost[0])
+            tr("{sender}'s message to {name} is lost.", sender=sent[0].node, name=lost[0])
             if len(lost) == 1
-            else tr("The messages to {nodes} are lost.", nodes=listed(lost))
+            else tr("{sender}'s messages to {nodes} are lost.", sender=sent[0].node, nodes=listed(lost))
         )
     model = step.timeline.state(step.start).link_model
     for it in sent:
