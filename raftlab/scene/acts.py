@@ -109,7 +109,7 @@ class Director:
         If `about` names some nodes, all other nodes are dimmed, except in a recording.
         """
         cluster = self._timeline.state(position)
-        columns = self.stage.columns(cluster, lit or near)
+        columns = self.stage.columns(cluster, near or lit)
         rows = self.stage.rows(cluster, position, columns)
         if about and not self.stage.is_recording:
             rows = tuple(row if row.name in about else replace(row, is_dim=True) for row in rows)
@@ -467,8 +467,11 @@ class Director:
         facts = beat.facts
         node, who, index = facts["node"], facts["nodes"], facts["index"]
         lost = tuple((index, term) for index, term, _ in facts["lost"])
-        start = self.show(self.before(facts["start"]), index, about=(node, *who))
-        end = self.show(self.after(beat.position), index, about=(node, *who))
+        # The columns end one entry after `near`. They must include as many deleted entries as possible.
+        last = min(max((at for at, _ in lost), default=index), index + self.stage.width - 1)
+        near = max(index, last - 1)
+        start = self.show(self.before(facts["start"]), index, near=near, about=(node, *who))
+        end = self.show(self.after(beat.position), index, near=near, about=(node, *who))
         if end.row(node) is None:
             return Act(_crossed_out(start, who, lost), end)
         flights = self._entries(self.state(beat.position), node, who, index)

@@ -303,7 +303,8 @@ def _log_width(start: Cluster, end: Cluster, longest: int) -> int:
     only_terms = {it.text for node in start.nodes.values() for it in node.log.between(1, COLUMNS)} == {""}
     if (3 if only_terms else COLUMNS) < _last_index(start) <= MANY:  # Even the smallest screen has room for 3 entries.
         return MANY
-    return min(COLUMNS if longest < 6 else 4 if longest == 6 else 3, max(3, _last_index(end) or COLUMNS))
+    last = max(_last_index(start), _last_index(end))  # A log gets shorter if its node deletes entries.
+    return min(COLUMNS if longest < 6 else 4 if longest == 6 else 3, max(3, last or COLUMNS))
 
 
 def _longest(cluster: Cluster, short: ShortCommands) -> int:
