@@ -36,6 +36,7 @@ def old_leader_sleeps(case: Case) -> bool:
     return (
         bool(history.first("line", case.node, end_us=case.start_us))
         and not history.period("down", case.node, wakes.at_us, SECOND)
+        and not history.first("started", case.node, wakes.at_us, wakes.at_us + SECOND)
         and not history.period("search", case.node, wakes.at_us, SECOND)
         and case.mark("step_down", history.first("higher-term", case.node, wakes.at_us, wakes.at_us + SECOND))
     )
@@ -106,6 +107,7 @@ def peer_sleeps(case: Case) -> bool:
         bool(history.first("line", node, end_us=case.start_us))
         and wakes_us > max(case.start_us + SECOND, case.last.at_us - OLD_NEWS)
         and not history.period("down", node, wakes_us, SECOND)
+        and not history.first("started", node, wakes_us, wakes_us + SECOND)
         # A second process logs this line, so the line doesn't show that the node continues.
         and not history.first("already-running", node, wakes_us, wakes_us + LOCK_WARNING)
         and (len(timed_out) > 1 or not _writer_is_cut_off(case))

@@ -239,3 +239,7 @@ twoleaders-35:
 - n1 was started with `--force-new-cluster`, but n2 still leads the old cluster.
 password-34:
 - etcd refused clients because of their login or their permissions.
+forceback-35:
+- n3 was started with `--force-new-cluster`, and left the other nodes.
+- n3 ended suddenly. Its log file doesn't say why.
+- etcd refused a membership change, to protect its majority.
