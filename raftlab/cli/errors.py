@@ -7,6 +7,7 @@ raftlab still prints its traceback.
 
 from __future__ import annotations
 
+import atexit
 import codecs
 import os
 import re
@@ -42,6 +43,8 @@ def in_one_message() -> Iterator[None]:
         _forget_output()
         raise SystemExit(0) from None
     except (KeyboardInterrupt, click.Abort):
+        # If the user holds Ctrl+C down, end quietly. Otherwise Python's own clean-up would print a traceback.
+        atexit.register(signal.signal, signal.SIGINT, signal.SIG_DFL)
         raise SystemExit(INTERRUPTED) from None
     except click.ClickException as error:
         from raftlab.core.screen_text import screen_text

@@ -80,12 +80,14 @@ class Notes:
         self._seen: dict[int, Note] = {}  # This has the saved version of the notes in `_all`.
         self._had: dict[Path, list[Note]] = {}  # Each file had these notes when raftlab last read or wrote it.
         self._files: tuple[Path, ...] = ()
+        self._next_copy: dict[Path, Path] = {}  # This name changes whenever a debugger renames a damaged file.
         if trace is None:
             return
         beside, self._apart = beside_of(trace), apart_of(trace)
         # Use os.path.exists: Path.exists would raise an error if the name is too long.
         self.where = self._apart if not os.path.exists(beside) and os.path.exists(self._apart) else beside
         self._files = (beside, self._apart)
+        self._next_copy = {file: free_name(file, "damaged") for file in self._files}
         for file in sorted(filter(os.path.exists, self._files), key=os.path.getmtime):
             try:
                 self._had[file] = _read(file)
@@ -265,6 +267,9 @@ class Notes:
         told = ""
         merged: list[Note] = []
         had = self._had.get(file)
+        if self._next_copy[file] != free_name(file, "damaged"):
+            # Another debugger has replaced a damaged file with its own notes. So our saved notes can be missing.
+            self._new = self._all.copy()
 
         def merge(old: bytes | None) -> bytes:
             nonlocal told
@@ -306,7 +311,7 @@ class Notes:
         kept = {(it.position, it.at_us, it.what) for it in merged}
         self._forget({it for it in had or () if (it.position, it.at_us, it.what) not in kept})
         self._adopt(merged)
-        self._had[file] = merged
+        self._had[file], self._next_copy[file] = merged, free_name(file, "damaged")
         return told
 
 

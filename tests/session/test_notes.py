@@ -453,3 +453,16 @@ def test_a_note_that_another_debugger_has_deleted_is_gone_after_the_next_save(tr
     mine.put(9, 90, "nine")
 
     assert [it.text for it in mine] == ["nine"]
+
+
+def test_a_note_returns_if_another_debugger_has_replaced_a_damaged_file(trace: Path) -> None:
+    first, second = Notes(trace), Notes(trace)
+    first.put(1, 10, "from A")
+    second.put(1, 10, "from B")
+    second.put(2, 20, "only B")
+    beside_of(trace).write_text("notes: [ {{{", "utf-8")
+
+    first.put(3, 30, "third")
+    second.put(4, 40, "fourth")
+
+    assert [note.text for note in Notes(trace)] == ["from A / from B", "only B", "third", "fourth"]
