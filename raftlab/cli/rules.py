@@ -8,6 +8,7 @@ from raftlab.cli.help import examples
 from raftlab.cli.options import format_option
 from raftlab.cli.output import print_json, say
 from raftlab.core.rulebook import RULES
+from raftlab.core.rulebook.rule import GUARANTEES, OTHER_PROPERTIES
 from raftlab.core.widths import cells, padded
 from raftlab.language import shown, tr
 
@@ -40,3 +41,6 @@ def command(form: str) -> None:
                 + "  "
                 + tr("raftlab run {scenario} --off {id}  breaks {names}", scenario=it.scenario, id=it.id, names=names)
             )
+    say("", tr("The names in [brackets] mean:"))
+    for name, meaning in (GUARANTEES | OTHER_PROPERTIES).items():
+        say(f"  [{shown(name)}]  {meaning}")

@@ -31,7 +31,15 @@ def test_json_has_the_same() -> None:
 
 
 def test_the_sentences_of_all_rules_start_in_the_same_column() -> None:
-    lines = CliRunner().invoke(main, ["rules"]).stdout.splitlines()
+    lines = CliRunner().invoke(main, ["rules"]).stdout.partition("\n\n")[0].splitlines()
     heads = [line for line in lines if not line.startswith(" ")]
 
     assert len({line.index(rule.sentence[:20]) for line, rule in zip(heads, RULES, strict=True)}) == 1
+
+
+def test_each_name_of_a_property_is_explained() -> None:
+    text = CliRunner().invoke(main, ["rules"]).stdout
+
+    for rule in RULES:
+        for name in (rule.property, *(name for it in rule.variants for name in it.breaks)):
+            assert f"\n  [{name}]  " in text

@@ -54,3 +54,15 @@ GUARANTEES = {
     "At Most Once": tr("With a session, a request takes effect only once, even if the client repeats it."),
 }
 """These are the five guarantees in Figure 3 of the Raft paper, and two guarantees for clients."""
+OTHER_PROPERTIES = {
+    "Liveness": tr("The cluster keeps working while a majority of the voters run and can reach each other."),
+    "Vote Once": tr("A node votes for at most one candidate in a term."),
+    "Candidate Term": tr("A candidate's term is higher than the term of each entry in its log."),
+    "Election Quorum": tr("A candidate wins only with the votes of a majority."),
+    "Joint Quorum": tr("In a joint configuration, each decision needs majorities of both the old and the new voters."),
+    "Quorum Commit": tr("A leader commits an entry only if a majority has it."),
+    "Own Term": tr("A leader commits an entry of an older term only together with an entry of its own term."),
+    "Only Committed Values": tr("A client never reads a value that isn't committed."),
+    "Order": tr("A client that watches a key gets the changes in the order of the log."),
+}
+"""Some rules protect one of these smaller properties, or Liveness."""
