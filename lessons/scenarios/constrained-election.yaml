@@ -1,4 +1,4 @@
-title: A majority can talk, but nobody can lead
+title: Only an outdated node reaches a majority
 topic: networks
 teaches: Only n5 reaches a majority, but its log is too old. The other nodes refuse to vote for n5, so nobody leads.
 nodes: 5

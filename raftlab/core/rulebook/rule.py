@@ -55,7 +55,7 @@ GUARANTEES = {
 }
 """These are the five guarantees in Figure 3 of the Raft paper, and two guarantees for clients."""
 OTHER_PROPERTIES = {
-    "Liveness": tr("The cluster keeps working while a majority of the voters run and can reach each other."),
+    "Liveness": tr("The cluster keeps committing commands. Even the true rules can't promise this with every fault."),
     "Vote Once": tr("A node votes for at most one candidate in a term."),
     "Candidate Term": tr("A candidate's term is higher than the term of each entry in its log."),
     "Election Quorum": tr("A candidate wins only with the votes of a majority."),
