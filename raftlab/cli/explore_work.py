@@ -9,7 +9,7 @@ import re
 import signal
 import sys
 import time
-from contextlib import closing, contextmanager
+from contextlib import closing, contextmanager, suppress
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 import click
@@ -75,10 +75,12 @@ def work(exploration: Exploration, question: Question, means: Means) -> Exceptio
         closing(SharedSearch(exploration.search, question, others)) as search,
     ):
         exploration.search = search
+        empty = None
         if path and os.path.exists(path):
             checkpoint.load(search, question, path)
         elif path:
             checkpoint.save(search, question, path)  # Report a bad path now, and not after a long search.
+            empty = os.stat(path)
         with _noted_signals(is_saving=path is not None) as stops:
             try:
                 _advance(exploration, search, means, stops)
@@ -89,6 +91,10 @@ def work(exploration: Exploration, question: Question, means: Means) -> Exceptio
                     _save(search, question, path, means)
                 except OSError as error:
                     return error
+    if path and empty and search.done:
+        with suppress(OSError):
+            if os.stat(path).st_size == empty.st_size:  # Otherwise another search has saved its states there.
+                os.unlink(os.path.realpath(path))
     if ends := [number for number in stops if number != signal.SIGINT]:
         raise SystemExit(128 + ends[0])
     return failure

@@ -77,7 +77,7 @@ def test_only_the_broken_rule_in_its_full_limits_breaks_a_guarantee(variant: str
         ("append-compacted-again", "Log Matching", "n3 gets a late message from n1."),
         ("count-vote-twice", "Election Safety", "Here n1 makes a mistake."),
         ("count-vote-twice", "Election Safety", "But a majority is 3 of 4 votes."),
-        ("read-before-own-commit", "Linearizable Read", "n3 refuses n2's message"),
+        ("read-before-own-commit", "Linearizable Read", "n3 lacks entry 1"),
         ("lease-without-drift", "Linearizable Read", "from an old state: `x=8`."),
         ("lease-without-drift", "Linearizable Read", "n1 still trusts its lease"),
         ("commit-past-message", "State Machine Safety", "Here n1 makes a mistake."),
@@ -214,6 +214,9 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
     ("arguments", "code", "text"),
     [
         ("--off vote-twice", 1, "Here n2 makes a mistake."),
+        ("--off acknowledge-past-message", 1, "n1 confirms entry 1, which isn't in the message."),
+        ("--off acknowledge-past-message", 1, "But n2 also counts n1."),
+        ("--off read-before-own-commit", 1, "n3 lacks entry 1, but accepts n2 as the leader."),
         ("--off vote-twice --limit step=message", 1, "The run has 6 steps."),
         ("--limit step=message --limit terms=1 --limit depth=3", 0, "Only one message can be on its way"),
         ("--off stand-without-raising-term --property state-machine-safety --limit commands=2", 1, "another command"),

@@ -274,3 +274,9 @@ def test_the_first_guess_is_near_the_number_of_all_states() -> None:
     while (guess := runs.progress().estimate) is None and not runs.done:
         runs.advance(100)
     assert 0.5 < (guess or 0) / 122_295 < 2
+
+
+def test_a_search_that_never_stops_leaves_no_checkpoint(tmp_path: Path) -> None:
+    run(f"explore --limit terms=1 --checkpoint {tmp_path}/saved")
+
+    assert not list(tmp_path.iterdir())

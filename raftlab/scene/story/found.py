@@ -296,12 +296,16 @@ def _effects(step: NodeStep) -> Iterator[str]:
     if step.all(e.VoteRefused) and not steps_down:
         yield tr("{name} refuses to vote.", name=name)
     for refused in step.all(e.AppendRefused):
-        if refused.reason == "log":
-            why = (
-                tr("{leader}'s heartbeat checks the log, too.", leader=refused.leader)
-                if message and is_heartbeat(message)
-                else ""
+        is_checking = message and is_heartbeat(message)
+        if refused.reason == "log" and is_checking and step.timeline.state(step.start).nodes[refused.leader].reads:
+            yield tr(
+                "{leader} checks that it still leads. {name} lacks entry {index}, but accepts {leader} as the leader.",
+                name=name,
+                index=refused.prev_log_index,
+                leader=refused.leader,
             )
+        elif refused.reason == "log":
+            why = tr("{leader}'s heartbeat checks the log, too.", leader=refused.leader) if is_checking else ""
             refusal = tr(
                 "{name} refuses {leader}'s message: it lacks entry {prev_log_index} of {leader}.",
                 name=name,
@@ -340,6 +344,10 @@ def _effects(step: NodeStep) -> Iterator[str]:
         entry = message.entries[-1]
         if new.log.term_at(entry.index) == entry.term and new.log.entry(entry.index) not in (entry, None):
             yield tr("{name} confirms entry {index}, but has another command there.", name=name, index=entry.index)
+    for answer in [it.message for it in step.all(e.MessageSent) if isinstance(it.message, m.AppendEntriesReply)]:
+        sent_index = message.prev_log_index + len(message.entries) if isinstance(message, m.AppendEntries) else None
+        if answer.success and sent_index is not None and answer.match_index > max(sent_index, new.commit_index):
+            yield tr("{name} confirms entry {index}, which isn't in the message.", name=name, index=answer.match_index)
     if step.all(e.SnapshotInstalled):
         yield tr("{name} installs the leader's snapshot.", name=name)
     elif step.all(e.CommitAdvanced):
@@ -435,6 +443,8 @@ def _commit(step: NodeStep, entries: list[Entry], arrivals: list[int]) -> Beat:
         notes.append(
             tr("Entry {index} is on {nodes}.", index=entry.index, nodes=listed(have, 9)) if len(have) > 1 else only
         )
+        if wrong := [peer for peer, it in new.progress.items() if it.match_index >= entry.index and peer not in have]:
+            notes.append(tr("But {name} also counts {nodes}.", name=name, nodes=listed(wrong)))
         if entry.term != new.current_term:
             notes.append(
                 tr(
