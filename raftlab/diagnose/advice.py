@@ -56,6 +56,10 @@ def mark_comeback(case: Case, system: System) -> None:
     if case.kind == "inconsistent-data" or "works-again" not in system.advice or not (wipes or has_past_form):
         return
     nodes = case.values["returned"] = [case.node] if case.node else case.nodes
+    if case.kind == "forced-new-cluster" and (heir := _replacement(case)):
+        case.values |= {"returned": [heir.node], "no_later_start": False}
+        case.mark("works_again", heir)
+        return
     find = _reunion if case.kind == "forced-new-cluster" else _comeback
     signs = [sign for node in nodes if (sign := find(case.history, node, case.last.at_us))]
     if signs and len(signs) == len(nodes):
@@ -122,6 +126,18 @@ def _comeback(history: History, node: str, after_us: int) -> Sign | None:
     signs = (it for it in history.all("follows", start_us=start.at_us) if it.node != it.peer)
     leads = history.first("leads", node, start.at_us) if len(history.voters(node)) > 1 else None
     return next((it for it in signs if node in (it.node, it.peer)), leads)
+
+
+def _replacement(case: Case) -> Sign | None:
+    """Return the event in which a node that forced a new cluster follows an old voter, with a new ID."""
+    history, after_us = case.history, case.last.at_us
+    heir = max((it for it in history.files if it.rstrip("+") == case.node.rstrip("+")), key=len, default=case.node)
+    if heir == case.node or heir in history.gone() or history.first("forced-new-cluster", "", after_us + 1):
+        return None
+    if not case.values.get("only_one") or not _comeback(history, heir, after_us):
+        return None
+    old = set(history.voters(case.node, case.start_us - 1)) - {case.node}
+    return next((it for it in history.all("follows", heir, after_us) if it.peer in old), None)
 
 
 def _reunion(history: History, node: str, forced_us: int) -> Sign | None:

@@ -139,10 +139,23 @@ def diagnose(
         ends = (it in cases[-1].marks for it in ("back", "works_again"))
         alike.setdefault((headline, *ends) if headline else key, []).append(cases)
     findings = tuple(writer.with_changes(writer.joined(groups)) for groups in alike.values())
+    findings = _with_name_notes(findings, history.files)
     if findings:
         remarks = writer.last_state(findings), writer.remarks(), writer.owners(), writer.zone(findings)
         return Diagnosis(False, findings[0].headline, findings, sentences(*remarks), writer.surely_missing())
     return writer.without_findings()
+
+
+def _with_name_notes(findings: tuple[Finding, ...], nodes: list[str]) -> tuple[Finding, ...]:
+    """Explain each name such as "n1+" in the first finding that uses it."""
+    found = list(findings)
+    for node in (it for it in nodes if it.endswith("+")):
+        for place, it in enumerate(found):
+            if any(node in text for text in (it.headline, it.effect, *(step.text for step in it.steps))):
+                note = tr("{node} means a node with the same name as {name}, but with another ID.")
+                found[place] = replace(it, effect=sentences(it.effect, note.format(node=node, name=node.rstrip("+"))))
+                break
+    return tuple(found)
 
 
 def diagnose_clusters(timelines: dict[str, Timeline]) -> Diagnosis:
@@ -343,6 +356,9 @@ class _Writer:
 
         If the finding names only a symptom, any kind of change can be the cause.
         """
+        updates = {it.position for it in self.history.all("address-updated")}
+        if finding.kind == "other-address" and any(it.event in updates for it in finding.steps):
+            return []  # The cluster has stored the new address, so the new flags were no mistake.
         kind, main = kinds()[finding.kind], self.timeline.event(finding.main)
         nodes = finding.nodes or (() if kind.symptom else self.history.files)
         own = [it for it in changes if it.is_new_flag and it.sign.node in nodes]

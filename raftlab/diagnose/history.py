@@ -140,6 +140,11 @@ class History:
         starts = {node: self.last("started", node, it.at_us) for node, it in last.items()}
         return {node for node, it in starts.items() if not it or self.first("removed-still-running", node, it.at_us)}
 
+    def added_us(self) -> dict[str, int]:
+        """Return the time at which the cluster first lists each node with a new ID, such as "n1+"."""
+        lists = ((it.at_us, (*it.values["voters"], *it.values.get("learners", ()))) for it in self.all("voters")[::-1])
+        return {node: at_us for at_us, nodes in lists for node in nodes if node.endswith("+")}
+
     def never_has_a_leader(self) -> bool:
         """Return whether no node ever leads. Only a simulation can show this, because log files can miss a leader."""
         return self.simulated and not self.first("new-leader")

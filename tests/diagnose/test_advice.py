@@ -221,3 +221,20 @@ def test_the_last_good_node_is_used_even_if_it_is_down(tmp_path: Path) -> None:
 
     assert "If only c has good data" in text
     assert "Get a majority back" not in text
+
+
+def test_a_forced_cluster_has_ended_if_its_node_is_back_with_a_new_id() -> None:
+    text = as_text(diagnosed(OUTAGES / "forcereadd-35"), 500)
+
+    assert "This has ended: at 06:53:18, n1+ works with other nodes again. n1+ means a node with" in text
+    assert text.count("n1+ means") == 1
+    assert "is a cluster of its own" not in text
+    assert "empty director" not in text
+
+
+def test_the_advice_does_not_repeat_an_address_update_that_worked() -> None:
+    text = as_text(diagnosed(OUTAGES / "addressfixed-35"), 500)
+
+    assert "At 06:50:59, somebody corrected the stored address" in text
+    assert "member update" not in text
+    assert "mistake" not in text

@@ -749,3 +749,13 @@ def test_all_lost_elections_look_alike_if_one_has_no_room_for_its_number(terms, 
     assert len({it.attributes["r"] for it in view.walk() if it.tag == "circle"}) == 1
     assert not {it.text for it in view.walk() if it.tag == "text"} & set(map(str, terms))
     assert "the colour changes with the term" in view.text
+
+
+def test_the_line_of_a_node_with_a_new_id_begins_when_it_is_added():
+    reader = dropped(*sorted((OUTAGES / "forcereadd-35").iterdir()))
+
+    scale = next(it for it in reader.view.walk() if "time-scale" in it.attributes.get("class", ""))
+    lines = (re.fullmatch(r"M(\d+) \d+H\d+", it.attributes.get("d", "")) for it in scale.walk())
+    *old, new = sorted(int(it[1]) for it in lines if it)
+    assert len(set(old)) == 1
+    assert new > old[0] + 200

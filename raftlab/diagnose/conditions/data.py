@@ -437,7 +437,21 @@ def has_another_address(case: Case) -> bool:
     if not (own and tried):
         return False
     case.values |= {"url": own[0], "address": own[1], "tried": tried[1]}
-    return own[1] != tried[1] and case.mark("flags", flags)
+    if own[1] == tried[1]:
+        return False
+    case.values["not_corrected"] = not case.mark("corrected", _address_correction(case, own[0]))
+    return case.mark("flags", flags)
+
+
+def _address_correction(case: Case, url: str) -> Sign | None:
+    """Return the event in which the cluster stores the node's own URL, if no connection to the node fails later."""
+    history = case.history
+    updates = [it for it in history.all("address-updated", start_us=case.start_us) if it.peer == case.node]
+    flags = history.last("flags", case.node)
+    if not (updates and flags and updates[-1].values["url"] == flags.values["url"] == url):
+        return None
+    failures = history.all("unreachable", start_us=updates[-1].at_us + OLD_NEWS)
+    return None if any(it.peer == case.node for it in failures) else updates[-1]
 
 
 def alarm_stays(case: Case) -> bool:

@@ -455,8 +455,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Keep the data of {nodes}, although etcd tells you to remove it."
     - text: Look for `--force-new-cluster` on the other nodes, and add their log files.
   other-address:
-    - text: "{?too_few}Get a majority back: start {node} at {tried}, and start the nodes that are down."
-    - text: "If {address} is right, store this address in the cluster with the command below. Otherwise start {node} at {tried}."
+    - text: "{?corrected}The cluster now has the address {address} for {node}. Check that all nodes are healthy."
+      command: etcdctl endpoint health --cluster
+    - text: "{?not_corrected}{?too_few}Get a majority back: start {node} at {tried}, and start the nodes that are down."
+    - text: "{?not_corrected}If {address} is right, store this address in the cluster with the command below. Otherwise start {node} at {tried}."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: This command needs a majority. Don't delete any data.
   other-addresses:

@@ -356,9 +356,12 @@ other-address:
   when: [should_answer, has_another_address]
   unless: [node]
   headline: "{node} started with the address {address}, but {first} looked for it at {tried}."
-  effect: "The other nodes use the address that the cluster has stored, not the one in a node's flags."
+  effect:
+    - "This has ended. At {corrected.time}, somebody corrected the stored address."
+    - "The other nodes use the address that the cluster has stored, not the one in a node's flags."
   steps:
     first: "{first} can't connect to {node}: `{error}`."
+    corrected: "The cluster stores the new address of {node}."
     flags: "{node} starts with the address {address}."
     stop: *stops
 other-addresses:  # chains.py makes this kind from several cases of `other-address`.

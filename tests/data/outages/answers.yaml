@@ -243,3 +243,11 @@ forceback-35:
 - n3 was started with `--force-new-cluster`, and left the other nodes.
 - n3 ended suddenly. Its log file doesn't say why.
 - etcd refused a membership change, to protect its majority.
+addressfixed-35:
+- n2 started with the address 127.0.0.1:24789, but n3 looked for it at 127.0.0.1:24782.
+forcereadd-35:
+- n1 was started with `--force-new-cluster`, and left the other nodes.
+- etcd refused to add a node. n1+ was started anyway, and could not join.
+- etcd refused a membership change, to protect its majority.
+- n1 lost its role as the leader. raftlab can't tell why.
+- n3 lost its role as the leader. raftlab can't tell why.

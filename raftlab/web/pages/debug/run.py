@@ -75,7 +75,9 @@ class RunView:
         times = periods(history, found.findings, timeline.end_us)
         is_unsure = not history.simulated and (self.lacks_files or state_at_the_end(history)["no_leader"])
         steps = [step for it in found.findings for step in it.steps]
-        self._scale = TimeScale(self._browser, timeline, lanes, times, is_unsure=is_unsure, steps=steps)
+        self._scale = TimeScale(
+            self._browser, timeline, lanes, times, is_unsure=is_unsure, steps=steps, added_us=history.added_us()
+        )
 
     def _as_shown(self, finding: Finding, history: History) -> Finding:
         """Return a copy of the finding, in which each step points to the event that shows the step's effect."""

@@ -44,6 +44,7 @@ class TimeScale:
 
     `is_unsure` means that each node has a file, but some leaders can still be missing.
     The scale covers all `steps`, because a slow write or a pause can begin before the first log line.
+    The line of a node in `added_us` begins at that time.
     """
 
     def __init__(
@@ -55,7 +56,9 @@ class TimeScale:
         *,
         is_unsure: bool = False,
         steps: Sequence[Step] = (),
+        added_us: dict[str, int] | None = None,
     ) -> None:
+        self._added_us = added_us or {}
         self._browser, self._timeline = browser, timeline
         self._lanes = dict(list(lanes.items())[:_MOST_LANES])
         self._left_out = len(lanes) - len(self._lanes)
@@ -158,7 +161,8 @@ class TimeScale:
         letters = (self._left - 28) // _LETTER
         for name, y in self._y.items():
             yield tag("text", name if len(name) <= letters else f"…{name[1 - letters :]}", y=y)
-            yield tag("path" if self._lanes[name] else "path.no-file", d=f"M{self._left} {y}H{self._width - 14}")
+            left = self._x(self._added_us.get(name, self._start_us))
+            yield tag("path" if self._lanes[name] else "path.no-file", d=f"M{left} {y}H{self._width - 14}")
 
     def _times(self) -> Iterator[Child]:
         unit, least_us = self._timeline.header.unit, self._length_us * 120 // (self._width - self._left)
