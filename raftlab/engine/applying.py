@@ -47,7 +47,7 @@ def apply_committed(step: Step) -> None:
                 missing = None if forgotten else _missing_key(entry, result)
                 answered = ClientAnswered(
                     *step.stamp, "apply_committed", client, sequence, "ok", entry.index, None,
-                    result.answer, missing, _deleted_keys(entry, result), forgotten,
+                    result.answer, missing, _deleted_keys(entry, result), forgotten, result.outcome,
                 )  # fmt: skip
                 step.emit(answered)
     if node.watches:

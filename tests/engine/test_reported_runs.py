@@ -14,6 +14,7 @@ from raftlab.core.messages import ReadIndex
 from raftlab.session import open_scenario
 from raftlab.view.describe import describe
 from tests.scenarios.run import Run, shipped
+from tests.scene.shows import show
 
 FOLDER = Path(__file__).parents[1] / "data" / "engine"
 
@@ -313,3 +314,15 @@ def test_an_event_explains_a_surprise(name: str, sentence: str) -> None:
 )
 def test_a_shipped_scenario_says_this_once(name: str, sentence: str) -> None:
     assert sum(sentence in describe(event) for event in shipped(name).events) == 1
+
+
+def test_an_answer_names_a_false_condition_and_an_error() -> None:
+    false, failed = map(describe, run("failed-commands").all(e.ClientAnswered))
+    beats = show(str(FOLDER / "failed-commands.yaml")).beats
+
+    assert false == "n1 answers request 1 of client Ann: the condition is false."
+    assert failed.startswith("n1 answers request 2 of client Ann with an error: ")
+    assert [it.sentence for it in beats if it.kind == "client.told"] == [
+        "n1 answers that the condition is false.",
+        "n1 answers that the command has failed.",
+    ]

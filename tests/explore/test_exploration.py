@@ -107,6 +107,22 @@ def test_a_wrong_membership_change_is_marked_before_its_commit() -> None:
     assert "stores a new list of voters" in sentences[sentences.index("Here n1 makes a mistake.") - 1]
 
 
+def test_a_story_names_the_first_voters_and_each_removed_voter() -> None:
+    timeline = breaks("change-before-own-commit").timeline
+    assert timeline is not None
+    reasons = [beat.reason for beat in tell(timeline).beats]
+
+    assert reasons[1].endswith("Its list of voters is: n1, n2, n3, n4.")
+    assert [it[:16] for it in reasons if "This removes" in it] == ["This removes n4.", "This removes n3."]
+
+
+def test_a_vote_on_its_way_is_not_mistaken_for_a_lost_message() -> None:
+    timeline = breaks("several-at-once").timeline
+    assert timeline is not None
+
+    assert tell(timeline).beats[0].reason == "n2 votes for n1. The vote is on its way. n1's message to n3 is lost."
+
+
 def test_a_variant_about_time_is_not_blamed_in_a_search() -> None:
     timeline = finished(explore(("same-timeout", "vote-twice"))).timeline
     assert timeline is not None

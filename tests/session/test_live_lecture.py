@@ -249,7 +249,9 @@ def test_after_a_broken_rule_no_run_ends_as_if_all_is_well() -> None:
     press(it, "w")
 
     assert it.player.show.beats[-1].sentence == "This run has broken State Machine Safety."
-    assert it.player.show.beats[-1].reason == "Raft promises: All nodes apply the same entry at each index."
+    assert (
+        it.player.show.beats[-1].reason == "Raft promises: Two nodes never apply different entries at the same index."
+    )
 
 
 def test_a_second_o_returns_to_the_step_with_the_rule() -> None:

@@ -149,7 +149,10 @@ def test_a_hint_skips_what_the_player_has_found(key: str, hint: str) -> None:
 
 @pytest.mark.parametrize(
     ("secret", "key", "values"),
-    [("read-at-once", "4", "n2 committed `x=2`"), ("append-without-comparing", "6", "`x=1` on n1 and `x=2` on n3")],
+    [
+        ("read-at-once", "4", "n2 told a client that `x=2` was done"),
+        ("append-without-comparing", "6", "`x=1` on n1 and `x=2` on n3"),
+    ],
 )
 def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, key: str, values: str) -> None:
     room = after_experiment(secret, key)
@@ -276,7 +279,7 @@ def test_a_caption_says_that_the_votes_have_not_arrived_yet() -> None:
     beats = [after_experiment("vote-twice", key).game.run.player.show.beats for key in "12"]
 
     assert beats[0][1].reason == "n2 votes for n1. n3 votes for n1. The votes are on their way."
-    assert beats[1][2].reason.endswith("The vote is on its way.")
+    assert "The vote is on its way." in beats[1][2].reason
     assert "way" not in beats[0][-1].reason  # n2 refuses
 
 

@@ -86,6 +86,7 @@ class ClientAnswered(Event, frozen=True, gc=False):
 
     For `del` and `lease revoke`, the answer is the number of deleted keys. `deleted` then has this number, too.
     A session keeps only its newest answer. If an older request arrives again, its answer is lost: `forgotten` is set.
+    `result` is the outcome of the applied entry, such as "else" or "error" (see `core.history.Result`).
     """
 
     client: str
@@ -97,6 +98,7 @@ class ClientAnswered(Event, frozen=True, gc=False):
     missing: str | None = None
     deleted: int | None = None
     forgotten: bool = False
+    result: str = "ok"
 
     def evolve(self, cluster: Cluster) -> None:
         _settle(cluster, self.client, self.sequence, self.outcome in ("ok", "too large"))  # not for people

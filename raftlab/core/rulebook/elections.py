@@ -56,10 +56,10 @@ ELECTIONS: tuple[Rule, ...] = (
         "reject_stale_term",
         "5.1",
         tr(
-            "A node refuses AppendEntries and RequestVote from a sender with a lower term. The refusal contains the "
-            "node's higher term. A node ignores these messages if their term is old: answers, `TimeoutNow`, and "
-            "forwarded commands and reads. In a real etcd, forwarded commands and reads have no term, so the leader "
-            "accepts them."
+            "A node refuses a request from an older term, such as AppendEntries, InstallSnapshot, RequestVote or "
+            "PreVote. The refusal tells the sender the higher term. The node ignores the other messages from an "
+            "older term: answers, `TimeoutNow`, and forwarded commands and reads. In a real etcd, forwarded commands "
+            "and reads have no term, so the leader accepts them."
         ),
         "Election Safety",
     ),
@@ -177,7 +177,10 @@ ELECTIONS: tuple[Rule, ...] = (
     Rule(
         "count_vote",
         "5.2",
-        tr("A candidate counts each voter only once."),
+        tr(
+            "A candidate counts each voter only once. It counts only votes for its current term. For a majority, "
+            "only the voters in its own configuration count."
+        ),
         "Election Quorum",
         (
             Variant(
@@ -257,13 +260,13 @@ ELECTIONS: tuple[Rule, ...] = (
         "keep_to_leader",
         "dissertation 4.2.3",
         tr(
-            "While a node leads or still hears a leader, it gives no vote and doesn't adopt a candidate's term. "
-            "A leadership transfer is the exception. "
-            "This rule is on if you use `vote-heeds-leader`, CheckQuorum or `read-mode: lease`. With "
-            "`pre-vote-heeds-leader` alone, the rule applies only to PreVote requests. With `read-mode: lease`, a "
-            "restarted node gives no vote until the shortest election timeout has passed. Before the restart, the node "
-            "might have answered a leader whose read lease is still valid. In a leadership transfer, even a restarted "
-            "node can vote at once."
+            "While a node leads or still hears a leader, it gives no vote and doesn't adopt a candidate's term. A "
+            "leadership transfer is the exception. This rule is on if you use `vote-heeds-leader`, CheckQuorum or "
+            "`read-mode: lease`. With `pre-vote-heeds-leader` alone, the rule applies only to PreVote requests. A "
+            "read lease is safe only with this rule, so the rule also protects Linearizable Read. With `read-mode: "
+            "lease`, a restarted node gives no vote until the shortest election timeout has passed. Before the "
+            "restart, the node might have answered a leader whose read lease is still valid. In a leadership "
+            "transfer, even a restarted node can vote at once."
         ),
         "Liveness",
         (

@@ -10,8 +10,9 @@ LOGS: tuple[Rule, ...] = (
         "send_heartbeat",
         "5.2",
         tr(
-            "A leader sends a message to every other node in each heartbeat interval. This message can "
-            "contain entries. In etcd, it never contains entries."
+            "In each heartbeat interval, a leader sends a message to every other node. Usually this is a heartbeat: "
+            "a message without entries. If a follower lacks entries, the leader can send these entries instead. In "
+            "etcd, this regular message is always a heartbeat."
         ),
         "Liveness",
     ),

@@ -44,10 +44,10 @@ PROPERTY_NAMES = (
 
 GUARANTEES = {
     "Election Safety": tr("A term has at most one leader."),
-    "Leader Append-Only": tr("A leader never overwrites or deletes its entries, apart from snapshots."),
+    "Leader Append-Only": tr("A leader never overwrites or deletes its entries, except when it takes a snapshot."),
     "Log Matching": tr("If two logs have an entry with the same index and term, they match up to this entry."),
     "Leader Completeness": tr("A leader has every entry that was committed in an older term."),
-    "State Machine Safety": tr("All nodes apply the same entry at each index."),
+    "State Machine Safety": tr("Two nodes never apply different entries at the same index."),
     "Linearizable Read": tr(
         "A linearizable read sees every change that a client had finished or seen before this read began."
     ),
@@ -55,7 +55,7 @@ GUARANTEES = {
 }
 """These are the five guarantees in Figure 3 of the Raft paper, and two guarantees for clients."""
 OTHER_PROPERTIES = {
-    "Liveness": tr("The cluster keeps committing commands. Even the true rules can't promise this with every fault."),
+    "Liveness": tr("The cluster keeps committing commands. With some faults, even correct rules can't promise this."),
     "Vote Once": tr("A node votes for at most one candidate in a term."),
     "Candidate Term": tr("A candidate's term is higher than the term of each entry in its log."),
     "Election Quorum": tr("A candidate wins only with the votes of a majority."),

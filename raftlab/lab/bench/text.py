@@ -13,7 +13,10 @@ _PLOTS: Final = {
     "nodes": (tr("Cluster size: 10 clients write. All nodes share this machine."), tr("nodes")),
     "clients": (tr("Clients: all write to the leader of 3 nodes."), tr("clients")),
     "distance": (tr("Distance: 10 clients write. Each row has a different delay between the 3 nodes."), "ms"),
-    "batch": (tr("Batches: 10 clients write to 3 nodes. The rows differ in the puts per request."), tr("puts")),
+    "batch": (
+        tr("Batches: 10 clients write to 3 nodes. Each row has a different number of puts per request."),
+        tr("puts"),
+    ),
 }
 _READS: Final = {LINEARIZABLE: tr_as("read", "linearizable"), SERIALIZABLE: tr_as("read", "serializable")}
 _BAR: Final = 12

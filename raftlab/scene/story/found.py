@@ -74,7 +74,7 @@ def _old_answer(timeline: Timeline, position: int) -> str:
                 entry = timeline.state(at).nodes[event.node].log.entry(event.index)
                 if entry and reader and entry.index > reader.last_applied:
                     missed = tr(
-                        "The answer is old: {name} committed {entry} before this read began.",
+                        "The answer is old. Before this read, {name} told a client that {entry} was done.",
                         name=event.node,
                         entry=entry_name(entry),
                     )
@@ -118,9 +118,13 @@ def _told(steps: list[NodeStep], *, is_on_time: bool = False) -> list[Beat]:
     for step in steps:
         _tell(step, beats, is_on_time=is_on_time)
     for beat in beats:
-        for note in (*beat.facts["notes"], *beat.facts.get("missing", ()), *_votes_on_their_way(beat, steps)):
-            if not beat.reason or cells(sentences(beat.reason, note)) <= LONGEST_REASON:
-                beat.reason = tight(sentences(beat.reason, note))
+        missing = beat.facts.get("missing", ())
+        notes: list[str] = []
+        for note in (*beat.facts["notes"], *missing, *_votes_on_their_way(beat, steps)):
+            if not notes or cells(tight(sentences(*notes, note))) <= LONGEST_REASON:
+                notes.append(note)
+        # Lost messages come last. Otherwise "The vote is on its way" seems to be about a lost message.
+        beat.reason = tight(sentences(*sorted(notes, key=lambda note: note in missing)))
     return beats
 
 
@@ -211,10 +215,8 @@ def _own_step(step: NodeStep) -> tuple[str, ...]:
     for entry in step.new_entries():
         if entry.kind == "config" and step.all(e.CommandGiven):
             config = Config.parse(entry.text)
-            notes = [tr("The old voters still count, too.")] if config.outgoing else []
-            return tr(
-                "{name} stores a new list of voters: {voters}.", name=name, voters=", ".join(config.voters)
-            ), *notes
+            sentence = tr("{name} stores a new list of voters: {voters}.", name=name, voters=", ".join(config.voters))
+            return sentence, *_voter_changes(step.before.config, config)
     if step.all(e.NodeCrashed):
         lost = step.before.log.between(node.log.last_index + 1, step.before.log.last_index)
         notes = [tr("{name} loses {entries}.", name=name, entries=_named(lost))] if lost else []
@@ -245,6 +247,17 @@ def _own_step(step: NodeStep) -> tuple[str, ...]:
             else tr("{name} sends a heartbeat: a message without entries.", name=name),
         )
     return ()
+
+
+def _voter_changes(old: Config, new: Config) -> Iterator[str]:
+    """Yield sentences that say how a new list of voters differs from the old list."""
+    if new.outgoing:
+        yield tr("The old voters still count, too.")
+        return
+    if removed := [it for it in voters_of(old) if it not in new.voters]:
+        yield tr("This removes {nodes}.", nodes=listed(removed, 9))
+    if added := [it for it in new.voters if it not in old.voters]:
+        yield tr("This adds {nodes}.", nodes=listed(added, 9))
 
 
 def _missing(step: NodeStep) -> Iterator[str]:
@@ -384,7 +397,8 @@ def _results(step: NodeStep) -> Iterator[Beat]:
             notes.append(
                 tr("But a majority is {needed} of {total} votes.", needed=majority(len(voters)), total=len(voters))
             )
-        if len(voters) != len(step.timeline.header.nodes):
+        has_changes = any(isinstance(it, e.ConfigChanged) for it in step.timeline)
+        if has_changes or len(voters) != len(step.timeline.header.nodes):
             notes.append(tr("Its list of voters is: {voters}.", voters=", ".join(voters)))
         if new.config.outgoing:
             notes.append(tr("The new voters are: {voters}.", voters=", ".join(new.config.voters)))

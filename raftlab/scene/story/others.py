@@ -407,10 +407,14 @@ class Clients:
             else:
                 self._refuse_read(event.node or asked.node, asked.text, event.outcome)
         elif event.outcome == "ok" and ((event.answer and " " in asked.text) or is_person(event.client)):
-            answer = event.answer or "OK"  # not for people
+            answer = event.answer or ("false" if event.result == "else" else "OK")  # not for people
             answer = answer if len(answer) <= 28 else f"{answer[:27]}…"
             text = tr("{node} answers the client: `{answer}`.", node=event.node, answer=answer)
-            if event.deleted is not None:
+            if event.result == "error":
+                text = tr("{node} answers that the command has failed.", node=event.node)
+            elif event.result == "else" and not event.answer:
+                text = tr("{node} answers that the condition is false.", node=event.node)
+            elif event.deleted is not None:
                 text = tr_count(
                     "{node} answers that it has deleted {count} key.",
                     "{node} answers that it has deleted {count} keys.",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.core.times import format_span, format_us
-from raftlab.language import tr, tr_count
+from raftlab.language import shown, tr, tr_count
 from raftlab.view.clauses import (
     followed_by,
 )
@@ -27,10 +27,10 @@ _ASKS = {
 }
 """Each key has two flags: whether the client is "you", and whether the request is a read."""
 _ASKS_NOBODY = {
-    (True, True): tr("You want to read {text} ({request}), but you don't know which node to ask"),
-    (True, False): tr("You want to send {text} ({request}), but you don't know which node to ask"),
-    (False, True): tr("Client {client} wants to read {text} ({request}), but it doesn't know which node to ask"),
-    (False, False): tr("Client {client} wants to send {text} ({request}), but it doesn't know which node to ask"),
+    (True, True): tr("You don't know which node to ask for {text} ({request})"),
+    (True, False): tr("You don't know where to send {text} ({request})"),
+    (False, True): tr("Client {client} doesn't know which node to ask for {text} ({request})"),
+    (False, False): tr("Client {client} doesn't know where to send {text} ({request})"),
 }
 
 
@@ -64,7 +64,13 @@ def _ignored(event: e.RequestIgnored) -> str:
     return words.format(node=event.node, sender=event.sender)
 
 
-def _succeeded(event: e.ClientAnswered, request: str) -> str:
+def _applied(event: e.ClientAnswered, request: str) -> str:
+    if event.result == "error":
+        error = shown(str(event.answer))
+        return tr("{node} answers {request} with an error: {error}", node=event.node, request=request, error=error)
+    if event.result == "else":
+        fact = tr("{node} answers {request}: the condition is false", node=event.node, request=request)
+        return followed_by(fact, tr("The answer is {answer}", answer=code(event.answer)) if event.answer else "")
     if event.deleted is not None:
         return tr_count(
             "{node} answers {request}: the command has deleted {count} key",
@@ -83,6 +89,8 @@ def _succeeded(event: e.ClientAnswered, request: str) -> str:
         return tr(
             "{node} answers {request}: {key} does not exist", node=event.node, request=request, key=code(event.missing)
         )
+    if event.answer is None and event.result == "repeated":  # A session doesn't remember if a condition was false.
+        return tr("{node} answers {request}: this request was applied earlier", node=event.node, request=request)
     if event.answer is None:
         return tr("{node} answers {request}: done", node=event.node, request=request)
     return tr(
@@ -93,7 +101,7 @@ def _succeeded(event: e.ClientAnswered, request: str) -> str:
 def _answered(event: e.ClientAnswered) -> str:
     request = request_of(event.client, event.sequence)
     if event.outcome == "ok":
-        return _succeeded(event, request)
+        return _applied(event, request)
     if event.outcome == "refused" and event.rule not in (None, "accept_proposal", "read_index"):
         return tr(
             "{node} refuses {request} (a read), because the answer could be old", node=event.node, request=request

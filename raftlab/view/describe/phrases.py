@@ -81,7 +81,7 @@ def result_text(result: Result) -> str:
     if result.outcome == "repeated":
         return tr("This entry repeats an earlier request, so nothing changes")
     if result.outcome == "error":
-        return tr("The result is an error: {answer}", answer=shown(str(result.answer)))
+        return tr("The command fails: {answer}", answer=shown(str(result.answer)))
     parts = [change_text(change.key, change.value) for change in result.changes]
     lease = result.lease
     if lease is not None and lease.ttl_us is None:
