@@ -43,8 +43,6 @@ def in_one_message() -> Iterator[None]:
         _forget_output()
         raise SystemExit(0) from None
     except (KeyboardInterrupt, click.Abort):
-        # If the user holds Ctrl+C down, end quietly. Otherwise Python's own clean-up would print a traceback.
-        atexit.register(signal.signal, signal.SIGINT, signal.SIG_DFL)
         raise SystemExit(INTERRUPTED) from None
     except click.ClickException as error:
         from raftlab.core.screen_text import screen_text
@@ -67,6 +65,8 @@ def in_one_message() -> Iterator[None]:
         _forget_output()
         _say(problem_text(error))
         raise SystemExit(MISTAKE) from None
+    finally:  # Without this, Ctrl+C during Python's own clean-up would print a traceback.
+        atexit.register(signal.signal, signal.SIGINT, signal.SIG_DFL)
 
 
 def _accept_every_letter() -> None:

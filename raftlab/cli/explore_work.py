@@ -2,19 +2,20 @@
 
 from __future__ import annotations
 
-import atexit
 import gc
 import os
 import re
 import signal
 import sys
 import time
-from contextlib import closing, contextmanager, suppress
+from contextlib import closing, contextmanager
+from tempfile import TemporaryFile
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 import click
 
 from raftlab.cli.output import say, say_progress
+from raftlab.files import STANDARD_OUTPUT, output_target
 from raftlab.language import tr
 
 if TYPE_CHECKING:
@@ -48,53 +49,62 @@ def memory_limit(context: click.Context, option: click.Parameter, text: str | No
     return int(float(size[1]) * (1 << 20 if size[2] == "M" else 1 << 30))
 
 
+def check_checkpoint(path: str) -> None:
+    """Raise a UsageError or an OSError if raftlab can't save a search at `path`. This leaves no file behind."""
+    target = output_target(path)
+    if path in STANDARD_OUTPUT or (target.exists() and not target.is_file()):
+        raise click.UsageError(tr("--checkpoint needs a normal file. Use a name such as saved.search"))
+    try:
+        with TemporaryFile(dir=target.parent) as file:
+            file.write(b"x")  # A full disk can still have room for an empty file.
+    except OSError as error:
+        raise OSError(error.errno, error.strerror, path) from None
+
+
 def work(exploration: Exploration, question: Question, means: Means) -> Exception | None:
     """Run the search until it is complete, time or memory runs out, or the user presses Ctrl+C.
 
-    If the checkpoint file exists, continue from it. If the search stops early, save its state in that file.
-    If a worker ends or the last save fails, return the error. So the caller can print the result so far first.
+    If a worker ends or the save fails, return the error. So the caller can print the result so far first.
     """
-    from concurrent.futures import BrokenExecutor
-
     from raftlab.explore import AllRuns
     from raftlab.explore.reference import ReferenceRuns
-    from raftlab.jobs import checkpoint
     from raftlab.jobs.shared import SharedSearch
-    from raftlab.jobs.workers import lost_worker, workers
+    from raftlab.jobs.workers import workers
 
-    path = None if means.checkpoint is None else os.path.abspath(means.checkpoint)
-    if not isinstance(exploration, AllRuns | ReferenceRuns):
-        if path or means.dask or means.jobs > 1:
-            say(tr("This variant needs random runs, so raftlab ignores --jobs, --dask and --checkpoint."), err=True)
-        with _noted_signals(is_saving=False) as stops:
-            _advance(exploration, None, means, stops)
-        return None
-    failure: Exception | None = None
-    with (
-        workers(means.jobs - 1, means.dask) as others,
-        closing(SharedSearch(exploration.search, question, others)) as search,
-    ):
-        exploration.search = search
-        empty = None
-        if path and os.path.exists(path):
-            checkpoint.load(search, question, path)
-        elif path:
-            checkpoint.save(search, question, path)  # Report a bad path now, and not after a long search.
-            empty = os.stat(path)
-        with _noted_signals(is_saving=path is not None) as stops:
+    if isinstance(exploration, AllRuns | ReferenceRuns):
+        with (
+            workers(means.jobs - 1, means.dask) as others,
+            closing(SharedSearch(exploration.search, question, others)) as search,
+        ):
+            exploration.search = search
+            return _continue(exploration, search, question, means)
+    if means.checkpoint or means.dask or means.jobs > 1:
+        say(tr("This variant needs random runs, so raftlab ignores --jobs, --dask and --checkpoint."), err=True)
+    with _noted_signals(is_saving=False) as stops:
+        _advance(exploration, None, means, stops)
+    return None
+
+
+def _continue(exploration: Exploration, search: SharedSearch, question: Question, means: Means) -> Exception | None:
+    """Load the checkpoint if it exists. If the search then stops early, save it. Return an error as `work` does."""
+    from concurrent.futures import BrokenExecutor
+
+    from raftlab.jobs import checkpoint
+    from raftlab.jobs.workers import lost_worker
+
+    path, failure = means.checkpoint, None
+    if path and os.path.exists(path):
+        checkpoint.load(search, question, path)
+    with _noted_signals(is_saving=path is not None) as stops:
+        try:
+            _advance(exploration, search, means, stops)
+        except BrokenExecutor:  # A failed task adds no states, so we can still save the search.
+            failure = lost_worker()
+        if path and not search.done:
             try:
-                _advance(exploration, search, means, stops)
-            except BrokenExecutor:  # A failed task adds no states, so we can still save the search.
-                failure = lost_worker()
-            if path and not search.done:
-                try:
-                    _save(search, question, path, means)
-                except OSError as error:
-                    return error
-    if path and empty and search.done:
-        with suppress(OSError):
-            if os.stat(path).st_size == empty.st_size:  # Otherwise another search has saved its states there.
-                os.unlink(os.path.realpath(path))
+                _save(search, question, path)
+            except OSError as error:
+                return error
     if ends := [number for number in stops if number != signal.SIGINT]:
         raise SystemExit(128 + ends[0])
     return failure
@@ -112,8 +122,6 @@ def _noted_signals(*, is_saving: bool) -> Iterator[list[int]]:
     finally:
         for number, handler in before.items():
             signal.signal(number, handler)
-        if stops:  # One more Ctrl+C during Python's own clean-up would print a traceback.
-            atexit.register(signal.signal, signal.SIGINT, signal.SIG_DFL)
 
 
 @contextmanager
@@ -126,7 +134,7 @@ def _if_anyone_listens() -> Iterator[None]:
             os.dup2(nowhere.fileno(), sys.stderr.fileno())
 
 
-def _save(search: SharedSearch, question: Question, path: str, means: Means) -> None:
+def _save(search: SharedSearch, question: Question, path: str) -> None:
     from raftlab.jobs import checkpoint
 
     with _if_anyone_listens():
@@ -139,7 +147,7 @@ def _save(search: SharedSearch, question: Question, path: str, means: Means) -> 
             "To continue, run the command again."
         )
     with _if_anyone_listens():
-        say(text.format(checkpoint=means.checkpoint), err=True)
+        say(text.format(checkpoint=path), err=True)
 
 
 def _advance(exploration: Exploration, search: SharedSearch | None, means: Means, stops: list[int]) -> None:

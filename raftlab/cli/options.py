@@ -45,6 +45,7 @@ format_option = click.option(
     "form",
     type=click.Choice(["text", "json"]),
     default="text",
+    is_eager=True,  # The check of `-o` needs the format.
     help=tr("The format of the output."),
     show_default=True,
 )
@@ -121,10 +122,17 @@ from_option = click.option("--from", "first", metavar="AT", help=tr("Begin at th
 to_option = click.option("--to", "last", metavar="AT", help=tr("End at this event number or time."))
 
 
+def _fits_json(context: click.Context, option: click.Parameter, trace: str | None) -> str | None:
+    """Return the name of the trace. If the JSON output can't contain this name, raise UnicodeEncodeError."""
+    if trace and context.params.get("form") == "json":
+        trace.encode()
+    return trace
+
+
 def trace_option(*, required: bool = False) -> Callable[[Any], Any]:
     """Return the option `-o`, which names the trace file that a command writes."""
     words = tr("Write the trace to this file. If the name ends in .gz, raftlab compresses the file.")
-    return click.option("-o", "--output", "trace", required=required, metavar="TRACE", help=words)
+    return click.option("-o", "--output", "trace", required=required, metavar="TRACE", callback=_fits_json, help=words)
 
 
 def _known_variants(context: click.Context, option: click.Parameter, off: tuple[str, ...]) -> tuple[str, ...]:

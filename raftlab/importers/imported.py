@@ -19,17 +19,13 @@ from raftlab.core.events import ClusterCreated, Event, MessageDropped, MessageRe
 from raftlab.core.origin import Origin
 from raftlab.importers.printable import printable
 from raftlab.importers.stamps import LAST_S
-from raftlab.language import shown, stored, tr_count
+from raftlab.language import shown, tr_count
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
 
     from raftlab.core.messages import AnyMessage
     from raftlab.importers.fact import Fact
-
-
-A_COPY: Final = stored("the same bytes as {file}")
-"""The reason why a second copy of a file isn't read."""
 
 
 @contextmanager
@@ -48,7 +44,7 @@ class FileReport(Struct):
     """Counts the used and the skipped lines of one file.
 
     `told` is the number of lines that gave events, and `events` is the number of these events. `skipped` counts all
-    other lines by their reason.
+    other lines by their reason. If raftlab skips the file as a copy, `copy_of` names the original.
     """
 
     file: str
@@ -57,16 +53,11 @@ class FileReport(Struct):
     told: int = 0
     events: int = 0
     skipped: dict[str, int] = {}
+    copy_of: str = ""
 
     def skip(self, reason: str, lines: int = 1) -> None:
         """Count lines that gave no event."""
         self.skipped[reason] = self.skipped.get(reason, 0) + lines
-
-    @property
-    def copy_of(self) -> str:
-        """Return the other file's name if this file was skipped because both have the same bytes, or else ""."""
-        start = A_COPY.format(file="")
-        return next((reason.removeprefix(start) for reason in self.skipped if reason.startswith(start)), "")
 
     def reasons(self) -> str:
         """Return the reasons for skipped lines as text, each with its count."""

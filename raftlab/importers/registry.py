@@ -178,7 +178,9 @@ def _accounted(imported: Imported, sources: Sequence[Source], unread: list[Unrea
             imported.cut_short = stored(
                 "{count} lines of {name} are incomplete, so events can be missing", count=count, name=source.name
             )
-    imported.files.extend(FileReport(it.file, "unknown", 1, skipped={it.reason: 1}) for it in unread)
+    imported.files.extend(
+        FileReport(it.file, "unknown", 1, skipped={it.reason: 1}, copy_of=it.copy_of) for it in unread
+    )
     return imported
 
 

@@ -19,7 +19,6 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple, cast
 
 from raftlab.core.errors import TraceError
 from raftlab.files import check_unpacked, is_notes
-from raftlab.importers.imported import A_COPY
 from raftlab.language import shown, stored, tr
 
 if TYPE_CHECKING:
@@ -246,10 +245,11 @@ _NO_LOG: Final = {
 
 
 class Unread(NamedTuple):
-    """A file that raftlab doesn't read, and the reason."""
+    """A file that raftlab doesn't read, and the reason. If the file is a copy, `copy_of` names the original."""
 
     file: str
     reason: str
+    copy_of: str = ""
 
 
 def gather_sources(paths: Sequence[Path | str], copies: Copies | None = None) -> tuple[list[Source], list[Unread]]:
@@ -287,7 +287,7 @@ def gather_sources(paths: Sequence[Path | str], copies: Copies | None = None) ->
         if same is None:
             different.append(source)
         else:
-            unread.append(Unread(source.name, A_COPY.format(file=same)))
+            unread.append(Unread(source.name, stored("the same bytes as {file}", file=same), same))
     return different, unread
 
 

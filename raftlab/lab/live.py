@@ -172,7 +172,7 @@ class LiveEtcd:
                 text = stored("Your request ended with an error: {error}", error=error)
                 if "deadline exceeded" in text or "timed out" in text:  # not for people
                     text = stored("Your request got no answer in time. You can't know whether it has succeeded.")
-                self._record(e.SourceNoted(0, node, None, None, text))
+                self._record(e.SourceNoted(0, node, None, None, text, ends_request=True))
 
         thread = Thread(target=run, daemon=True)
         thread.start()

@@ -185,8 +185,10 @@ class Breakpoints:
 
     def search(self, position: int, way: int) -> Search:
         """Start a search for the next (`way` 1) or previous (`way` -1) event that matches an enabled breakpoint."""
-        what = tr("to a breakpoint") if way > 0 else tr("back to a breakpoint")
-        return Search(self.tracks, [breakpoint.track for breakpoint in self.enabled], position, way, what)
+        text = tr("to a breakpoint {part:.0%} · esc stops")
+        if way < 0:
+            text = tr("back to a breakpoint {part:.0%} · esc stops")
+        return Search(self.tracks, [breakpoint.track for breakpoint in self.enabled], position, way, text.format)
 
     def hit_words(self, position: int) -> str:
         """Return a text that names the breakpoints at `position`, such as "breakpoint 2: kind BecameLeader"."""

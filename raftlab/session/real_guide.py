@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
 from raftlab.core.commands import Crash, Heal, Partition, Propose, Read, Restart
-from raftlab.core.model import CRASHED
+from raftlab.core.model import CRASHED, LEADER
 from raftlab.language import listed, shown, tr
 from raftlab.scene.reach import config_of, members, reached, runs, sides, weakest
 from raftlab.view.describe import describe
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 _LISTED: Final = (
     e.CommandGiven, e.BecameCandidate, e.BecamePreCandidate, e.BecameLeader, e.BecameFollower,
-    e.ClientAsked, e.ClientAnswered, e.ReadAnswered, e.SourceNoted,
+    e.ClientAsked, e.ClientAnswered, e.ReadAnswered, e.SourceNoted, e.TermAdvanced,
 )  # fmt: skip
 
 
@@ -35,6 +35,7 @@ class RealGuide:
         self._timeline, self._seen = timeline, 0
         self._commands: dict[int, str] = {}  # The key is the number of a request.
         self._hopeless: Counter[str | None] = Counter()  # For each node: its elections without a majority in reach.
+        self._step_downs: dict[tuple[str | None, int], str] = {}  # The key is a leader and its term as a follower.
         self._has_cut = self._has_written = self._has_crashed = False
 
     def catch_up(self) -> None:
@@ -62,8 +63,16 @@ class RealGuide:
                 self._hopeless.clear()
                 text = tr("You crash {node}.") if isinstance(command, Crash) else tr("You restart {node}.")
                 return text.format(node=node)
+            case e.SourceNoted(rule="check_quorum"):
+                text = tr("{node} steps down, because no majority answers it.", node=event.node)
+                self._step_downs[event.node, before.nodes[str(event.node)].current_term] = text
+                return ""
+            case e.TermAdvanced(term=term):
+                text = tr("{node} steps down, because it sees the higher term {term}.", node=event.node, term=term)
+                self._step_downs[event.node, term] = text
+                return ""
             case e.SourceNoted():
-                return shown(event.text) if event.text.startswith("Your request") else ""  # not for people
+                return shown(event.text) if event.ends_request else ""
             case e.BecameCandidate() if not _reaches_majority(before, str(event.node)):
                 self._hopeless[event.node] += 1
                 text = tr("{node} can't reach a majority. Each failed election raises its term.")
@@ -98,7 +107,8 @@ class RealGuide:
             case e.BecameLeader():
                 return _won(event, before)
             case e.BecameFollower():
-                return _stepped_down(event, before)
+                text = self._step_downs.pop((event.node, event.term), "") or describe(event)
+                return text if before.nodes[str(event.node)].role is LEADER else ""
         return describe(event)
 
     def next_try(self) -> str:
@@ -134,13 +144,3 @@ def _won(event: e.BecameLeader, before: Cluster) -> str:
         return describe(event)
     text = tr("{node} becomes the leader of term {term}: {count} of {total} votes are a majority.")
     return text.format(node=name, term=event.term, count=count, total=total)
-
-
-def _stepped_down(event: e.BecameFollower, before: Cluster) -> str:
-    if before.nodes[str(event.node)].role.value != "leader":
-        return ""
-    if "higher term" in event.reason:  # not for people
-        return tr("{node} steps down, because it sees the higher term {term}.", node=event.node, term=event.term)
-    if "no majority" in event.reason:  # not for people
-        return tr("{node} steps down, because no majority answers it.", node=event.node)
-    return describe(event)

@@ -15,7 +15,6 @@ from time import perf_counter
 from typing import TYPE_CHECKING, Protocol
 
 from raftlab.core.model import Cluster
-from raftlab.language import tr
 from raftlab.trace.codec import BLOCK
 from raftlab.trace.scope import UNASKED_KINDS
 
@@ -261,8 +260,11 @@ class Search:
     ended. If the trace is still loading, the search waits.
     """
 
-    def __init__(self, tracks: Tracks, wanted: Sequence[Track], start: int, way: int, what: str = "") -> None:
-        self.what, self.way = what, way
+    def __init__(
+        self, tracks: Tracks, wanted: Sequence[Track], start: int, way: int, status: Callable[..., str]
+    ) -> None:
+        """`status(part=0.5)` must return the status line of a search that is half done."""
+        self._status, self.way = status, way
         self.found: int | None = None
         self.over = False
         self._tracks, self._wanted, self._start = tracks, list(wanted), start
@@ -279,7 +281,7 @@ class Search:
         last = (len(self._tracks.timeline) - 1) // BLOCK
         first = max(self._start, 0) // BLOCK
         whole = last - first + 1 if self.way > 0 else first + 1
-        return tr("{what} {part:.0%} · esc stops", what=self.what, part=abs(self._number - first) / max(1, whole))
+        return self._status(part=abs(self._number - first) / max(1, whole))
 
     def step(self, budget_s: float = 0.02) -> None:
         """Continue the search for about `budget_s` seconds.

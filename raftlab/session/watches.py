@@ -6,6 +6,7 @@ instead (see `search`).
 
 from __future__ import annotations
 
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from raftlab.core.errors import QueryError
@@ -135,9 +136,11 @@ class Watches:
     def search(self, watches: Iterable[Watch], position: int, way: int) -> Search:
         """Start a search for the next (`way` 1) or previous (`way` -1) change of some watches."""
         wanted = list(watches)
-        what = tr("to the next change of {names}") if way > 0 else tr("to the last change of {names}")
-        what = what.format(names=", ".join(it.words for it in wanted))
-        return Search(self.tracks, [it.track for it in wanted], position, way, what)
+        text = tr("to the next change of {names} {part:.0%} · esc stops")
+        if way < 0:
+            text = tr("to the last change of {names} {part:.0%} · esc stops")
+        status = partial(text.format, names=", ".join(it.words for it in wanted))
+        return Search(self.tracks, [it.track for it in wanted], position, way, status)
 
     def last_change(self, watch: Watch, position: int) -> int | None:
         """Return the position of the value's last change up to `position`, or None if no such change is known yet."""

@@ -24,6 +24,7 @@ from raftlab.session.what_if import compared, course, first_difference
 from raftlab.session.workbench import Workbench
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.debug.event_list import EventList
+from raftlab.tui.debug.keys import STEP_KEYS
 from raftlab.tui.keys import KeyLine, hidden, shown
 from raftlab.tui.pane import Line, Pane, Said
 from raftlab.tui.playing import Playing
@@ -43,14 +44,7 @@ class CompareScreen(Screen[None]):
     """Shows the two runs of a session. `lanes[0]` is the original run, and `lanes[1]` is the changed run."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
-        shown(
-            "right,n",
-            "step(1)",
-            tr_as("key", "event"),
-            tr("one event back, one event forward (also p and n)"),
-            display="← →",
-        ),
-        hidden("left,p", "step(-1)"),
+        *STEP_KEYS,
         shown("tab", "turn", tr("other run"), tr("switch to the other run")),
         shown("d", "difference", tr("first difference"), tr("go to the first difference")),
         shown("space", "play", tr_as("key", "play"), tr("play or pause")),

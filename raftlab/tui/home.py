@@ -93,6 +93,8 @@ class HomeScreen(Screen[None]):
     def on_screen_resume(self) -> None:
         """Reload the learner's progress, and move the cursor to the first unfinished lesson."""
         self._progress = Progress.open()
+        if self._progress.notice:
+            self.notify(self._progress.notice, severity="error", timeout=20)
         try:
             self._groups = course()
         except RaftlabError as error:
@@ -120,7 +122,7 @@ class HomeScreen(Screen[None]):
         self.call_after_refresh(self._show_lines)
         done = sum(self._progress.lesson(lesson.name).done for lesson in self._lessons)
         words = tr("{done} of {count} lessons done", done=done, count=len(self._lessons))
-        self.query_one("#title", TitleLine).show(tr("learn Raft"), "", words, self._progress.notice)
+        self.query_one("#title", TitleLine).show(tr("learn Raft"), "", words)
         self.query_one("#keys", KeyLine).redraw()
 
     def _show_lines(self) -> None:

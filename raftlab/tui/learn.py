@@ -17,6 +17,7 @@ from raftlab.session.lesson_controls import LessonControls
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
 from raftlab.tui.acting import Acting
+from raftlab.tui.app import RaftlabApp
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.chooser import Chooser, Option
 from raftlab.tui.keys import KeyLine, hidden, shown
@@ -83,7 +84,7 @@ class LearnScreen(Acting):
         super().__init__()
         self.controls = LessonControls(play, self._enter_step, self._end)
         self._reads = self._moved = self._with_picture = True
-        self._front = ""
+        self._front = self._notice = ""
         self._saved = last_change(play.lesson)
         self._turned = False
         self._clock = Clock(self, lambda: self.show.moving, self._move)
@@ -97,6 +98,10 @@ class LearnScreen(Acting):
     def show(self) -> LessonShow:
         """The animated pictures of the current step."""
         return self.controls.show
+
+    @property
+    def _cannot_save(self) -> bool:
+        return bool(self.play.progress.notice) and not self.play.progress.is_saved
 
     def compose(self) -> ComposeResult:
         yield TitleLine(id="title")
@@ -132,11 +137,14 @@ class LearnScreen(Acting):
         self._show_clusters()
         gap = " " if 4 * self.play.steps + (60 if self.play.label else 28) <= self.size.width else ""
         marks = gap.join("■" if at <= self.play.index else "□" for at in range(self.play.steps))
+        if self.play.progress.notice not in ("", self._notice):
+            self._notice = self.play.progress.notice
+            self.notify(self._notice, severity="error", timeout=20)
         self.query_one(TitleLine).show(
-            self.play.words.title,
+            "" if self._cannot_save else self.play.words.title,  # A long title would hide the warning.
             "",
             tr("step {number} of {count}", number=self.play.index + 1, count=self.play.steps) + f"  {marks}",
-            self.play.progress.notice,
+            tr("progress not saved") if self._cannot_save else "",
             self.play.label,
         )
         self.query_one(KeyLine).redraw()
@@ -256,6 +264,12 @@ class LearnScreen(Acting):
     def on_mount(self) -> None:
         if self._saved is not None:
             self.set_interval(0.5, self.reload)
+
+    def on_unmount(self) -> None:
+        self.play.progress.save()
+        if self._cannot_save and isinstance(self.app, RaftlabApp):
+            lost = tr("Your last steps in the lesson {name} are not saved.", name=self.play.lesson.name)
+            self.app.unsaved += [self.play.progress.notice, lost]
 
     def reload(self) -> None:
         """Reload the lesson if its files have changed. If they can't be loaded, keep the old lesson and show why."""

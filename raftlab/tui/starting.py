@@ -129,14 +129,14 @@ def _run(first: Callable[[], Screen[None]], save: Callable[[], None] = lambda: N
     """Show a screen until the user leaves. If the terminal closes, call `save` and end the process.
 
     Raises:
-        RaftlabError: somebody overwrote the open trace file, a run was too long, or notes are not saved.
+        RaftlabError: somebody overwrote the open trace file, a run was too long, or notes or progress are not saved.
         SystemExit: raftlab crashed, or its terminal was closed.
     """
     accept_every_byte()
     app = RaftlabApp(first, save)
     app.run()
     if app.unsaved:
-        raise RaftlabError("\n".join(app.unsaved))
+        raise RaftlabError("\n".join(dict.fromkeys(app.unsaved)))
     if app.failure is not None:
         raise app.failure
     if app.return_code:

@@ -111,7 +111,7 @@ def test_a_larger_saved_search_stays(tmp_path: Path) -> None:
 
 
 def test_a_failed_save_still_gives_the_result(tmp_path: Path) -> None:
-    code, output, errors = stopped("os.remove('saved'); os.mkdir('saved'); os.killpg(0, SIGINT)", tmp_path)
+    code, output, errors = stopped("os.mkdir('saved'); os.killpg(0, SIGINT)", tmp_path)
 
     assert code == 2
     assert "is a folder" in errors

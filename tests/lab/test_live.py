@@ -20,7 +20,7 @@ from msgspec.structs import replace
 from raftlab.cli import main
 from raftlab.core import commands as c
 from raftlab.core.errors import CommandError
-from raftlab.core.events import ClientAsked, LinkChanged, SourceNoted
+from raftlab.core.events import BecameFollower, ClientAsked, LinkChanged, SourceNoted, TermAdvanced
 from raftlab.diagnose.answer import diagnose
 from raftlab.lab.attach import tls_context
 from raftlab.lab.cluster import EtcdCluster, wait_for
@@ -329,6 +329,22 @@ def test_the_guide_lists_what_happened_and_suggests_one_step_after_the_other() -
     ]
 
 
+def test_the_guide_does_not_read_the_words_of_an_event() -> None:
+    timeline = Timeline(_partition().header)
+    for event in _partition():
+        timeline.append(replace(event, reason="") if isinstance(event, BecameFollower) else event)
+    timeline.append(SourceNoted(timeline.end_us, "n1", None, None, "Your request is only a log line"))
+    timeline.append(TermAdvanced(timeline.end_us, "n2", None, None, 9))
+    timeline.append(BecameFollower(timeline.end_us, "n2", None, None, 9))
+
+    (guide := RealGuide(timeline)).catch_up()
+
+    assert [text for _, text in guide.history if "steps down" in text or "request" in text] == [
+        "n3 steps down, because no majority answers it.",
+        "n2 steps down, because it sees the higher term 9.",
+    ]
+
+
 def test_the_guide_says_how_each_request_ends() -> None:
     with LiveEtcd(2, etcd=etcd_of("3.5"), flags=faults.FAST) as live:
         guide = RealGuide(live.timeline)
@@ -376,7 +392,7 @@ def test_the_live_picture_fits_its_sentence_at_once_and_its_clock_runs() -> None
 async def test_a_refusal_and_a_long_error_are_whole_and_do_not_cover_the_list() -> None:
     with LiveEtcd(1, etcd=etcd_of("3.5"), flags=faults.FAST) as live:
         error = "Your request ended with an error: etcdserver: re-configuration failed due to not enough members"
-        live.timeline.append(SourceNoted(live.timeline.end_us, "n1", None, None, error))
+        live.timeline.append(SourceNoted(live.timeline.end_us, "n1", None, None, error, ends_request=True))
         async with showing(lambda: RealEtcdScreen(live), SMALL) as (app, pilot):
             await pilot.press("r")
             words = " ".join(words_in(app, "Guide").split())

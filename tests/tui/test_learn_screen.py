@@ -2,10 +2,17 @@
 
 from __future__ import annotations
 
+import os
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
 from textual.pilot import Pilot
+from textual.screen import Screen
 
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.chooser import Chooser
+from raftlab.tui.home import HomeScreen
 from raftlab.tui.keys import KeyLine
 from raftlab.tui.learn import LearnScreen
 from raftlab.tutor import Progress
@@ -226,3 +233,37 @@ async def test_a_text_that_hides_the_picture_says_how_to_see_it() -> None:
 
         assert "n3" in picture_on(app)
         assert "Press tab" not in words_in(app, "#text")
+
+
+@pytest.mark.parametrize("is_freed", [False, True])
+async def test_the_exit_names_progress_that_is_not_saved(
+    is_freed: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def full(*_: object) -> None:
+        raise OSError(28, "No space left on device")
+
+    monkeypatch.setattr(os, "fsync", full)
+    async with showing(lambda: learning(progress=Progress(tmp_path / "progress.json")), SMALL) as (app, pilot):
+        await pilot.press("enter")
+        await pilot.pause()
+        title = words_in(app, "#title")
+        if is_freed:
+            monkeypatch.undo()
+
+    assert ("the disk is full" in "".join(app.unsaved)) != is_freed
+    assert (tmp_path / "progress.json").exists() == is_freed
+    assert "progress not saved" in title
+
+
+@pytest.mark.parametrize("first", [HomeScreen, lambda: learning(progress=Progress.open())], ids=["home", "lesson"])
+async def test_a_damaged_progress_file_gets_one_whole_message(
+    first: Callable[[], Screen[None]], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("RAFTLAB_STATE_DIR", str(tmp_path))
+    (tmp_path / "progress.json").write_text("{")
+    async with showing(first, SMALL) as (app, pilot):
+        await pilot.press("down")
+        await pilot.pause()
+        assert ["progress.json.damaged-1" in it.message for it in app._notifications] == [True]
+
+    assert not app.unsaved

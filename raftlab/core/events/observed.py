@@ -55,11 +55,15 @@ _OBSERVED = (
 
 
 class SourceNoted(Event, frozen=True, gc=False):
-    """A log file reports something that changes no state but is worth showing, such as a slow disk."""
+    """A log file reports something that changes no state but is worth showing, such as a slow disk.
+
+    `ends_request` is true if the text says how the user's own request to a running etcd has failed.
+    """
 
     weight = STEP
 
     text: str
+    ends_request: bool = False
 
 
 class InvariantBroken(Event, frozen=True, gc=False):

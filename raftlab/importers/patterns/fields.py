@@ -25,7 +25,7 @@ OWN: Final = {f"own_{field}": field for field in ("term", "last_index", "last_te
 LOG_ENDS: Final = ("candidate_last_term", "candidate_last_index", "own_last_term", "own_last_index")
 """With these groups, raftlab can see that a node refused to vote because the candidate's log was behind."""
 
-_NOT_FROM_GROUPS: Final = ("at_us", "node", "cause", "rule", "message", "machine")
+_NOT_FROM_GROUPS: Final = ("at_us", "node", "cause", "rule", "message", "machine", "ends_request")
 _ENTRY: Final = ("entry_index", "entry_term", "entry_kind", "entry_text")
 _CONFIG: Final = ("voters", "outgoing", "learners")
 _GROUPS: Final = {"entry": _ENTRY, "entries": _ENTRY, "config": _CONFIG}

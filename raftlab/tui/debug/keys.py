@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from raftlab.language import tr, tr_as
 from raftlab.tui.keys import group, hidden, shown
@@ -10,17 +10,20 @@ from raftlab.tui.keys import group, hidden, shown
 if TYPE_CHECKING:
     from textual.binding import BindingType
 
+STEP_KEYS: Final = (
+    shown(
+        "right,n",
+        "step(1)",
+        tr_as("key", "event"),
+        tr("one event back, one event forward (also p and n)"),
+        display="← →",
+    ),
+    hidden("left,p", "step(-1)"),
+)
 DEBUG_KEYS: list[BindingType] = [
     *group(
         tr_as("key", "step"),
-        shown(
-            "right,n",
-            "step(1)",
-            tr_as("key", "event"),
-            tr("one event back, one event forward (also p and n)"),
-            display="← →",
-        ),
-        hidden("left,p", "step(-1)"),
+        *STEP_KEYS,
         hidden("up", "row(-1)", tr("one row up in the list")),
         hidden("down", "row(1)", tr("one row down in the list")),
         hidden("s,f10", "over(1)", tr("skip the direct effects of this event"), display="s"),

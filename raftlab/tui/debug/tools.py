@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import TYPE_CHECKING, Final
 
 from rich.cells import cell_len
@@ -120,8 +121,9 @@ class Breaks:
         def run(value: str, way: int = 1) -> None:
             it = at(value)
             words = tr("breakpoint {number}: {words}", number=it.number, words=it.words)
-            goal = tr("to breakpoint {number}: {words}", number=it.number, words=it.words)
-            search = Search(self.screen.workbench.tracks, [it.track], self.screen.session.position, way, goal)
+            text = tr("to breakpoint {number}: {words} {part:.0%} · esc stops")
+            status = partial(text.format, number=it.number, words=it.words)
+            search = Search(self.screen.workbench.tracks, [it.track], self.screen.session.position, way, status)
             nothing = tr("{words}: no later event matches.") if way > 0 else tr("{words}: no earlier event matches.")
             self.screen.searches.begin(search, nothing.format(words=words), lambda _: words)
 
