@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from typing import Any, Final
 
 from raftlab.diagnose.case import Case
@@ -13,7 +14,7 @@ from raftlab.language import tr
 
 _DATA_IS_GONE: Final = ("wiped", "already-bootstrapped", "entries-missing", "files-gone")
 _DATA_IS_DAMAGED: Final = ("damaged-files", "inconsistent-data", "memory-fault", "unknown-peer-removal")
-_PAST_FORM: Final = re.compile(r"\[[\w' ]+\|")
+_REPEATS_OLD_ERRORS: Final = re.compile("prober detected|health check for peer")
 _PLACEHOLDERS: Final = {
     "ALL": tr("ALL lists all nodes, as in `n1=http://10.0.0.1:2380,n2=…`."),
     "BACKUP_DIR": tr("BACKUP_DIR is a new directory for the copy."),
@@ -25,6 +26,7 @@ _PLACEHOLDERS: Final = {
     "DISCOVERY_URL": tr("DISCOVERY_URL is the value of `--discovery`."),
     "EACH_NODE": tr("EACH_NODE lists the client URLs of all nodes, with commas between them."),
     "FILE": tr("FILE is the snapshot file."),
+    "FLAGS": tr("FLAGS are the node's usual flags."),
     "GROUP": tr("GROUP is the number of the region."),
     "HOST": tr("HOST is the host name in the error."),
     "ID": tr("ID is the node's ID in `etcdctl member list`."),
@@ -45,36 +47,31 @@ _PLACEHOLDERS: Final = {
 """The reason of an action must explain each other placeholder in its command."""
 
 
-def mark_comeback(case: Case, system: System) -> None:
-    """Add the mark "works_again" to the case if its nodes are back in the cluster at the end of the files.
+def mark_repair(case: Case, system: System) -> None:
+    """Record what the files show about a repair, for each kind that has `until` in kinds.yaml.
 
-    This matters only if the advice would wipe a node, or if the headline has a past form.
+    The mark "works_again" means that the trouble has ended. The mark "later_start" means that it has perhaps ended.
+    The value "no_end" is true if nothing points to a repair.
     """
-    wipes = any(it.wipes for it in system.advice.get(case.kind, ()))
-    has_past_form = "back" not in case.marks and _PAST_FORM.search(str(kinds()[case.kind].headline))
-    # A node with wrong data also seems to work, if somebody turns off the check.
-    if case.kind == "inconsistent-data" or "works-again" not in system.advice or not (wipes or has_past_form):
+    until = kinds()[case.kind].until
+    if not until or "works-again" not in system.advice:
         return
-    nodes = case.values["returned"] = [case.node] if case.node else case.nodes
-    if case.kind == "forced-new-cluster" and (heir := _replacement(case)):
-        case.values |= {"returned": [heir.node], "no_later_start": False}
-        case.mark("works_again", heir)
-        return
-    find = _reunion if case.kind == "forced-new-cluster" else _comeback
-    signs = [sign for node in nodes if (sign := find(case.history, node, case.last.at_us))]
-    if signs and len(signs) == len(nodes):
-        case.mark("works_again", max(signs, key=lambda it: it.at_us))
+    if until == "unknown" or not case.mark("works_again", _end_of(case)):
+        is_unsure = case.mark("later_start", _later_start(case))
+        case.values["no_end"] = not (is_unsure or {"back", "corrected"} & case.marks.keys() or _is_removed_later(case))
 
 
-def advice_for(case: Case, system: System) -> tuple[Advice, ...]:
-    """Return the actions for a case. Call `mark_comeback` first."""
+def advice_for(case: Case, system: System, applies: Callable[[Advice], object]) -> list[Advice]:
+    """Return the actions for a case, but only those for which `applies` is true. Call `mark_repair` first."""
     advice = system.advice.get(case.kind, system.advice["other"])
-    if case.kind in ("unreachable", "connection-broke") and _is_removed_later(case):
-        return system.advice.get("removed-later", advice)
-    if "works_again" not in case.marks:
-        return advice
-    last = max((place for place, it in enumerate(advice) if it.wipes), default=-1)
-    return system.advice["works-again"] + advice[last + 1 :]
+    last = max((place for place, it in enumerate(advice) if it.wipes), default=len(advice))
+    if "works_again" in case.marks:
+        advice = system.advice["works-again"] + advice[last + 1 :]
+    elif _is_removed_later(case):
+        advice = system.advice.get("removed-later", advice)
+    elif {"later_start", "back"} & case.marks.keys() and any(it.wipes and applies(it) for it in advice):
+        advice = system.advice["perhaps-repaired"] + advice
+    return [it for it in advice if applies(it)]
 
 
 def placeholder_notes(command: str, words: dict[str, Any]) -> list[str]:
@@ -98,7 +95,8 @@ def nodes_with_data(case: Case, running: list[str]) -> dict[str, Any]:
     return {
         "to_start": to_start if 2 * len({*good, *to_start, *misplaced}) > len(case.voters) else [],
         "voters_unknown": not case.voters,
-        "survivor" if len(good) == 1 else "survivors": good,
+        "survivor": good if len(good) == 1 else [],
+        "survivors": good if len(good) > 1 else [],
         "no_survivor": bool(case.voters) and not good,
         "misplaced": misplaced,
     }
@@ -112,7 +110,45 @@ def _still_without_data(history: History, names: tuple[str, ...]) -> set[str]:
 
 
 def _is_removed_later(case: Case) -> bool:
-    return case.node in case.history.gone() and bool(case.history.first("removed", case.node, case.start_us))
+    """Return whether the node failed or didn't answer, and somebody then removed it."""
+    history, node = case.history, case.node
+    is_fatal = bool(kinds()[case.kind].until) and "ends" in case.marks
+    removal = history.first("removed", node, case.last.at_us if is_fatal else case.start_us)
+    return (is_fatal or case.kind in ("unreachable", "connection-broke")) and bool(removal) and node in history.gone()
+
+
+def _end_of(case: Case) -> Sign | None:
+    """Return the event in which the last node of the case is back in the cluster, perhaps with a new ID."""
+    history = case.history
+    if case.kind == "forced-new-cluster":
+        heir = _replacement(case)
+        case.values["returned"] = [heir.node if heir else case.node]
+        if heir:
+            case.values["no_later_start"] = False
+        return heir or _reunion(history, case.node, case.last.at_us)
+    nodes = case.values["returned"] = [history.heir(it) for it in ([case.node] if case.node else case.nodes)]
+    # The other nodes can repeat an old error for a few seconds after the repair.
+    late_us = OLD_NEWS if history.end_us > case.last.at_us + OLD_NEWS else 0
+    times = (it.at_us - late_us * bool(_REPEATS_OLD_ERRORS.match(it.values.get("text", ""))) for it in case.signs)
+    after_us = max(_shown_us(case), *times)
+    signs = [sign for node in nodes if (sign := _comeback(history, node, after_us))]
+    return max(signs, key=lambda it: it.at_us) if signs and len(signs) == len(nodes) else None
+
+
+def _shown_us(case: Case) -> int:
+    """Return the time of the last step that belongs to the beginning of the trouble."""
+    names = kinds()[case.kind].steps.keys() - {"last", "back", "corrected"}
+    return max(case.first.at_us, *(it.at_us for name, it in case.marks.items() if name in names))
+
+
+def _later_start(case: Case) -> Sign | None:
+    """Return the last start that can have been a repair. Return None if a node of the case is down at the end."""
+    history = case.history
+    if any((it := history.last("down", history.heir(node))) and "back" not in it.marks for node in case.nodes):
+        return None
+    names = {it.rstrip("+") for it in (*case.voters, *case.nodes, *case.others)}
+    starts = (it for it in history.all("started", "", _shown_us(case) + 1)[::-1] if it.node.rstrip("+") in names)
+    return next((it for it in starts if it not in case.signs and _comeback(history, it.node, it.at_us - 1)), None)
 
 
 def _comeback(history: History, node: str, after_us: int) -> Sign | None:
@@ -131,7 +167,7 @@ def _comeback(history: History, node: str, after_us: int) -> Sign | None:
 def _replacement(case: Case) -> Sign | None:
     """Return the event in which a node that forced a new cluster follows an old voter, with a new ID."""
     history, after_us = case.history, case.last.at_us
-    heir = max((it for it in history.files if it.rstrip("+") == case.node.rstrip("+")), key=len, default=case.node)
+    heir = history.heir(case.node)
     if heir == case.node or heir in history.gone() or history.first("forced-new-cluster", "", after_us + 1):
         return None
     if not case.values.get("only_one") or not _comeback(history, heir, after_us):
@@ -155,6 +191,6 @@ def _reunion(history: History, node: str, forced_us: int) -> Sign | None:
     leads = history.first("leads", node, forced_us)
     if not leads:
         return None
-    old = set(history.voters(node, forced_us - 1)).intersection(history.files) - {node}
+    old = {history.heir(it) for it in history.voters(node, forced_us - 1) if it in history.files and it != node}
     joins = [it for it in history.all("follows", start_us=leads.at_us) if it.node in old and it.peer == node]
     return joins[0] if joins and old == {it.node for it in joins} else None

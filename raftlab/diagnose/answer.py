@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from raftlab.core.model import UNKNOWN
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.core.times import format_us
-from raftlab.diagnose.advice import advice_for, mark_comeback, nodes_with_data, placeholder_notes
+from raftlab.diagnose.advice import advice_for, mark_repair, nodes_with_data, placeholder_notes
 from raftlab.diagnose.chains import find_cases
 from raftlab.diagnose.changes import Change, changes_before, is_correction
 from raftlab.diagnose.ending import LAST_LEADER, SAME_TERM, SENTENCES, has_left, leaders_of_one_term, state_at_the_end
@@ -55,7 +55,7 @@ _NO_PERIODS: Final = {
 }
 _SPACE_IN_CHINESE: Final = re.compile(r"(?<=[\u4e00-\u9fff]) (?=[\u4e00-\u9fff])")
 _TIME_ZONE: Final = re.compile(r"[+-](?!00:?00)\d\d:?\d\d$")
-_CHOICE: Final = re.compile(r"\[([\w' ]+)\|([\w' ]+)\]|<(\w+):([\w' ]+)\|([\w' ]+)>")
+_CHOICE: Final = re.compile(r"<(\w+):([\w' ]+)\|([\w' ]+)>")
 
 
 class Step(Struct, frozen=True):
@@ -129,16 +129,16 @@ def diagnose(
     writer = _Writer(timeline, name, history, system_of("simulator" if history.simulated else timeline.header.source))
     repeated: dict[tuple[object, ...], list[Case]] = {}
     for case in find_cases(history):
-        mark_comeback(case, writer.system)
+        mark_repair(case, writer.system)
         repeated.setdefault((case.kind, *case.nodes, case.values.get(kinds()[case.kind].each)), []).append(case)
         # A node that fails to join never logs the ID that the leader added. So don't report this ID as missing.
         writer.missing = [it for it in writer.missing if it != case.values.get("unused_id")]
     alike: dict[object, list[list[Case]]] = {}
     for key, cases in repeated.items():
         headline = fill(kinds()[cases[-1].kind].together, {**cases[-1].values, "nodes": "…"})
-        ends = (it in cases[-1].marks for it in ("back", "works_again"))
+        ends = "back" in cases[-1].marks, "works_again" in cases[-1].marks, bool(cases[-1].values.get("no_end"))
         alike.setdefault((headline, *ends) if headline else key, []).append(cases)
-    findings = tuple(writer.with_changes(writer.joined(groups)) for groups in alike.values())
+    findings = tuple(writer.with_changes(writer.joined(groups), groups[0][-1]) for groups in alike.values())
     findings = _with_name_notes(findings, history.files)
     if findings:
         remarks = writer.last_state(findings), writer.remarks(), writer.owners(), writer.zone(findings)
@@ -187,9 +187,7 @@ def fill(choices: Sentences, values: dict[str, Any]) -> str:
     """
 
     def choose(found: re.Match[str]) -> str:
-        if found[1]:
-            return found[2 if "back" in values or "works_again" in values else 1]
-        return found[4 if len(values[found[3]]) == 1 else 5]
+        return found[2 if len(values[found[1]]) == 1 else 3]
 
     for sentence in (choices,) if isinstance(choices, str) else choices:
         if all(values.get(key) for _, key in _VALUE.findall(sentence)):
@@ -227,6 +225,18 @@ def _action(advice: Action, values: dict[str, Any]) -> Action:
     words = {key: it if re.fullmatch(r"[\w./:@-]+", str(it)) else key.upper() for key, it in values.items()}
     reason = sentences(*placeholder_notes(advice.command, words), fill(advice.reason, values))
     return Action(fill(advice.text, values), fill(advice.command, words), reason, advice.is_fallback)
+
+
+def _with_endpoints_note(actions: list[Action]) -> tuple[Action, ...]:
+    """Explain `--endpoints` at the first action with an `etcdctl` command."""
+    for place, it in enumerate(actions):
+        if "etcdctl" in it.command:
+            note = tr(
+                "Each `etcdctl` command needs `--endpoints` with a running node's client URL, and your TLS flags."
+            )
+            actions[place] = replace(it, reason=sentences(it.reason, note))
+            break
+    return tuple(actions)
 
 
 def _times(count: int) -> str:
@@ -292,20 +302,29 @@ class _Writer:
             ranked.insert(1, self.step(text, sign, sign.at_us))
         starts = {it.node: it.start_us for it in reversed(case.signs)} if len(case.nodes) > 1 else {}
         effect = fill(kind.effect, values) or self._when_shown([case.start_us, *starts.values()])
+        effect = sentences(effect, fill(tr("A majority is {needed} of the {size} voters."), values))
         effect = sentences(effect, fill(tr("{alone} found no majority for {alone_for}."), values))
         if len(cases) > 1:
             again = tr("This happened {count:,} times, first at {time}.")
             first_us = min(it.first.at_us if kind.sign == "higher-term" else it.start_us for it in cases)
             effect = sentences(effect, again.format(count=len(cases), time=self._time(first_us)))
         effect = sentences(effect, self._how_it_ended([case]))
-        actions = tuple(_action(it, values) for it in advice_for(case, self.system) if fill(it.text, values))
+        advice = advice_for(case, self.system, lambda it: fill(it.text, values))
+        actions = _with_endpoints_note([_action(it, values) for it in advice])
         return Finding(
             case.kind, fill(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
             tuple(ranked), next((it.event for it in ranked), case.first.position), actions,
         )  # fmt: skip
 
     def _how_it_ended(self, cases: list[Case]) -> str:
-        """Return a sentence that says when the nodes are back in the cluster. With the mark "back", a step says it."""
+        """Return a sentence that says if the trouble has ended. With the mark "back", a step says it."""
+        if all(it.values.get("no_end") for it in cases):
+            return tr("raftlab found no sign that this has ended.")
+        if start := cases[-1].marks.get("later_start"):
+            text = tr("{node} starts at {time}. raftlab can't tell if this ended the trouble.")
+            return (
+                "" if "back" in cases[-1].marks else fill(text, {"node": start.node, "time": self._time(start.at_us)})
+            )
         if any("works_again" not in it.marks or "back" in it.marks for it in cases):
             return ""
         time = self._time(max(it.marks["works_again"].at_us for it in cases))
@@ -319,11 +338,11 @@ class _Writer:
         text = tr("The files show this at {time}.") if first == last else tr("The files show this first at {time}.")
         return fill(text, {"time": first})
 
-    def with_changes(self, finding: Finding) -> Finding:
+    def with_changes(self, finding: Finding, last: Case) -> Finding:
         """Add recent changes, such as a new flag, to the steps of a finding. Then sort the steps by time.
 
         The given steps must be sorted by importance, because only `MOST_STEPS` of them stay. If a change could be the
-        cause, the first advice is to check this change.
+        cause, and the `last` case has not ended, the first advice is to check this change.
         """
         main_us = self.timeline.time_of(finding.main)
         changes = changes_before(self.history, finding.from_us, main_us + MOMENT) if self.history.is_etcd else []
@@ -334,7 +353,7 @@ class _Writer:
             changes = [it for it in changes if not it.is_new_flag or it.sign.node in finding.nodes]
         changes.sort(key=lambda it: it.values.get("node", it.sign.peer) not in finding.nodes)
         steps = [self.step(fill(it.text, it.values), it.sign, it.sign.at_us) for it in changes[:MOST_STEPS]]
-        if suspected := self._suspects(finding, changes):
+        if "works_again" not in last.marks and (suspected := self._suspects(finding, changes)):
             suspects = [fill(it.text, it.values) for it in suspected]
             text = tr("Ask if this change was a mistake: {change}", change=suspects[0])
             if _TLS_FLAG.search(suspected[0].values.get("flag", "")):
@@ -495,7 +514,7 @@ class _Writer:
             "too_few": too_few, "enough": not too_few, "several": len(case.voters) != 1,
             "still_searches": any("back" not in it.marks for it in history.all("search", case.node)[-1:]),
             "no_leader_yet": not history.first("new-leader") and bool(start and start.values.get("term") == 0),
-            "no_reserve": len(case.voters) in (3, 4) and is_only_one_down and history.gone().isdisjoint(running),
+            "no_reserve": len(case.voters) in (3, 4) and is_only_one_down and history.gone().isdisjoint(case.voters),
         }  # fmt: skip
         values["never_a_leader"] = history.never_has_a_leader()
         values.setdefault("group", self.timeline.header.group)

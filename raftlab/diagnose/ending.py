@@ -108,10 +108,11 @@ def state_at_the_end(history: History) -> dict[str, Any]:
     """Return the values for `SENTENCES` and `LAST_LEADER`. `too_few` says that the healthy voters are no majority."""
     leader = history.last("new-leader")
     voters = set(history.voters(leader.node if leader else ""))
-    nodes = sorted(set(history.files) - history.gone())
+    nodes = sorted({history.heir(it) for it in history.files} - history.gone())
     down = [name for name in nodes if (it := history.last("down", name)) and "back" not in it.marks]
     searches = (history.period("search", name, history.end_us, 3 * SECOND) for name in nodes if name not in down)
-    searching = [it.node for it in searches if it and "back" not in it.marks and it.values["tries"] > 2]
+    failed = (it for it in searches if it and "back" not in it.marks and it.values["tries"] > 2)
+    searching = [it.node for it in failed if not history.first("follows", it.node, it.end_us + 1)]
     if leader and any(history.first(it, leader.node, leader.at_us + 1) for it in _NO_LONGER_LEADS):
         leader = None
     if any(it.node in nodes for it in history.all("wrong-id")):  # Two processes can log lines with the same ID.

@@ -140,6 +140,12 @@ class History:
         starts = {node: self.last("started", node, it.at_us) for node, it in last.items()}
         return {node for node, it in starts.items() if not it or self.first("removed-still-running", node, it.at_us)}
 
+    def heir(self, node: str) -> str:
+        """Return the node that later started with the same name and a new ID, such as "n1+". Else return `node`."""
+        same = (it for it in self.files if it.rstrip("+") == node.rstrip("+"))
+        later = [it for it in same if self.first("started", it, self.last_us.get(node, EVER))]
+        return max(later, key=self.last_us.__getitem__, default=node)
+
     def added_us(self) -> dict[str, int]:
         """Return the time at which the cluster first lists each node with a new ID, such as "n1+"."""
         lists = ((it.at_us, (*it.values["voters"], *it.values.get("learners", ()))) for it in self.all("voters")[::-1])

@@ -132,6 +132,7 @@ REJOINS = "50 c stops; 55 a removes c; 60 c starts 0; 61 c voters 10 11 12; 61 c
 RESTARTS = "50 c stops; 60 c starts 2; 61 c follows a 2"
 NEW_SIDE = f"{FORCED}; 50 c removes a; 50 c removes b; 60 a starts 0; 61 a follows c 3"
 NO_DNS = "c warns could not resolve host x:1"
+REFUSED = "a gets-error c x509: certificate has expired"
 
 
 def text_of(outage: str, folder: Path) -> str:
@@ -147,6 +148,7 @@ def text_of(outage: str, folder: Path) -> str:
         (f"healthy; 20 ab is-foreign-to c; {RESTARTS}", "c had a different cluster ID"),
         (f"healthy; 20 b is-taken-for c; {RESTARTS}", "c's address had the ID of b"),
         (f"healthy; 20 {NO_DNS}; {RESTARTS}", "c could not find"),
+        (f"healthy; 20 {REFUSED}; {RESTARTS}; 63 {REFUSED}; 90 a connects b", "a refused c's certificate"),
     ],
 )
 def test_trouble_has_ended_if_the_node_is_back_in_the_cluster(outage: str, past: str, tmp_path: Path) -> None:
@@ -226,9 +228,8 @@ def test_the_last_good_node_is_used_even_if_it_is_down(tmp_path: Path) -> None:
 def test_a_forced_cluster_has_ended_if_its_node_is_back_with_a_new_id() -> None:
     text = as_text(diagnosed(OUTAGES / "forcereadd-35"), 500)
 
-    assert "This has ended: at 06:53:18, n1+ works with other nodes again. n1+ means a node with" in text
-    assert text.count("n1+ means") == 1
-    assert "is a cluster of its own" not in text
+    assert "This has ended: at 06:53:18, n1 works with other nodes again." in text
+    assert "no sign" not in text
     assert "empty director" not in text
 
 

@@ -169,7 +169,7 @@ def test_a_whole_new_set_of_files_replaces_the_open_ones():
 
     reader.use(DROP, "files", [str(it) for it in (outages / "wipe-34").iterdir()])
 
-    assert texts(reader, "h1") == ["n3 lost its data and can't start."]
+    assert texts(reader, "h1") == ["n3 lost its data and could not start."]
 
 
 def test_you_can_add_a_missing_file():
@@ -752,7 +752,7 @@ def test_all_lost_elections_look_alike_if_one_has_no_room_for_its_number(terms, 
 
 
 def test_the_line_of_a_node_with_a_new_id_begins_when_it_is_added():
-    reader = dropped(*sorted((OUTAGES / "forcereadd-35").iterdir()))
+    reader = dropped(*sorted((OUTAGES / "forcegrown-35").iterdir()))
 
     scale = next(it for it in reader.view.walk() if "time-scale" in it.attributes.get("class", ""))
     lines = (re.fullmatch(r"M(\d+) \d+H\d+", it.attributes.get("d", "")) for it in scale.walk())

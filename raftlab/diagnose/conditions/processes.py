@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 
+from msgspec.structs import replace
+
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.history import EVER, LOCK_WARNING, MOMENT, OLD_NEWS
 from raftlab.diagnose.signs import SECOND, Sign
@@ -199,7 +201,10 @@ def too_few_run(case: Case) -> bool:
     if len(case.voters) < 2 or case.node not in case.voters or case.is_majority(len(case.voters) - len(downs)):
         return False
     needed = _until_a_majority_runs(case)
+    if start := _start_with_other_voters(case, needed.end_us):
+        needed = replace(needed, end_us=start.at_us, marks={"back": start})
     later = [it for it in history.all("down", "", case.start_us, needed.end_us) if it.node in case.voters]
+    case.values["needed"] = len(case.voters) // 2 + 1
     case.values["failed"] = [name for name in case.voters if _fails_to_start(case, name)]
     case.marks = {"first": case.first}
     case.mark("back", needed.marks.get("back"))
@@ -216,6 +221,15 @@ def too_few_run(case: Case) -> bool:
     case.mark("removed", _recent_removal(case))
     case.nodes, case.end_us = sorted({it.node for it in downs + later}), needed.end_us
     return case.end_us - case.start_us > (0 if history.simulated else SECOND // 2)
+
+
+def _start_with_other_voters(case: Case, end_us: int) -> Sign | None:
+    """Return a start after which a voter leads without the old majority, as after a restore or a forced start."""
+    history, names = case.history, {it.rstrip("+") for it in case.voters}
+    for leads in history.all("leads", "", case.start_us, end_us):
+        if leads.node.rstrip("+") in names and history.voters(leads.node, leads.at_us) != case.voters:
+            return history.last("started", leads.node, case.start_us, leads.at_us)
+    return None
 
 
 def _recent_removal(case: Case) -> Sign | None:

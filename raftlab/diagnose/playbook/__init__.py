@@ -49,6 +49,7 @@ class Kind(Struct, frozen=True, forbid_unknown_fields=True):
     steps: dict[str, Sentences]
     effect: Sentences = ()
     together: Sentences = ""
+    until: Literal["", "works-again", "unknown"] = ""
     symptom: bool = False
     minor: bool = False
     sign: str = ""

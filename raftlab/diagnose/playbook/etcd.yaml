@@ -5,7 +5,7 @@
 #
 # `wipes: true` marks an action that deletes or replaces data. If the node with the trouble works again later, the
 # diagnosis leaves out each such action, and also all actions before it, because they only prepare the repair.
-# If you mark one action of a kind, mark all its wiping actions, so that their order doesn't decide what is safe.
+# If the files can't tell, the action `perhaps-repaired` comes first. Each such kind needs `until` in kinds.yaml.
 # A wait before an action that can lose data must last minutes: an election can take much longer than its timeout.
 signs:
   setting: ['^(--|(?=etcd-version))(?P<flag>[\w-]+)=(?P<value>.*)']
@@ -147,6 +147,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   works-again:
     - text: "{returned} <returned:is|are> back in the cluster at {works_again.time}. Keep <returned:its|their> data, and check that all nodes are healthy."
       command: etcdctl endpoint health --cluster
+  perhaps-repaired:
+    - text: Check if somebody has already repaired this. If so, skip the next steps, because they can delete data.
+      command: etcdctl endpoint health --cluster; etcdctl alarm list
+      reason: A node can be healthy and still have wrong data. So also read a few important keys from each node.
   crashed: &on-purpose [{text: "Open this run with `raftlab debug`, and press `f` to go to the next fault.", reason: A command in `raftlab etcd up` caused this fault.}]
   pause: *on-purpose
   cut: *on-purpose
@@ -166,6 +170,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: Each new request mixes more new keys into the old data. If the copy has the old keys, you can restore them later.
     - text: If all nodes still have their old data, correct `--data-dir` or the mounts, and skip the restore.
     - text: Stop all nodes. Restore each one from the same file with the old keys.
+      wipes: true
       is_fallback: true
       command: &restore |-
         etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
@@ -183,7 +188,6 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: If the leader's revision stays lower than that of another node, a majority has probably lost its data.
     - text: Give raftlab the whole log files of all nodes.
   empty-disk: &lost-data
-    - &is-back {text: "{?back}Check if {node} is healthy now. If it is, skip the next steps.", command: etcdctl endpoint health --cluster}
     - text: &undo-directory "If {node}'s data is still in the old place, undo the change of `--{directory_flag}`. Start {node}, and skip the next steps."
     - &repair
       - text: "{?too_few}Look for the old data of {misplaced}. If it is there, correct `--data-dir` or the mount."
@@ -197,10 +201,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - text: "{?too_few}If only {survivor} has good data, stop all nodes and copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
         wipes: true
         is_fallback: true
+        command: &force |-
+          cp -a DATA_DIR BACKUP_DIR
+          etcd FLAGS --force-new-cluster
         reason: &after-force "Then remove the flag, and add the other nodes with empty directories. Risk: changes that this node lacks are lost."
       - text: "{?too_few}If too few nodes have good data, stop all nodes and copy the data directories of {survivors} to a safe place. Start only the node with the newest good data, with `--force-new-cluster`."
         wipes: true
         is_fallback: true
+        command: *force
         reason: *after-force
       - &from-backup
         text: "{?no_survivor}{?no_other_way}If too little good data is left, restore the cluster from a backup."
@@ -223,7 +231,6 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   old-data: *lost-data
   wiped:
     - text: "Look for {node}'s old data. If it is still there, correct `--data-dir` or the mount, and skip the next steps."
-    - *is-back
     - *repair
   damaged-files:
     - &copy {text: "Copy the data directory of {node} to a safe place.", command: "cp -a {directory} BACKUP_DIR"}
@@ -272,7 +279,6 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   memory-fault:
     - text: Look for `bolt` in the lines after the error. If it isn't there, check the machine's memory and skip the next steps.
       reason: etcd reads its database file as memory, so a file that is too short causes this error.
-    - *is-back
     - *copy
     - *repair
   unknown-peer-removal: [*copy, *repair]
@@ -287,13 +293,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl endpoint hashkv --cluster -w table
       reason: The alarm doesn't prove which node is wrong. The node with bad data can give clients wrong values.
     - text: Remove that node, add it again with an empty directory, and run `etcdctl alarm disarm`.
+      wipes: true
   no-space:
-    - text: "{?defragmented}If each database is now below its limit, remove the alarm, and you are done."
+    - text: "{?not_back}{?defragmented}If each database is now below its limit, remove the alarm, and you are done."
       command: |-
         etcdctl endpoint status --cluster -w table
         etcdctl alarm disarm
-    - {text: "{?restart}If you have raised the limit on all nodes, remove the alarm, and you are done.", command: etcdctl alarm disarm}
-    - text: Make room in the database, then remove the alarm.
+    - {text: "{?not_back}{?restart}If you have raised the limit on all nodes, remove the alarm, and you are done.", command: etcdctl alarm disarm}
+    - text: "{?not_back}Make room in the database, then remove the alarm."
       command: |-
         etcdctl snapshot save backup.db
         etcdctl compact REVISION
@@ -310,6 +317,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: "If these nodes should be one cluster, stop the clients and keep the data of all nodes."
       reason: "Each cluster can have keys that the others don't have."
     - text: Save a snapshot of the node with the best data. Stop all nodes, and restore this file on each one.
+      wipes: true
       command: *restore
       reason: "`--initial-cluster` must list all nodes. Risk: changes that only the other nodes have are lost."
     - &watchers
@@ -327,19 +335,20 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &save-each {text: "Stop the clients, and save a snapshot of each node.", command: etcdctl --endpoints=ONE_NODE snapshot save FILE}
     - &restore-again
       text: Stop all nodes. Restore the same file on each one, with a new `--initial-cluster-token`.
+      wipes: true
       command: *restore
       reason: "Risk: all changes after the snapshot are lost. Keep the old directories."
     - *watchers
   not-restored: [*save-each, *restore-again, *watchers]
   restored-too-few:
     - text: "If the whole cluster is lost, restore the same file on {rest}, too. Then start all nodes."
+      wipes: true
       command: *restore
       reason: "Risk: all changes after the snapshot are lost. Keep the old directories."
     - text: "If that is already done, check that the nodes run and can reach each other."
   learner-missing:
     - text: "Start {node} with the settings that `etcdctl member add` printed, or remove it."
   restore-mistake:
-    - *is-back
     - text: "If the other nodes are a healthy majority, don't restore. Remove {node}, and add it again with an empty directory."
       wipes: true
     - text: If the whole cluster is lost, stop all nodes. Restore the same file on each one.
@@ -370,7 +379,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "It can have changes that {node} lacks."
     - text: "{?only_one}{?all_gone}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, each restart removes all other nodes again.
-    - text: "{?only_one}{?some_left}Remove `--force-new-cluster`. If other nodes still run, stop {node} at once."
+    - text: "{?only_one}{?some_left}Remove `--force-new-cluster`. If other nodes still run with their old data, stop {node} at once."
       reason: Otherwise two clusters take requests, and their data differs more and more.
     - text: "{?only_one}{?no_side_chosen}Choose the side whose data you keep. If you keep {node}'s data, add the other nodes with empty directories."
       wipes: true
@@ -438,6 +447,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "These are usually `--peer-cert-file`, `--peer-key-file`, `--peer-trusted-ca-file` and `--peer-client-cert-auth`. Use {node}'s own certificate and key."
   old-id:
     - text: "{?not_back}Stop {node}, and move its data directory away. Then start it with `--initial-cluster-state=existing`."
+      wipes: true
       reason: Each failed start leaves the old ID in this directory. You don't need `etcdctl member add` again.
     - text: "Check that {node} has the status `started`."
       command: etcdctl member list -w table
@@ -472,7 +482,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   discovery: [{text: Check that the discovery service answers., command: curl -s DISCOVERY_URL, reason: A token works for only one new cluster.}]
   dns: [{text: "Look up the name on {node}, in the same container.", command: "getent hosts {host}"}]
   wrong-flags:
-    - *is-back
+    - {text: "{?back}Check if {node} is healthy now. If it is, skip the next steps.", command: etcdctl endpoint health --cluster}
     - text: "The variable `{variable}` and a flag set the same thing. Remove one of them."
     - text: "Correct the setting that the error describes, and start {node}."
       reason: The setting can also come from an environment variable that begins with `ETCD_`. Don't delete any data.
@@ -506,7 +516,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: Without a majority, you can't remove it or change its address.
     - text: "{?not_back}Wait up to 5 minutes. If there is a leader then, you are done."
     - text: "{?not_back}Stop all nodes and copy {node}'s data. Start {node} once with `--force-new-cluster`."
+      wipes: true
       is_fallback: true
+      command: *force
       reason: "Risk: this removes all other nodes. Add them again one by one, each with an empty data directory. Next time, add the node with `--learner`."
   many-elections:
     - text: Measure the network between the nodes.
@@ -558,6 +570,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl member list -w table
       reason: If the node has moved, run `etcdctl member update`. If the addresses fit, look for a firewall or a proxy.
     - text: "{?still_searches}If no node leads, `member update` fails. Then use the old addresses, or restore all nodes with the new ones."
+      wipes: true
       reason: "Risk: all changes after the snapshot are lost. Keep the old directories."
   snapshot-fails: &smaller
     - {text: "Check the bandwidth, and make the database smaller with `etcdctl compact` and `etcdctl defrag`.", reason: "Risk: a node doesn't answer during its `defrag`."}

@@ -12,52 +12,58 @@
 # together: This is the headline for several nodes. Cases with the same `together` text become one finding.
 # symptom:  This kind names no cause, so the first advice is to check a recent change (changes.py).
 # minor:    Unless the leader changes, such a case comes last, and explains no serious trouble of other nodes.
+# until:    This trouble goes on until somebody repairs it. `works-again`: it has ended when its nodes restart and work with
+#           other nodes (advice.py). `unknown`: the nodes can work and still have it, so no log line proves its end.
 # steps:    Each mark of the case (see case.py) can have a sentence. Put the most important first: at most 4 are shown.
 #
 # In a list of sentences, the first whose {values} are all known is used. {?value} must be known, but isn't shown.
 # {mark} is the node of a mark. <nodes:is|are> depends on the number of `nodes`.
-# [is|was] depends on the marks `back` and `works_again`. A headline with such a choice gets `works_again` (advice.py)
+# was depends on the marks `back` and `works_again`. A headline with such a choice gets `works_again` (advice.py)
 # if its node restarts and is back in the cluster.
 # Nodes log much trouble only after a timeout. So say when the files show it, and don't say that it begins then.
 # A translation needs the same {values}. It can leave out the other brackets.
 
 # -- lost data ---------------------------------------------------------------------------------------------------
 swapped:
+  until: works-again
   sign: wrong-id
   about: cluster
   when: [ids_are_swapped]
-  headline: "{nodes} [have|had] each other's data directory or address."
-  effect: "From {time} on, messages reach the wrong node."
+  headline: "{nodes} had each other's data directory or address."
+  effect: "From {time} on, messages reached the wrong node."
   steps:
     first: "The process at {peer}'s address has the ID of {owner}."
     other: "The process at {other.peer}'s address has the ID of {other.owner}."
     panic: "The process with {panic}'s ID stops."
     stop: [&begins "{?stop.is_signal}{stop} begins to stop.", "{?stop.seen}{stop} stops."]
 old-id:
+  until: works-again
   sign: removed-still-running
   when: [starts_after_removal, was_added_again]
   headline: "{node} was removed and added again, but it started with its old ID."
   effect:
     - "{?empty}{node} started without data, but with `--initial-cluster-state=new`. So it calculated its old ID again."
-    - "The data directory of {node} still contains the old ID. The cluster refuses this ID."
+    - "The data directory of {node} still contained the old ID. The cluster refused this ID."
   steps:
     asked: "{node} refuses a connection that is meant for its new ID."
     empty: "{node} starts without data, but with its old ID."
     refused: "The cluster refuses {node}, and {node} stops itself."
     stop: [*begins, "{?stop.seen}{node} stops."]
 wrong-id:
+  until: works-again
   about: peer
   when: [has_another_id, find_unused_id, note_a_single_file]
   unless: [swapped, old-id]
   headline:
-    - "{?single}{first} has the ID {owner}, but another node expects {node} at this address."
-    - "The process at {node}'s address [has|had] the ID of {owner}."
-  effect: "The files show this at {first.time}. The process uses {owner}'s data or a copy of it, or the address is wrong."
+    - "{?single}{first} had the ID {owner}, but another node expected {node} at this address."
+    - "The process at {node}'s address had the ID of {owner}."
+  effect: "The files show this at {first.time}. The process used {owner}'s data or a copy of it, or the address was wrong."
   steps:
     first: "The process refuses a connection for {node}, because its own ID is that of {owner}."
     stop: &stops [*begins, "{?stop.seen}{?stop.is_crash}{node} seems to end suddenly.", "{?stop.seen}{node} stops."]
     panic: "A process with this ID stops: it lacks entries that {owner} had confirmed."
 empty-majority:
+  until: unknown
   sign: wiped
   about: cluster
   when: [empty_nodes_elect]
@@ -65,19 +71,20 @@ empty-majority:
     - "{nodes} started with another data directory than before, and formed a new, empty cluster.{?moved}"
     - "{nodes} probably lost their data and formed a new, empty cluster.{?unseen}"
     - "{nodes} lost <nodes:its|their> data and formed a new, empty cluster."
-  effect: ["From {time} on, the cluster lacks the old keys. {rest} can still have them.", "From {time} on, the cluster lacks the old keys."]
+  effect: ["From {time} on, the cluster lacked the old keys. {rest} can still have them.", "From {time} on, the cluster lacked the old keys."]
   steps:
     first: "{seen} <seen:starts|start> without data."
     new_leader: "{new_leader} leads the empty cluster in term {new_leader.term}."
     joins: "{joins} follows this leader. New entries can now mix with its old data."
     before: "{before} leads the old cluster in term {before.term}."
 empty-disk:
+  until: works-again
   sign: entries-missing
   when: [log_is_empty, find_new_directory]
   unless: [swapped, wrong-id]
   headline:
-    - &new-directory "{node} [can't|could not] start: after a change of `--{directory_flag}`, it didn't find its log."
-    - "{node} lost its data and [can't|could not] start."
+    - &new-directory "{node} could not start: after a change of `--{directory_flag}`, it didn't find its log."
+    - "{node} lost its data and could not start."
   together: "{nodes} found no data and could not start."
   effect: &start-fails
     - "{node} logs the error at {first.time}. It starts again at {back.time}."
@@ -89,33 +96,36 @@ empty-disk:
     stop: *stops
     back: &works "{node} starts without this error."
 old-data:
+  until: works-again
   sign: entries-missing
   unless: [node]
   headline:
-    - "{?start.restored}{node} was restored from a snapshot in a running cluster, and [can't|could not] start."
-    - "{node} lost entries that it had confirmed, and [can't|could not] start."
+    - "{?start.restored}{node} was restored from a snapshot in a running cluster, and could not start."
+    - "{node} lost entries that it had confirmed, and could not start."
   together: "{nodes} lost entries that they had confirmed, and could not start."
   effect:
     - "{?start.restored}{node} logs the error at {first.time}. A restore is for a whole cluster, and can't repair one node."
-    - "{node} logs the error at {first.time}. Its data is an old copy, or its disk lost the last writes."
+    - "{node} logs the error at {first.time}. Its data was an old copy, or its disk lost the last writes."
   steps:
     first: ["{node} had confirmed entry {had}. Now its log ends at entry {has}, and it stops.", "{node} logs `{text}`."]
     start: &restarts "{node} restarts."
     stop: *stops
     back: *works
 voter-lost-data:
-  headline: "{node} sees older data than before. A voter has probably lost data."
+  headline: "{node} saw older data than before. A voter had probably lost data."
   steps: {first: "{node} logs `{text}`."}
 files-gone:
-  headline: "{node} stopped: a part of its data directory is gone."
-  together: "{nodes} stopped: parts of their data directories are gone."
+  until: works-again
+  headline: "{node} stopped: a part of its data directory was gone."
+  together: "{nodes} stopped: parts of their data directories were gone."
   effect: *start-fails
   steps: {first: "{node} stops with `{text}`.", back: *works}
 damaged-files:
+  until: works-again
   headline:
-    - "{?behind}{node} [can't|could not] start: its database file `member/snap/db` is missing or older than its other data."
-    - "{node} [can't|could not] start: one of its data files is damaged or missing."
-  together: "{nodes} could not start: some of their data files are damaged or missing."
+    - "{?behind}{node} could not start: its database file `member/snap/db` was missing or older than its other data."
+    - "{node} could not start: one of its data files was damaged or missing."
+  together: "{nodes} could not start: some of their data files were damaged or missing."
   effect: *start-fails
   steps:
     <<: &fatal-steps
@@ -131,30 +141,33 @@ damaged-files:
       - "{node} stops with `{text}`."
     attempt: "{?stop.seen}{node} tries to restart."
 inconsistent-data:
+  until: unknown
   unless: [node]
   headline: "{node} stopped, because its stored data failed a check: `{error}`."
   together: "{nodes} stopped, because their stored data failed a check: `{error}`."
   effect: *start-fails
   steps: *fatal-steps
 already-bootstrapped:
+  until: works-again
   unless: [node]
   when: [find_new_directory]
-  headline: [*new-directory, "{node} [can't|could not] start: its data is lost or in another place."]
-  together: "{nodes} could not start: their data is lost or in another place."
+  headline: [*new-directory, "{node} could not start: its data was lost or in another place."]
+  together: "{nodes} could not start: their data was lost or in another place."
   effect: *start-fails
   steps:
     <<: *fatal-steps
     first: "{node} starts as a new node, with an empty log. The cluster knows it already, so etcd stops."
 corrupt-alarm:
+  until: unknown
   about: cluster
   when: [alarm_stays]
-  headline: "The nodes have different data (CORRUPT)."
+  headline: "The nodes had different data (CORRUPT)."
   effect: "etcd finds the difference at {time}. While its alarm is on, nobody can write."
   steps: {first: &logs "{first} logs `{text}`.", last: "{last} logs `{last.text}`.", back: &disarmed "Somebody removes the alarm."}
 no-space:
   about: cluster
   when: [alarm_stays]
-  headline: ["{?defragmented}The database became full (NOSPACE). After a defragmentation, the alarm is still on.", "The database [is|was] full (NOSPACE)."]
+  headline: ["{?defragmented}The database became full (NOSPACE). After a defragmentation, the alarm was still on.", "The database was full (NOSPACE)."]
   effect: ["Nobody could write from {time} to {back.time}.", "etcd refuses writes at {time}. Nobody can write until you make room and remove the alarm."]
   steps:
     first: ["{first}'s database reaches its limit of {limit}.", "{owner}'s database reaches its limit.", "{first} reports that a database has reached its limit."]
@@ -173,22 +186,25 @@ disk-error:
 
 # -- identity ----------------------------------------------------------------------------------------------------
 each-alone:
+  until: works-again
   sign: leads
   about: cluster
   when: [several_lead_alone]
   headline:
     - "{?restored}{nodes} were restored as separate clusters, with one node each."
-    - "{nodes} are separate clusters, with one node each."
-  effect: "From {time} on, several leaders can accept requests. Each cluster has its own data."
+    - "{nodes} were separate clusters, with one node each."
+  effect: "From {time} on, several leaders could accept requests. Each cluster had its own data."
   steps: {first: "{first} is the only voter in its cluster, and elects itself.", other: "{other} does the same."}
 restored-differently:
+  until: works-again
   sign: other-cluster
   about: cluster
   when: [both_were_restored]
-  headline: "{nodes} were restored with different settings, so their cluster IDs differ."
-  effect: "From {time} on, they can't form one cluster. `--initial-cluster` or `--initial-cluster-token` was not the same in each restore."
+  headline: "{nodes} were restored with different settings, so their cluster IDs differed."
+  effect: "From {time} on, they could not form one cluster. `--initial-cluster` or `--initial-cluster-token` was not the same in each restore."
   steps: {first: "{first} talks to a node with a different cluster ID and is ignored.", last: "The nodes have logged this {times}."}
 restore-mistake:
+  until: works-again
   unless: [restored-differently]
   sign: other-cluster
   about: odd-one
@@ -211,6 +227,7 @@ several-clusters:  # answer.py makes this kind from the traces of several cluste
     follows: "{peer} is the leader of cluster {cluster}."
     started: "{node} starts in cluster {cluster}."
 new-instead-of-join:
+  until: works-again
   sign: other-cluster
   when: [starts_empty_after_add]
   unless: [restored-differently, restore-mistake]
@@ -222,35 +239,39 @@ new-instead-of-join:
     gave_up: "{gave_up} hears no majority, and steps down."
     first: "{peer} ignores {node}."
 cluster-id-mismatch:
+  until: works-again
   sign: other-cluster
   about: odd-one
   when: [count_both_sides, find_start_with_defaults]
   unless: [restored-differently, restore-mistake, new-instead-of-join]
   headline:
     - "After {node} stopped, etcd started as `{defaults}` without a `--data-dir` setting, and made a cluster of its own."
-    - "{?unsure}{first} and {peer} [have|had] different cluster IDs. raftlab can't tell which one [is|was] wrong."
-    - "{node} [has|had] a different cluster ID from the nodes that it [talks|talked] to."
-  together: "{nodes} talk to nodes that have a different cluster ID."
+    - "{?unsure}{first} and {peer} had different cluster IDs. raftlab can't tell which one was wrong."
+    - "{node} had a different cluster ID from the nodes that it talked to."
+  together: "{nodes} talked to nodes that had a different cluster ID."
   effect: *mismatch
   steps: {<<: *mismatch-steps, defaults: "`{defaults}` starts with the default data directory.", start: *restarts}
 stranger:
+  until: works-again
   unless: [restored-differently, restore-mistake, new-instead-of-join, cluster-id-mismatch]
-  headline: "{node} and another node [have|had] different cluster IDs."
-  together: "{nodes} talk to nodes of another cluster."
+  headline: "{node} and another node had different cluster IDs."
+  together: "{nodes} talked to nodes of another cluster."
   effect: *mismatch
   steps: &line-steps {first: *logs, last: *again}
 forced-new-cluster:
+  until: works-again
   when: [name_all_who_stop]
   headline:
-    - "{node} was started with `--force-new-cluster`, but {rival} still [leads|led] the old cluster."
+    - "{node} was started with `--force-new-cluster`, but {rival} still led the old cluster."
     - "{node} was started with `--force-new-cluster`, and left the other nodes."
   together: "{nodes} were started with `--force-new-cluster`. Each one left the other nodes."
-  effect: ["{?rival}From {time} on, two clusters [can|could] accept writes. Each one [has|had] its own data.", "From {time} on, {node} [is|was] a cluster of its own. {gone} stopped because of this.", "From {time} on, {node} [is|was] a cluster of its own."]
+  effect: ["{?rival}From {time} on, two clusters could accept writes. Each one had its own data.", "From {time} on, {node} was a cluster of its own. {gone} stopped because of this.", "From {time} on, {node} was a cluster of its own."]
   steps: {first: "{node} removes all other nodes from its list.", told: "{told} learns that it was removed, and stops.", rival: "{rival} still runs, and has not logged that it steps down.", stop: *stops, elected: "{elected} is the only voter in its cluster, and elects itself."}
 certificate-expired:
+  until: works-again
   about: peer
   headline: "{node}'s certificate expired on {date}."
-  together: "{nodes} have certificates that expired on {date}."
+  together: "{nodes} had certificates that expired on {date}."
   effect: &refuse "This affects new connections. Connections that are already open can still work."
   steps: &tls-steps
     first: "{first} refuses {peer}'s certificate: `{error}`."
@@ -258,27 +279,32 @@ certificate-expired:
     stop: *stops
     last: "The nodes have logged this {times}."
 certificate-early:
+  until: works-again
   about: peer
-  headline: "{node}'s certificate is not valid before {date}."
-  together: "{nodes} have certificates that are not valid before {date}."
+  headline: "{node}'s certificate was not valid before {date}."
+  together: "{nodes} had certificates that were not valid before {date}."
   effect: *refuse
   steps: *tls-steps
 certificate-reload:
+  until: works-again
   headline: "{node} could not load its certificate or its key while it ran: `{error}`."
   together: "{nodes} could not load a certificate or its key: `{error}`."
   effect: *refuse
   steps: *line-steps
 tls-internal:
+  until: works-again
   about: peer
   unless: [certificate-reload]
   headline: "{node} could not accept TLS connections. Its own log file can show the reason."
   effect: *refuse
   steps: {first: "{first} connects to {node}, and gets `{error}`.", last: "The nodes have logged this {times}."}
 plain-http:
+  until: works-again
   about: peer
-  headline: "{node} [speaks|spoke] plain HTTP, but {others} <others:expects|expect> TLS."
+  headline: "{node} spoke plain HTTP, but {others} expected TLS."
   steps: {first: "{first} connects to {node} with TLS, and gets an answer without TLS.", start: *restarts, stop: *stops}
 trusts-nobody:
+  until: works-again
   symptom: true
   sign: tls-rejected
   about: odd-one
@@ -288,18 +314,19 @@ trusts-nobody:
   effect: "The files show this at {time}. {node}'s own CA file or clock can be the reason."
   steps: *tls-steps
 tls-rejected:
+  until: works-again
   about: odd-one
   each: error
   unless: [trusts-nobody]
   headline: "{others} refused {node}'s certificate: `{error}`."
-  together: "{nodes} have certificates that other nodes refused: `{error}`."
+  together: "{nodes} had certificates that other nodes refused: `{error}`."
   effect: *refuse
   steps: *tls-steps
 key-usage:
   about: cluster
   each: address
   when: [find_certificate_owner]
-  headline: ["{owner}'s certificate doesn't allow client authentication.", "The certificate from {address} doesn't allow client authentication."]
+  headline: ["{owner}'s certificate didn't allow client authentication.", "The certificate from {address} didn't allow client authentication."]
   effect: *refuse
   steps:
     first: "{first} refuses the certificate: `incompatible key usage`."
@@ -311,28 +338,31 @@ certificate-revoked:
   effect: *refuse
   steps: {first: "{first} refuses the certificate with the serial number {serial}.", last: "The nodes have logged this {times}."}
 name-not-allowed:
-  headline: "{node} refused certificates whose name it doesn't allow."
-  together: "{nodes} refused certificates whose name they don't allow."
+  headline: "{node} refused certificates whose name it didn't allow."
+  together: "{nodes} refused certificates whose name they didn't allow."
   effect: *refuse
   steps: {<<: *line-steps, stop: *stops}
 own-certificate:
+  until: works-again
   symptom: true
   unless: [certificate-expired, certificate-early, trusts-nobody, tls-rejected, key-usage, certificate-revoked, name-not-allowed]
   headline: "{others} refused {node}'s certificate."
-  together: "{nodes} have certificates that other nodes refused."
+  together: "{nodes} had certificates that other nodes refused."
   effect: "The files show this at {time}. The reason is in the log file of {peer}."
   steps: {first: "{node} connects to {peer}, and gets `{error}`.", start: *restarts, stop: *stops}
 expects-tls:
+  until: works-again
   sign: unreachable
   about: peer
   when: [should_answer, gets_plain_http]
   unless: [node]
-  headline: "{node} [expects|expected] TLS, but [gets|got] connections without TLS. {others} could not connect to it."
+  headline: "{node} expected TLS, but got connections without TLS. {others} could not connect to it."
   steps:
     plain: "{node} refuses a connection without TLS."
     first: "{first} can't connect to {node}: `{error}`."
     stop: *stops
 removed-still-running:
+  until: works-again
   when: [starts_after_removal]
   unless: [old-id, forced-new-cluster]
   headline: "{node} was removed from the cluster, but somebody started it again."
@@ -343,6 +373,7 @@ removed-still-running:
     first: "{node} learns that it was removed."
     stop: *stops
 majority-removed:
+  until: works-again
   sign: removed-still-running
   about: cluster
   when: [nobody_saw_a_removal]
@@ -351,6 +382,7 @@ majority-removed:
   effect: "The files show this at {time}. The stopped nodes were a majority, so the other node was probably started with `--force-new-cluster`."
   steps: {first: "{first} hears that it was removed, and stops.", last: "{last} hears the same, and stops."}
 other-address:
+  until: works-again
   sign: unreachable
   about: peer
   when: [should_answer, has_another_address]
@@ -365,7 +397,8 @@ other-address:
     flags: "{node} starts with the address {address}."
     stop: *stops
 other-addresses:  # chains.py makes this kind from several cases of `other-address`.
-  headline: "{nodes} started with addresses that the cluster doesn't know."
+  until: works-again
+  headline: "{nodes} started with addresses that the cluster didn't know."
   effect: "The other nodes use the address that the cluster has stored, not the one in a node's flags."
   steps:
     first: "{first} can't connect to {peer}: `{error}`."
@@ -374,45 +407,52 @@ other-addresses:  # chains.py makes this kind from several cases of `other-addre
     last: "{last} can't connect to {last.peer}: `{last.error}`."
 not-a-member:
   about: peer
-  headline: "{node} asks for votes, but it doesn't belong to the cluster."
+  headline: "{node} asked for votes, but it didn't belong to the cluster."
   steps: *line-steps
 
 # -- a start fails -----------------------------------------------------------------------------------------------
 discovery:
-  headline: "{node} [can't|could not] use the discovery service."
-  together: "{nodes} can't use the discovery service."
+  until: works-again
+  headline: "{node} could not use the discovery service."
+  together: "{nodes} could not use the discovery service."
   steps: &error-steps {first: ["{first} gets the error `{error}`.", *logs], last: *again}
 dns:
+  until: works-again
   symptom: true
-  headline: ["{node} [can't|could not] find `{host}` in DNS.", "{node} [can't|could not] find a name in DNS."]
-  together: "{nodes} can't find `{host}` in DNS."
+  headline: ["{node} could not find `{host}` in DNS.", "{node} could not find a name in DNS."]
+  together: "{nodes} could not find `{host}` in DNS."
   steps: *error-steps
 wrong-flags:
+  until: works-again
   when: [find_unused_id, find_jwt_error]
   each: error
-  headline: "{node} [can't|could not] start because of a setting: `{error}`."
+  headline: "{node} could not start because of a setting: `{error}`."
   together: "{nodes} could not start because of a setting: `{error}`."
   effect: *start-fails
   steps:
     <<: *fatal-steps
     jwt: "{node} can't use its `--auth-token`: `{jwt.error}`."
 certificate-files:
+  until: works-again
   when: [find_unused_id]
-  headline: "{node} [can't|could not] load a certificate or its key: `{error}`."
+  headline: "{node} could not load a certificate or its key: `{error}`."
   together: "{nodes} could not load a certificate or its key: `{error}`."
   effect: *start-fails
   steps: *fatal-steps
 nobody-to-join:
+  until: works-again
   symptom: true
   headline: "{node} started without data and tried to join a cluster, but got no list of its nodes."
   together: "{nodes} started without data and tried to join a cluster, but got no list of its nodes."
   effect: *start-fails
   steps: *fatal-steps
 proxy-directory:
-  headline: "{node} [can't|could not] start: its data directory has both `member` and `proxy`."
+  until: works-again
+  headline: "{node} could not start: its data directory had both `member` and `proxy`."
   effect: *start-fails
   steps: *fatal-steps
 not-added:
+  until: works-again
   when: [find_refused_add]
   headline:
     - "{?refusal}etcd refused to add a node. {node} was started anyway, and could not join."
@@ -424,34 +464,37 @@ not-added:
     stop: *stops
     back: *works
 peer-url-mismatch:
+  until: works-again
   when: [find_unused_id]
   headline:
-    - "{?unequal}{node} [can't|could not] join: its `--initial-cluster` lists more or fewer nodes than the cluster has."
-    - "{node} [can't|could not] join: its `--initial-cluster` lacks {stored_url}, an address that the cluster has stored."
-    - "{?unmatched}{node} [can't|could not] join: an address in its `--initial-cluster` differs from the one that the cluster has stored."
-    - "{node} [can't|could not] start: its flags don't match the list of the cluster's nodes."
-  together: "{nodes} could not start: their flags don't match the list of the cluster's nodes."
+    - "{?unequal}{node} could not join: its `--initial-cluster` listed more or fewer nodes than the cluster had."
+    - "{node} could not join: its `--initial-cluster` lacked {stored_url}, an address that the cluster had stored."
+    - "{?unmatched}{node} could not join: an address in its `--initial-cluster` differed from the one that the cluster had stored."
+    - "{node} could not start: its flags didn't match the list of the cluster's nodes."
+  together: "{nodes} could not start: their flags didn't match the list of the cluster's nodes."
   effect: *start-fails
   steps: *fatal-steps
 already-running:
   headline:
-    - "A start of {node} failed: another process uses {address}."
-    - "{?first.fatal}A start of {node} failed: another process has locked one of its files."
-    - "{node} waits for its database file. Perhaps another process has locked it."
-  together: "{nodes} could not start: another process uses {address}."
+    - "A start of {node} failed: another process used {address}."
+    - "{?first.fatal}A start of {node} failed: another process had locked one of its files."
+    - "{node} waited for its database file. Perhaps another process had locked it."
+  together: "{nodes} could not start: another process used {address}."
   steps: {<<: *line-steps, stop: *stops}
 version-skew:
+  until: works-again
   when: [find_unused_id]
-  headline: "{node}'s version of etcd [doesn't|didn't] fit the cluster."
-  together: "{nodes} report a conflict between versions of etcd."
+  headline: "{node}'s version of etcd didn't fit the cluster."
+  together: "{nodes} reported a conflict between versions of etcd."
   steps: {<<: *line-steps, stop: *stops}
 unknown-peer-removal:
-  headline: "{node} stopped at the removal of a node that it doesn't know. This is a bug of etcd."
+  until: works-again
+  headline: "{node} stopped at the removal of a node that it didn't know. This is a bug of etcd."
   effect: *start-fails
   steps: *fatal-steps
 file-limit:
-  headline: "{node} [can't|could not] open enough files and connections."
-  together: "{nodes} can't open enough files and connections."
+  headline: "{node} could not open enough files and connections."
+  together: "{nodes} could not open enough files and connections."
   effect: *can-be-fatal
   steps: *line-steps
 no-memory:
@@ -460,11 +503,13 @@ no-memory:
   effect: *can-be-fatal
   steps: *line-steps
 memory-fault:
+  until: works-again
   headline: "{node} crashed with a memory fault. A damaged database file can cause this."
   effect: *start-fails
   steps: *fatal-steps
 no-access:
-  headline: "{node} [can't|could not] use its data directory."
+  until: works-again
+  headline: "{node} could not use its data directory."
   together: "{nodes} could not use their data directories."
   effect: *start-fails
   steps: *fatal-steps
@@ -501,6 +546,7 @@ rare-heartbeats:
   effect: ["Followers started an election for this reason {rounds} times, first at {asks.time}.", "This election begins at {asks.time}."]
   steps: {first: "{node} starts with a heartbeat interval of {setting}.", leads: "{node} becomes the leader.", asks: "{asks} asks for votes.", new_leader: *leads, stop: *stops}
 term-won-twice:
+  until: unknown
   sign: started
   each: sign
   when: [term_is_won_again]
@@ -514,30 +560,34 @@ term-won-twice:
     first: ["{?has_data}{node} restarts with its old data.", "{node} starts without its data."]
     stop: *stops
 wiped:
+  until: works-again
   when: [had_data]
   unless: [node]
   headline: "{node} lost its data: it restarted with an empty log."
   steps: {first: "{node} starts without its data.", stop: *stops}
 different-snapshots:
+  until: unknown
   sign: started
   about: cluster
   when: [some_were_restored, revisions_differ, no_cluster_id_differs]
-  headline: "{older} and {newer} were restored from different snapshots, so their data differs."
+  headline: "{older} and {newer} were restored from different snapshots, so their data differed."
   effect: "Raft doesn't repair this. The nodes can look healthy, but give clients different values."
   steps:
     older: "{older} starts with revision {older.revision}."
     newer: "{newer} starts with revision {newer.revision}."
 not-restored:
+  until: unknown
   sign: started
   about: cluster
   when: [some_were_restored, meets_old_data]
   headline: "{nodes} started from a restored snapshot, but {old} joined them with its old data."
-  effect: "The cluster ID is still the same, so etcd accepts this. The nodes can give clients different values."
+  effect: "The cluster ID was still the same, so etcd accepted this. The nodes could give clients different values."
   steps:
     old: "{old} restarts with its old data."
     first: "{first} starts with the data of the snapshot."
     meets: "{meets} follows {meets.peer}."
 restored-too-few:
+  until: works-again
   sign: started
   about: cluster
   when: [some_were_restored, no_leader_follows, waits_after_restore, no_cluster_id_differs]
@@ -679,14 +729,15 @@ updated-address:
     update: "The cluster stores the new address of {node}."
     first: &no-connection ["{?was_open}{first} gets no data from {node}: `{error}`.", "{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."]
 not-listening:
+  until: works-again
   symptom: true
   sign: unreachable
   about: peer
   when: [should_answer, peer_runs, find_new_listen_address]
   unless: [node]
-  headline: ["{node} now listens at {new_address}, but the cluster still has its old address.", "{node} runs, but its address refuses connections."]
-  together: ["{?new_address}{nodes} now listen at other addresses, but the cluster still has their old ones.", "{nodes} run, but their addresses refuse connections."]
-  effect: "{others} can't connect to {node}."
+  headline: ["{node} listened at {new_address}, but the cluster still had its old address.", "{node} was running, but its address refused connections."]
+  together: ["{?new_address}{nodes} listened at other addresses, but the cluster still had their old ones.", "{nodes} were running, but their addresses refused connections."]
+  effect: "{others} could not connect to {node}."
   steps: {first: *no-connection, runs: "{node} still writes to its log file.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
 crashed:
   sign: down
@@ -857,6 +908,7 @@ cut-off:
     new_leader: *leads
     last_try: "{node} asks again."
 new-voter-missing:
+  until: works-again
   sign: search
   each: sign
   when: [few_answer, needs_the_new_voter, name_all_who_search]
@@ -890,8 +942,8 @@ no-majority:
   headline:
     - "{?gave_up}Leader {node} lost its majority: {silent} didn't answer."
     - "{?gave_up}{node} lost its majority and stepped down."
-    - "{node} [can't|could not] reach a majority: {silent} didn't answer."
-    - "{node} [can't|could not] reach a majority."
+    - "{node} could not reach a majority: {silent} didn't answer."
+    - "{node} could not reach a majority."
   effect: *no-leader
   steps: *search-steps
 log-behind:
@@ -900,7 +952,7 @@ log-behind:
   least: 2
   when: [refusal_matters, is_after_the_first_start]
   unless: [any]
-  headline: "{node} could not become the leader: its log is behind."
+  headline: "{node} could not become the leader: its log was behind."
   effect: "From {time} on, {others} refused to vote for {node}."
   steps: {first: "{first} refuses to vote for {node}: its own log is newer.", last: "{last} refuses for the same reason.", new_leader: *leads}
 votes-refused:
@@ -909,7 +961,7 @@ votes-refused:
   each: sign
   when: [is_refused]
   unless: [any]
-  headline: "{node} can't become the leader: {others} <others:refuses|refuse> to vote for it."
+  headline: "{node} could not become the leader: {others} refused to vote for it."
   effect: *no-leader
   steps: {refusal: "{refusal.peer} answers no. So the network between them works.", <<: *search-steps}
 refuses-votes:
@@ -923,7 +975,7 @@ refuses-votes:
 snapshot-fails:
   about: peer
   unless: [node]
-  headline: ["{node} is behind, and its snapshot didn't arrive.", "A snapshot didn't arrive."]
+  headline: ["{node} was behind, and its snapshot didn't arrive.", "A snapshot didn't arrive."]
   steps: *error-steps
 learner-not-ready:
   about: peer
@@ -987,7 +1039,7 @@ unreachable:
   headline: ["{others} could not reach leader {node}, and {new_leader} replaced it.", "{others} could not reach {node}."]
   effect:
     - "{?tls}The files show this at {time}. The error comes from TLS."
-    - "{?refused}The files show this at {time}. {node}'s address refuses connections. This often means that the process isn't running."
+    - "{?refused}The files show this at {time}. {node}'s address refused connections. This often means that the process isn't running."
     - "The files show this at {time}. These lines don't show if the reason is {node} or the network."
   steps: {first: *no-connection, broke: "{broke} loses its connection to {node}.", new_leader: *leads, back: "{back} is connected to {node} again.", last: "{last} reports another failed connection to {node}."}
 member-change-refused:
@@ -996,7 +1048,7 @@ member-change-refused:
   steps: *line-steps
 never-joined:
   when: [no_leader_follows]
-  headline: "{node} doesn't know which cluster it belongs to."
+  headline: "{node} didn't know which cluster it belonged to."
   steps: *line-steps
 
 # -- load, and effects whose cause is not in the files -----------------------------------------------------------
@@ -1041,16 +1093,16 @@ cleanup-fails:
   steps: *line-steps
 request-too-large:
   symptom: true
-  headline: "A client sent a request that is too large."
+  headline: "A client sent a request that was too large."
   steps: *error-steps
 too-many-requests:
-  headline: "etcd refused requests, because too many entries wait to be applied."
+  headline: "etcd refused requests, because too many entries waited to be applied."
   steps: *error-steps
 revision-back:
-  headline: "A client asks for a revision that etcd doesn't have yet. This can happen after a restore."
+  headline: "A client asked for a revision that etcd didn't have yet. This can happen after a restore."
   steps: *error-steps
 snapshot-slow:
-  headline: "{node} needs a long time to send a copy of its database."
+  headline: "{node} needed a long time to send a copy of its database."
   steps: *line-steps
 client-expired:  # A port scan doesn't cause this error, so one log line is enough.
   about: cluster
@@ -1123,7 +1175,7 @@ leader-missing:
   symptom: true
   unless: [any]
   when: [no_leader_follows]
-  headline: "{node} has no leader."
+  headline: "{node} had no leader."
   steps: *line-steps
 slow-requests:
   minor: true
@@ -1137,8 +1189,8 @@ slow-requests:
 clock-difference:
   minor: true
   least: 2
-  headline: "The clock of {node} differs from the clock of {others} by more than 1 s."
-  together: "{nodes} report that clocks differ by more than 1 s."
+  headline: "The clock of {node} differed from the clock of {others} by more than 1 s."
+  together: "{nodes} reported that clocks differed by more than 1 s."
   effect: "The files show this at {time}. Raft doesn't compare clocks, so this causes no elections."
   steps: *line-steps
 error:

@@ -14,23 +14,23 @@ addtypo-35:
 away-35:
 - n1 was cut off from the majority. The others went on with leader n3.
 cid-34:
-- n1 has a different cluster ID from the nodes that it talks to.
+- n1 had a different cluster ID from the nodes that it talked to.
 cid-35:
-- n3 has a different cluster ID from the nodes that it talks to.
+- n3 had a different cluster ID from the nodes that it talked to.
 clone-35:
-- The process at n3's address has the ID of n2.
+- The process at n3's address had the ID of n2.
 corrupt-35:
-- The nodes have different data (CORRUPT).
+- The nodes had different data (CORRUPT).
 - n1 ended suddenly. Its log file doesn't say why.
 db-34:
-- 'n3 can''t start: one of its data files is damaged or missing.'
+- 'n3 could not start: one of its data files was damaged or missing.'
 dead-35:
 - n3 was stopped with a signal.
 - n1 ended suddenly. Its log file doesn't say why.
 disc-35:
-- n1 can't use the discovery service.
-- n1 can't find `_etcd-server-ssl._tcp.example.invalid` in DNS.
-- 'n1 can''t start because of a setting: `multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", "discovery" or "discovery-srv"`.'
+- n1 could not use the discovery service.
+- n1 could not find `_etcd-server-ssl._tcp.example.invalid` in DNS.
+- 'n1 could not start because of a setting: `multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", "discovery" or "discovery-srv"`.'
 disk-35:
 - n1's disk was too slow, so n2 replaced it as the leader.
 - n2's disk was too slow, so n1 replaced it as the leader.
@@ -43,18 +43,18 @@ evenold-35:
 - n2 and n3 lost their data and formed a new, empty cluster.
 exp-35:
 - n3's certificate expired on 2026-12-07.
-- n3's certificate is not valid before 2026-12-22.
+- n3's certificate was not valid before 2026-12-22.
 flag-34:
-- 'n3 can''t start because of a setting: `--election-timeout[100ms] should be at least as 5 times as --heartbeat-interval[100ms]`.'
+- 'n3 could not start because of a setting: `--election-timeout[100ms] should be at least as 5 times as --heartbeat-interval[100ms]`.'
 flags-35:
-- 'n4 can''t start because of a setting: `couldn''t find local name "n4" in the initial cluster configuration`.'
+- 'n4 could not start because of a setting: `couldn''t find local name "n4" in the initial cluster configuration`.'
 - 'n4 could not join: nobody had added it as a new node with `etcdctl member add`.'
-- 'A start of n1 failed: another process uses 10.99.0.1:2380.'
+- 'A start of n1 failed: another process used 10.99.0.1:2380.'
 - 'n1 could not start because of a setting: `couldn''t find local name "nX" in the initial cluster configuration`.'
 - 'n1 could not start because of a setting: `expected IP in URL for binding (http://node1.invalid:2380)`.'
 - 'n1 could not start because of a setting: `--election-timeout[1000ms] should be at least as 5 times as --heartbeat-interval[1000ms]`.'
 - 'n1 could not start because of a setting: `conflicting environment variable is shadowed by corresponding command-line flag`.'
-- 'n1 could not start: its flags don''t match the list of the cluster''s nodes.'
+- 'n1 could not start: its flags didn''t match the list of the cluster''s nodes.'
 - n1 and n2 could not reach n3.
 force-34:
 - n1 was started with `--force-new-cluster`, and left the other nodes.
@@ -63,9 +63,9 @@ forcenew-35:
 frozen-35:
 - n2 was paused for 5.8 s, so n3 replaced it as the leader.
 full-34:
-- The database is full (NOSPACE).
+- The database was full (NOSPACE).
 full-35:
-- The database is full (NOSPACE).
+- The database was full (NOSPACE).
 killall-34:
 - All 3 nodes ended suddenly. Their log files don't say why.
 killeach-34:
@@ -87,16 +87,16 @@ newip-34:
 - n2 started with the address 127.83.10.77:2380, but n1 looked for it at 127.83.10.2:2380.
 - "n1 was overloaded. The log file doesn't show which was slow: the CPU or the disk."
 newips-35:
-- n1, n2 and n3 started with addresses that the cluster doesn't know.
+- n1, n2 and n3 started with addresses that the cluster didn't know.
 - All 3 nodes ended suddenly. Their log files don't say why.
 nodial-35:
-- n3 runs, but its address refuses connections.
+- n3 was running, but its address refused connections.
 - n1 ended suddenly. Its log file doesn't say why.
 nofile-34:
-- n1 can't open enough files and connections.
+- n1 could not open enough files and connections.
 - n1 was too busy to send a heartbeat on time.
 old-34:
-- n2 lost entries that it had confirmed, and can't start.
+- n2 lost entries that it had confirmed, and could not start.
 - n2 ended suddenly. Its log file doesn't say why.
 oneway-35:
 - n2 could not hear leader n1, but its own messages reached n1 and n3.
@@ -115,9 +115,9 @@ switch-35:
 pausef-34:
 - 'n1 was probably paused: it didn''t answer, and it started no election.'
 perm-34:
-- n2 can't use its data directory.
+- n2 could not use its data directory.
 port-34:
-- 'A start of n3 failed: another process uses 127.83.6.3:2379.'
+- 'A start of n3 failed: another process used 127.83.6.3:2379.'
 removed-35:
 - n1 was removed from the cluster, but somebody started it again.
 - n2 was removed from the cluster, but somebody started it again.
@@ -137,42 +137,42 @@ syn-35:
 term2-34:
 - n1 and n3 were down, so the cluster of 3 nodes lost its majority.
 tls-35:
-- n3 speaks plain HTTP, but n1 expects TLS.
+- n3 spoke plain HTTP, but n1 expected TLS.
 - 'n1 and n2 refused n3''s certificate: `certificate signed by unknown authority`.'
 - 'n1 and n2 refused n3''s certificate: `certificate is valid for 10.99.0.77, not 10.99.0.3`.'
-- The certificate from 10.99.0.3 doesn't allow client authentication.
+- The certificate from 10.99.0.3 didn't allow client authentication.
 - 'n3 could not start because of a setting: `open /var/lib/etcd.crt: no such file or directory`.'
 toolarge-35:
 - raftlab found no trouble in these files. They can't show every pause or failed request. n2 leads term 2. At the very end, n3 loses its connection to n1.
 torn-35:
-- 'n2 can''t start: one of its data files is damaged or missing.'
-- 'n1 can''t start: its data is lost or in another place.'
+- 'n2 could not start: one of its data files was damaged or missing.'
+- 'n1 could not start: its data was lost or in another place.'
 - n1 ended suddenly. Its log file doesn't say why.
 upgrade-34:
-- 'n3 can''t start because of a setting: `flag provided but not defined: -log-package-levels`.'
+- 'n3 could not start because of a setting: `flag provided but not defined: -log-package-levels`.'
 - n1 and n2 were restarted, one after the other.
 wipe-34:
-- n3 lost its data and can't start.
+- n3 lost its data and could not start.
 wipenew-35:
 - n2 lost its data and could not start.
 addnew-34:
 - n2 started a new cluster, instead of joining the cluster of n1.
 halftls-35:
-- n3 expects TLS, but gets connections without TLS. n2 could not connect to it.
+- n3 expected TLS, but got connections without TLS. n2 could not connect to it.
 shortdb-35:
 - n4 crashed with a memory fault. A damaged database file can cause this.
 swap-34:
-- n2 and n3 have each other's data directory or address.
+- n2 and n3 had each other's data directory or address.
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.
 waltwo-35:
-- 'n2 and n3 could not start: some of their data files are damaged or missing.'
+- 'n2 and n3 could not start: some of their data files were damaged or missing.'
 - n2 was too busy to send a heartbeat on time.
 emptycert-34:
 - 'n1 and n2 could not load a certificate or its key: `tls: failed to find any PEM data in certificate input`.'
 stopall-34:
 - n1, n2 and n3 were down, so the cluster of 3 nodes lost its majority.
 jwt-35:
-- 'n2 can''t start because of a setting: `auth: invalid auth options`.'
+- 'n2 could not start because of a setting: `auth: invalid auth options`.'
 - 'n1 was overloaded. The log file doesn''t show which was slow: the CPU or the disk.'
 slowbeat-35:
 - Leader n2 sent a heartbeat only every 5s, and n1 started an election.
@@ -186,9 +186,9 @@ httpclient-35:
 - 'TLS connections from 127.0.0.1 to n1 failed: `tls: first record does not look like a TLS handshake`.'
 - n1, n2 and n3 were restarted, one after the other.
 twice-34:
-- n2 waits for its database file. Perhaps another process has locked it.
+- n2 waited for its database file. Perhaps another process had locked it.
 emptywal-34:
-- 'n1 can''t start: one of its data files is damaged or missing.'
+- 'n1 could not start: one of its data files was damaged or missing.'
 silent-35:
 - Leader n1 went silent, and n2 replaced it.
 - n3 was stopped with a signal.
@@ -196,16 +196,16 @@ addstop-35:
 - Somebody added faba8cadbe63476e, but it didn't answer. n3 didn't answer either, so leader n1 lost its majority.
 - n3 was stopped with a signal.
 porttwo-35:
-- 'n1 and n2 could not start: another process uses 127.0.0.1:27773.'
+- 'n1 and n2 could not start: another process used 127.0.0.1:27773.'
 oldclient-35:
 - The client certificate from 127.0.0.1 expired on 2026-12-25.
 serveronly-35:
-- c's certificate doesn't allow client authentication.
+- c's certificate didn't allow client authentication.
 - c was stopped with a signal.
 restoreone-35:
-- c was restored from a snapshot in a running cluster, and can't start.
+- c was restored from a snapshot in a running cluster, and could not start.
 dblock-35:
-- c waits for its database file. Perhaps another process has locked it.
+- c waited for its database file. Perhaps another process had locked it.
 readd-35:
 - n3 was removed and added again, but it started with its old ID.
 statenew-34:
@@ -216,15 +216,15 @@ unpromoted-35:
 update-35:
 - Somebody changed the address of n3 to http://127.0.0.1:28273. n1 and n2 could not reach it there.
 rename-34:
-- 'n3 can''t start because of a setting: `couldn''t find local name "etcd-3" in the initial cluster configuration`.'
+- 'n3 could not start because of a setting: `couldn''t find local name "etcd-3" in the initial cluster configuration`.'
 count-35:
-- "n3 can't join: its `--initial-cluster` lists more or fewer nodes than the cluster has."
+- "n3 could not join: its `--initial-cluster` listed more or fewer nodes than the cluster had."
 rbac-35:
 - etcd refused clients because of their login or their permissions.
 newca-35:
 - "n1 and n2 refused n3's certificate: `certificate signed by unknown authority`."
 tlsflags-34:
-- n3 speaks plain HTTP, but n1 expects TLS.
+- n3 spoke plain HTTP, but n1 expected TLS.
 - n2 had a higher term and made the leader step down.
 configfile-35:  # n3 got `--config-file`, so etcd ignored its name and its data directory
   - After n3 stopped, etcd started as `default` without a `--data-dir` setting, and made a cluster of its own.
@@ -233,10 +233,10 @@ update-34:
 enospc-35:
 - n2's disk was full.
 moved-34:
-- n1 and n3 now listen at other addresses, but the cluster still has their old ones.
+- n1 and n3 listened at other addresses, but the cluster still had their old ones.
 - n2 was stopped with a signal.
 twoleaders-35:
-- n1 was started with `--force-new-cluster`, but n2 still leads the old cluster.
+- n1 was started with `--force-new-cluster`, but n2 still led the old cluster.
 password-34:
 - etcd refused clients because of their login or their permissions.
 forceback-35:
@@ -247,7 +247,7 @@ addressfixed-35:
 - n2 started with the address 127.0.0.1:24789, but n3 looked for it at 127.0.0.1:24782.
 forcereadd-35:
 - n1 was started with `--force-new-cluster`, and left the other nodes.
-- etcd refused to add a node. n1+ was started anyway, and could not join.
+- etcd refused to add a node. n1 was started anyway, and could not join.
 - etcd refused a membership change, to protect its majority.
 - n1 lost its role as the leader. raftlab can't tell why.
 - n3 lost its role as the leader. raftlab can't tell why.

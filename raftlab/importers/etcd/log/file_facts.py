@@ -223,7 +223,10 @@ def _fill_gaps(facts: Sequence[Fact]) -> None:
         if not fact.node:
             gap.append(fact)
             continue
-        started = next((place for place, each in enumerate(gap) if each.form in _STARTS), None)
+        starts = [place for place, each in enumerate(gap) if each.form in _STARTS]
+        # A start that fails before it logs an id doesn't show a new id. So its lines stay with the old id.
+        failed = max((place for place, each in enumerate(gap) if each.form == "fatal"), default=-1)
+        started = next((place for place in starts if place > failed), starts[0] if starts else None)
         if not before or before == fact.node:
             _give(gap, fact.node)
         elif started is not None:

@@ -1,0 +1,74 @@
+"""Log files can go on after a repair. The diagnosis must not claim that repaired trouble is still there."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+
+from raftlab.diagnose import as_text
+from raftlab.diagnose.playbook import Sentences, kinds, system_of
+from tests.diagnose.test_advice import WRONG_CHECKSUM, advice_after
+from tests.diagnose.test_outages import OUTAGES, diagnosed
+
+PRESENT = re.compile(
+    r"\b(is|are|has|have|can't|doesn't|don't|now|runs?|talks?|asks|waits|needs|sees|lacks|uses|refuses|differs?|reach)\b"
+)
+TIMELESS = re.compile(
+    r"`.*?`|{.*?}|(could not|can't) (tell|reach)|(file|files) (doesn't|don't) s\w+|didn't have|This is a bug"
+    r"|It is probably in|These files are|A rule of Raft is|There are two leaders"
+)
+DESTROYS = re.compile(r"empty (data )?director|snapshot restore|restore all|with `--force-new-cluster`|move [^.]+ away")
+
+
+def texts(choices: Sentences) -> tuple[str, ...]:
+    return (choices,) if isinstance(choices, str) else choices
+
+
+def test_no_headline_says_that_the_trouble_is_still_there() -> None:
+    headlines = [text for it in kinds().values() for text in (*texts(it.headline), *texts(it.together))]
+
+    assert [it for it in headlines if PRESENT.search(TIMELESS.sub("", it))] == []
+
+
+def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> None:
+    for kind, actions in system_of("etcd").advice.items():
+        for it in actions:
+            if DESTROYS.search(f"{it.text} {it.command} {it.reason}") and kind != "needed-voter-removed":
+                assert it.wipes, it.text
+                assert kinds()[kind].until, kind
+
+
+@pytest.mark.parametrize(
+    ("name", "true", "false"),
+    [
+        ("replaced-35", "(?s)^n2 could not start.*n2 is back in the cluster", r"n2\+|is down|empty dir"),
+        ("certfixed-35", "n3 starts at 07:39:42. raftlab can't tell if this ended", "no sign"),
+        ("corruptfixed-35", "Do this first: Check if somebody has already repaired this", "nodes have different"),
+        ("fullfixed-35", "Nobody could write from", "etcdctl compact"),
+        ("forcegrown-35", "This has ended", "nobody can write|is down|are down|empty dir"),
+        (
+            "emptyrestored-35",
+            "Do this first: Check if somebody has already repaired this",
+            "lacks the old|has no leader",
+        ),
+        ("emptymajority-35", "raftlab found no sign that this has ended", "already repaired"),
+        ("forcegrown-35", r"A majority is 2 of the 3 voters(?s:.*)n2\+ means a node", r"(?s)n2\+ means.*n2\+ means"),
+        ("torn-35", "(?s)etcd FLAGS --force-new-cluster", "already repaired"),
+        ("wipe-34", "Each `etcdctl` command needs `--endpoints`", "already repaired"),
+        ("torn-35", "raftlab found no sign that this has ended", "already repaired"),
+    ],
+)
+def test_the_answer_fits_the_end_of_the_files(name: str, true: str, false: str) -> None:
+    text = as_text(diagnosed(OUTAGES / name), 500)
+
+    assert re.search(true, text)
+    assert not re.search(false, text)
+
+
+def test_a_broken_node_that_was_removed_is_not_removed_again(tmp_path: Path) -> None:
+    text = advice_after(tmp_path / "logs", "healthy; 5 c stops; 40 a removes c", c=f"15.000000 {WRONG_CHECKSUM}")
+
+    assert "Somebody removed c from the cluster later" in text
+    assert not re.search("member remove|one more node fails", text)
