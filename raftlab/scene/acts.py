@@ -166,29 +166,12 @@ class Director:
         event = self._timeline.event(beat.position)
         assert isinstance(event, e.MessageReceived)
         assert event.message is not None
-        sender, node, message = event.sender, str(event.node), event.message
-        kind, text, term, candidate = "value", tr("heartbeat"), message.term, ""
-        lit = near = 0
-        if isinstance(message, m.AppendEntriesReply):
-            kind, text = ("vote", sender) if message.success else ("no", NO)
-        elif isinstance(message, (m.RequestVoteReply, m.PreVoteReply)):
-            kind, text = ("vote", sender) if message.granted else ("no", NO)
-            candidate = node
-        elif isinstance(message, (m.RequestVote, m.PreVote)):
-            kind, text, candidate = "ask", "?", sender
-        elif isinstance(message, m.InstallSnapshot):
-            kind, text = "snapshot", tr_as("flight", "piece") if message.offset else snapshot_text(message.last_index)
-        elif isinstance(message, m.ReadIndexReply):
-            text = tr("entry {read_index}", read_index=message.read_index)
-        elif isinstance(message, m.AppendEntries) and message.entries:
-            one, count = message.entries[0], len(message.entries)
-            kind, near, term = "entry", message.entries[-1].index, one.term
-            lit, text = (one.index, _short(one)) if count == 1 else (0, f"+{count}")
+        flight, candidate, lit, near = look_of(event.message, event.sender, str(event.node))
         before, after = self.before(beat.position), self.after(beat.position)
         start, end = self.show(before, lit, near=near), self.show(after, lit, near=near)
         if candidate:
             start, end = self._with_votes(start, before, candidate), self._with_votes(end, after, candidate)
-        return Act(start, end, (Flight(kind, sender, node, text, term, back=_is_forward(start, node)),))
+        return Act(start, end, (replace(flight, back=_is_forward(start, flight.target)),))
 
     def found(self, beat: Beat) -> Act:
         """Show one step of a run that a search has found. Animate only the messages that arrive."""
@@ -593,6 +576,29 @@ class Director:
         answers = _answers(yes, node, term, ROUND_TRIP_MS)
         asks = tuple(Flight("ask", node, name, "?", term) for name in near if name != node)
         return Act(start, replace(start, bars=full), asks + answers)
+
+
+def look_of(message: m.Message, sender: str, node: str) -> tuple[Flight, str, int, int]:
+    """Return a message's flight to `node`, its candidate or "", and `lit` and `near` for `Director.show`."""
+    kind, text, term, candidate = "value", tr("heartbeat"), message.term, ""
+    lit = near = 0
+    if isinstance(message, m.AppendEntriesReply):
+        kind, text = ("vote", sender) if message.success else ("no", NO)
+        lit = 0 if message.success else message.rejected_index
+    elif isinstance(message, (m.RequestVoteReply, m.PreVoteReply)):
+        kind, text = ("vote", sender) if message.granted else ("no", NO)
+        candidate = node
+    elif isinstance(message, (m.RequestVote, m.PreVote)):
+        kind, text, candidate = "ask", "?", sender
+    elif isinstance(message, m.InstallSnapshot):
+        kind, text = "snapshot", tr_as("flight", "piece") if message.offset else snapshot_text(message.last_index)
+    elif isinstance(message, m.ReadIndexReply):
+        text = tr("entry {read_index}", read_index=message.read_index)
+    elif isinstance(message, m.AppendEntries) and message.entries:
+        one, count = message.entries[0], len(message.entries)
+        kind, near, term = "entry", message.entries[-1].index, one.term
+        lit, text = (one.index, _short(one)) if count == 1 else (0, f"+{count}")
+    return Flight(kind, sender, node, text, term), candidate, lit, near
 
 
 def _client(beat: Beat, words: str) -> Client:

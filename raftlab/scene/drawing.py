@@ -524,8 +524,14 @@ class Painting:
     def _bars(self) -> list[Shape]:
         """Draw all majority bars. They are thinner if two are close, or if the picture has a client and a partition."""
         bars, found = self.picture.bars, list[Shape]()
+        if self.places.bars_on_top and len(bars) > 2:
+            step = min(100.0, 320 / len(bars))
+            for place, bar in enumerate(sorted(bars, key=lambda it: self.y.get(it.node, 0))):
+                y, title = 80 + (place + 0.5) * step, "" if place else bar.title
+                found += self._bar(bar, place, y, step * 0.76, title, beside=250)
+            return found
         if self.places.bars_on_top:
-            for place, bar in enumerate(bars[:2]):
+            for place, bar in enumerate(bars):
                 found += self._bar(bar, place, 130 + 200 * place, 84, bar.title)
             return found
         if not self.places.bar_width:
@@ -560,9 +566,13 @@ class Painting:
             return y + 170 if y < 650 else y - 180
         return y
 
-    def _bar(self, bar: Bar, number: int, y: float, height: float, title: str) -> list[Shape]:
-        """Draw a majority bar: one slot for each voter, and a vertical line that marks the majority."""
-        theme, places, count = self.theme, self.places, len(bar.voters)
+    def _bar(self, bar: Bar, number: int, y: float, height: float, title: str, beside: int = 0) -> list[Shape]:
+        """Draw a majority bar: one slot for each voter, and a vertical line that marks the majority.
+
+        The label is below the bar. With `beside`, the label gets this much room at the right instead.
+        """
+        theme, count = self.theme, len(bar.voters)
+        places = replace(self.places, bar_width=self.places.bar_width - beside)
         need, gap, line_gap = count // 2 + 1, 6, 22.4
         title = tr("majority") if bar.is_open and title else title
         label = share_of(len(bar.counted), count, "nodes") if bar.is_open and bar.blocked else bar.label
@@ -600,7 +610,10 @@ class Painting:
             x = min(max(places.margin + half, line_x), places.margin + places.bar_width - half)
             ink = colour if bold else theme.muted
             found.append(Text(f"{key} title", 1, x, top - over - 14, title, 36, ink, "middle", bold=bold))
-        if label:
+        if label and beside:
+            size, x = size_to_fit(label, _SMALLEST, beside - 16, bold=True), places.margin + places.bar_width + 16
+            found.append(Text(f"{key} label", 1, x, y + size * 0.35, label, size, theme.ink, bold=True))
+        elif label:
             size = size_to_fit(label, 40 if height > 60 else _SMALLEST, places.bar_width, bold=True)
             baseline = top + height + over + size * 0.9
             found.append(Text(f"{key} label", 1, places.margin, baseline, label, size, theme.ink, bold=True))

@@ -85,10 +85,12 @@ def narrow(columns: int) -> Places:
     )  # fmt: skip
 
 
-def fitted(picture: Picture, *, is_narrow: bool, is_still: bool, is_tall: bool = False) -> Places:
+def fitted(
+    picture: Picture, *, is_narrow: bool, is_still: bool, is_tall: bool = False, has_message: bool = False
+) -> Places:
     """Return a layout that is just large enough for a picture with all its entries.
 
-    With `is_still`, the layout keeps no room for messages, bars or later entries.
+    With `is_still`, the layout keeps no room for bars or later entries. Only `has_message` then gives a message room.
     With `is_narrow` and `is_tall`, the rows are higher. Only one bar or one client fits above them.
     """
     cells, columns = [cell for row in picture.rows for cell in row.log], len(picture.columns)
@@ -107,7 +109,7 @@ def fitted(picture: Picture, *, is_narrow: bool, is_still: bool, is_tall: bool =
         places = replace(places, bottom=min(places.bottom, places.top + height))
         if is_still:
             places = replace(places, forward_x=160)
-    line_x = places.forward_x + gap
+    line_x = places.forward_x + (400 if is_still and has_message else gap)
     width = max(720 if is_tall else 820, round(line_x + 92 + max(3, columns) * column + places.margin))
     return replace(
         places, width=width, line_x=line_x, log_x=line_x + 92, column=column, columns=columns, fan=4,

@@ -76,6 +76,7 @@ class Show:
 
     _course: Course | None = None  # This is None for log files, because they don't show every state.
     _asks_first = False
+    waiting: tuple[Flying, ...] = ()  # These messages are in every scene, and don't move.
 
     def __init__(
         self,
@@ -312,7 +313,7 @@ class Show:
                 else tr("Hands up for {letter}!", letter=LETTERS[lit])
             )
         return Scene(
-            sentence, reason, *pictures, change, flying, self.terms, number,
+            sentence, reason, *pictures, change, flying + self.waiting, self.terms, number,
             self.clock_us(number) - self._first_us, question, lit, bool(is_revealed),
         )  # fmt: skip
 

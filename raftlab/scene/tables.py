@@ -34,11 +34,13 @@ class Table(Struct, frozen=True):
     """A table of one of the `KINDS`, with a row for each key, node or client in `names`.
 
     If a client gets no answer within `timeout_us`, its row shows a timeout.
+    A full timer bar means `full_us`. With 0, it means the longest election timeout.
     """
 
     kind: str
     names: tuple[str, ...]
     timeout_us: int | None = None
+    full_us: int = 0
 
     def rows(self, timeline: Timeline, position: int, *, heading: bool = False) -> Rows:
         """Return the rows of the table after the event at `position`."""
@@ -124,7 +126,7 @@ def _timers(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
     while last + 1 < len(timeline) and not timeline.event(last + 1).starts_step:
         last += 1
     cluster, after_step = timeline.state(position), timeline.state(last)
-    return _times(table, cluster, left_us, cluster.parameters.election_timeout_max_us)
+    return _times(table, cluster, left_us, table.full_us or cluster.parameters.election_timeout_max_us)
 
 
 def _disks(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:

@@ -72,6 +72,10 @@ def _step_problems(play: LessonPlay) -> Iterator[str]:
                 led_to=led_to or tr("the goal"),
                 leads_to=path.leads_to,
             )
+    if step.on_the_way:
+        play.reset()
+        if not any(it.show.waiting for it in LessonShow(play).players):
+            yield tr("no such message is on its way. In `on-the-way`, name a sender and a receiver")
     if step.beats and step.show:
         play.reset()
         show = LessonShow(play)

@@ -11,10 +11,14 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from msgspec.structs import replace
 
 from raftlab.core.errors import ScenarioError
+from raftlab.core.events import MessageSent
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.commands import word_of
 from raftlab.language import tr
-from raftlab.scene.scene import Show
+from raftlab.scene.acts import look_of
+from raftlab.scene.reach import runs
+from raftlab.scene.scene import Flying, Show
+from raftlab.scene.sheet import Box
 from raftlab.scene.story import status
 from raftlab.session.board_show import BoardShow
 from raftlab.session.lane import Lane
@@ -26,6 +30,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from raftlab.core.commands import AnyCommand
+    from raftlab.core.model import Cluster
     from raftlab.scene.sheet import Rows
     from raftlab.session.lesson_play import LessonPlay
 
@@ -63,7 +68,7 @@ class LessonShow:
         self._in_step = False
         self._from: list[int] = []
         self._since_us = 0
-        self._tables: tuple[object, Rows] = (None, ())
+        self._tables: dict[int, tuple[object, Rows]] = {}
         self.rest()
 
     @property
@@ -87,25 +92,39 @@ class LessonShow:
         return self.play.session.focus if self._now is None else self._now.cluster
 
     def tables(self, *, headings: bool = False) -> Rows:
-        """Return the rows of the step's tables for the cluster `front`. The rows change with each beat's result."""
+        """Return the rows of the step's tables. With several clusters, each row begins with its cluster's title."""
+        lanes = self.play.session.lanes
+        if len(lanes) == 1:
+            return self.tables_of(0, headings=headings)
+        return tuple((Box(it.title, "muted"), *row) for at, it in enumerate(lanes) for row in self.tables_of(at))
+
+    def tables_of(self, cluster: int, *, headings: bool = False) -> Rows:
+        """Return the rows of the step's tables for one cluster. The rows change with each beat's result."""
         tables = self.play.step.tables
         if not tables:
             return ()
-        lane, player = self.play.session.lanes[self.front], self.players[self.front]
+        lane, player = self.play.session.lanes[cluster], self.players[cluster]
         timeline, position = lane.timeline, lane.position
         if self._now is not None or self._in_step:  # The clusters can be ahead of the last beat (see `AFTER_US`).
             seen = player.beat - (player.at_ms < player.show.result_ms(player.beat))
             timeline = player.show.timeline
-            position = player.show.last_of(seen) if seen >= 0 else self._first_positions()[self.front]
+            position = player.show.last_of(seen) if seen >= 0 else self._first_positions()[cluster]
             if 0 <= seen < len(beats := player.show.beats) - 1:
                 # One step of a node can make two beats, such as a confirmation and the commit.
                 # The tables must not show the second beat early.
                 position = min(position, max(beats[seen].position, beats[seen + 1].position - 1))
             position = position if self._in_step else min(position, lane.position)
         wanted = (tables, timeline, position, headings)
-        if self._tables[0] != wanted:  # The screen calls this method for every frame, so cache the rows.
-            self._tables = wanted, tuple(row for it in tables for row in it.rows(timeline, position, heading=headings))
-        return self._tables[1]
+        # The screen calls this method for every frame, so cache the rows.
+        if cluster not in self._tables or self._tables[cluster][0] != wanted:
+            # The timer bars of all clusters have the same scale, so that people can compare them.
+            full_us = max(it.state().parameters.election_timeout_max_us for it in self.play.session.lanes)
+            scaled = (replace(it, full_us=full_us if len(self.players) > 1 else 0) for it in tables)
+            foreign = {name for it in self.play.session.lanes for name in it.state().nodes} - {*lane.state().nodes}
+            own = (replace(it, names=tuple(name for name in it.names if name not in foreign)) for it in scaled)
+            rows = tuple(row for it in own for row in it.rows(timeline, position, heading=headings))
+            self._tables[cluster] = wanted, rows
+        return self._tables[cluster][1]
 
     # -- what the learner does ------------------------------------------------------------------------------------
 
@@ -137,11 +156,14 @@ class LessonShow:
     def _still(self, lane: Lane) -> Player:
         timeline = lane.timeline
         at_us = timeline.time_of(max(0, lane.position)) - timeline.time_of(0)
-        line = StoryLine(at_us=at_us, say=status(lane.state()))
+        line = StoryLine(at_us=at_us, say=_two_leaders(lane.state()) or status(lane.state()))
         show = Show(timeline, lines=(line,), only_lines=True)
         if self.play.allowed and lane.state().leader() is not None and show.act(0).end.bars:
             # The caption is about the leader, not about votes. So the bar must count the nodes that the leader reaches.
             show = Show(timeline, only_lines=True, lines=(line,), beats=[replace(show.beats[0], kind="stays")])
+        sent = (it for it in lane.state().flights.values() if isinstance(it, MessageSent))
+        if waiting := next((it for it in sent if (it.node, it.to) == self.play.step.on_the_way), None):
+            show.waiting = (Flying(look_of(waiting.message, str(waiting.node), waiting.to)[0], 0.8),)
         player = Player(lane, show)
         player.go(0)
         return player
@@ -327,8 +349,13 @@ class LessonShow:
             has_result |= beat.is_about("elect.lost", "elect.split", "entry.wait", "entry.commit")
 
     def _name_later_lesson(self, show: Show) -> None:
-        """If a majority isn't enough to commit an old entry (Figure 8), name the later lesson that explains why."""
+        """Name the later lesson that explains a beat: why terms rise, or why an old entry isn't committed."""
         for beat in show.beats:
+            if beat.kind == "elect.lost" and (number := number_if_later("elections", self.play.lesson.name)):
+                beat.reason = tr(
+                    "That is too few. Each new try raises the term, the node's small number (lesson {number}).",
+                    number=number,
+                )
             if beat.kind == "entry.old" and (number := number_if_later("commit", self.play.lesson.name)):
                 beat.reason = tr(
                     "{leader} first needs a majority for an entry of its own term (lesson {number}).",
@@ -408,6 +435,18 @@ class LessonShow:
         while self._now is not None:
             self.players[self.front].go(self._now.beat)
             self._next()
+
+
+def _two_leaders(cluster: Cluster) -> str:
+    """Return a sentence about the leader and an old leader, or "" if the cluster doesn't have these two."""
+    leaders = sorted(cluster.leaders(), key=lambda it: it.current_term)
+    if len({it.current_term for it in leaders if runs(cluster, it.name)}) == len(leaders) == 2:
+        old, new = leaders
+        return tr(
+            "{leader} leads term {term}. {old} is the old leader of term {old_term}.",
+            leader=new.name, term=new.current_term, old=old.name, old_term=old.current_term,
+        )  # fmt: skip
+    return ""
 
 
 def _last_committed(player: Player) -> int:

@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from raftlab.tutor.steps import Step
 
 NAME = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
-_COMMON = ("show", "focus", "do", "tables", "beats", "real-etcd")
+_COMMON = ("show", "focus", "do", "tables", "beats", "on-the-way", "real-etcd")
 _DEFAULT_WITHIN_US = 30_000_000
 _NOTHING = Query("False")  # This replaces a query that has a mistake, so that the rest of the file is still checked.
 
@@ -136,6 +136,7 @@ def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Boar
         if all(name in found for name in kind.required):
             own = kind.read(fields)
             own.update(show=fields.clusters, board=fields.board, tables=fields.tables())
+            own.update(on_the_way=found["on-the-way"].texts() if "on-the-way" in found else ())
             own.update(real_etcd=found["real-etcd"].texts() if "real-etcd" in found else ())
             steps.append(kind(id=identifier, line=item.line, focus=focus, setup=setup, beats=beats, **own))
     if not steps and reader.is_list:

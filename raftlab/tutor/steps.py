@@ -68,6 +68,7 @@ class Step(Struct, frozen=True, kw_only=True):
     real_etcd: tuple[str, ...] = ()  # These are names of optional demonstrations from `lab.demos`.
     game: bool = False  # If this is true, the step offers the game in which the learner tries to break Raft.
     beats: tuple[StoryLine, ...] = ()
+    on_the_way: tuple[str, ...] = ()  # The first picture shows the oldest message from this sender to this receiver.
     tables: tuple[Table, ...] = ()
     offer: tuple[str, ...] = ()
     hints: int = 0

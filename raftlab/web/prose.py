@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from itertools import groupby
 
@@ -20,6 +21,16 @@ def prose(text: str) -> Iterator[Element]:
             yield tag("ul" if parts[0].mark == "•" else "ol", items)
         elif kind == "words":
             yield from (tag("p", inline(it.text)) for it in parts)
+
+
+def without_keys(text: str) -> str:
+    """Remove the key after each button's name: 'Press "Watch" (`enter`)' becomes 'Press "Watch"'."""
+    return re.sub(r'(?<=["”])\s?[(（]`(.|enter|space)`[)）]', "", text)  # not for people
+
+
+def needs_keys(text: str) -> bool:
+    """Return whether a text might name a button only by its key."""
+    return bool(re.search(r"`(.|enter|space)`", without_keys(text)))  # not for people
 
 
 def inline(line: str) -> list[Child]:

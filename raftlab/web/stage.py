@@ -95,7 +95,8 @@ class Stage:
         A click on a link calls `link` with both ends, and with whether the link is cut.
         """
         browser, shown = self._browser, calm(scene()).after
-        drawing, area = self._layout(shown, is_narrow=(is_narrow or browser.is_phone) and not self.is_wide)
+        is_narrow = (is_narrow or browser.is_phone) and not self.is_wide
+        drawing, area = self._layout(shown, is_narrow=is_narrow, has_message=bool(scene().flying))
         painting, buttons = drawing.painting(shown), []
         for row in shown.rows:
             if click := node(row):
@@ -111,13 +112,13 @@ class Stage:
 
         return picture(draw, area, tr("The cluster"), lines, description(shown), buttons)
 
-    def _layout(self, shown: Picture, *, is_narrow: bool) -> tuple[Drawing, Area]:
+    def _layout(self, shown: Picture, *, is_narrow: bool, has_message: bool) -> tuple[Drawing, Area]:
         theme, is_dark = self._browser.theme, self._browser.is_dark
         if self._fits:
             is_still = self.is_still and not (shown.bars or shown.client)
             self.was_crowded |= is_crowded(shown)
             is_tall = is_narrow and not self._browser.is_phone and (is_still or not self.was_crowded)
-            places = fitted(shown, is_narrow=is_narrow, is_still=is_still, is_tall=is_tall)
+            places = fitted(shown, is_narrow=is_narrow, is_still=is_still, is_tall=is_tall, has_message=has_message)
             left, top = (0, 10) if is_narrow else (56, 190)
             top = int(places.top) - 70 if is_still else top
             drawing = self._drawings.setdefault((is_dark, places), Drawing(theme, lambda _: places))

@@ -112,7 +112,7 @@ def test_only_a_leader_has_no_timer_in_the_table(name: str) -> None:
             for _ in results(show := at(name, number)):
                 player = show.players[show.front]
                 leaders = {row.name for row in player.show.act(player.beat).end.rows if row.role == "leader"}
-                assert set(re.findall(r"(n\d): none", show.tables()[0][1].text)) <= leaders, step.id
+                assert set(re.findall(r"(n\d): none", show.tables_of(show.front)[0][1].text)) <= leaders, step.id
 
 
 def test_in_the_race_the_far_nodes_of_the_slower_cluster_are_never_ahead() -> None:
@@ -125,3 +125,47 @@ def test_a_cut_into_equal_halves_names_both_sides() -> None:
     show = at("odd-node-sizing", 3)
     show.solve()
     assert show.players[0].show.beats[0].sentence == "The network has two halves: n1 and n2 can't reach n3 and n4."
+
+
+@pytest.mark.parametrize(
+    ("name", "step", "votes"),
+    [
+        ("elections", 1, {"n1": 3}),
+        ("elections", 2, {"n1": 3}),
+        ("elections", 7, {"n3": 1}),
+        ("split-votes", 2, {"n1": 1, "n2": 1, "n3": 1}),
+        ("split-votes", 4, {"n1": 1, "n2": 1, "n3": 1}),
+        ("split-votes", 6, {"n1": 2, "n4": 2}),
+    ],
+)
+def test_the_last_picture_has_the_votes_that_the_explanation_counts(
+    name: str, step: int, votes: dict[str, int]
+) -> None:
+    show = at(name, step)
+    show.solve()
+    show.finish()
+    assert {bar.node: len(bar.counted) for bar in show.players[0].scene().after.bars} == votes
+
+
+@pytest.mark.parametrize(("step", "entries"), [(3, [4, 3, 2]), (4, [3]), (7, [7, 6])])
+def test_the_picture_shows_how_the_leader_goes_back_in_the_log(step: int, entries: list[int]) -> None:
+    show = at("log-replication", step)
+    show.solve()
+    story = show.players[0].show
+    acts = map(story.act, range(len(story.beats)))
+    assert [act.end.lit for act in acts if any(it.kind == "no" for it in act.flights)] == entries
+
+
+@pytest.mark.parametrize(("step", "label"), [(3, "heartbeat"), (6, "x=2"), (8, "y=3")])
+def test_a_question_about_a_message_shows_this_message(step: int, label: str) -> None:
+    assert [it.flight.text for it in at("log-replication", step).players[0].scene().flying] == [label]
+
+
+def test_the_caption_names_the_old_leader_too() -> None:
+    assert at("elections", 6).players[0].scene().sentence == "n2 leads term 2. n1 is the old leader of term 1."
+
+
+def test_before_the_lesson_on_elections_a_lost_election_explains_the_rising_term() -> None:
+    show = at("odd-node-sizing", 4)
+    show.solve()
+    assert "small number" in next(it.reason for it in show.players[0].show.beats if it.kind == "elect.lost")

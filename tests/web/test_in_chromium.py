@@ -309,3 +309,10 @@ def test_on_a_low_screen_a_lesson_keeps_its_steps_in_view_and_the_legend_covers_
     legend, text = (page.locator(it).bounding_box() for it in ("#legend", ".lesson .text"))
     assert legend["x"] + legend["width"] >= text["x"] + text["width"]
     page.wait_for_function("() => document.querySelector('#legend canvas').width < 200")  # An unpainted one has 300.
+
+
+def test_on_a_phone_the_buttons_do_not_cover_the_timers(visit):
+    page = visit("#/learn/elections", 390, 700)
+
+    timers = page.locator(".tables").bounding_box()
+    assert timers["y"] + timers["height"] <= page.locator(".steering").bounding_box()["y"]

@@ -271,3 +271,24 @@ def test_the_entry_that_replaces_a_vanished_one_is_committed_when_the_task_ends(
 
     assert learner.play.passed
     assert learner.play.session.state().leader().commit_index == 2
+
+
+@pytest.mark.parametrize(("step", "candidates"), [("elect-n3", 3), ("exam-next-term", 4)])
+def test_a_phone_shows_the_votes_of_every_candidate(step, candidates):
+    view = at("split-votes", step, width=390).host.page.view()
+    shapes = next(it.attributes for it in view.walk() if it.label == "The cluster")["draw"]().still
+    assert sum(it.key.startswith("bar ") and it.key.endswith(" label") for it in shapes) == candidates
+
+
+def test_each_of_two_clusters_has_its_own_timers():
+    figures = [it for it in at("split-votes", "narrow-or-wide").view.walk() if it.tag == "figure"]
+    first, second = ([row.text for row in it.walk() if row.tag == "tr" and " ms" in row.text] for it in figures)
+    assert len(first) == len(second) == 3
+    assert first != second
+
+
+def test_a_phone_names_keys_only_if_the_lesson_needs_them():
+    assert 'Press "Watch", and' in Learner("elections", width=390).view.text
+    assert 'Press "Watch" (enter), and' in Learner("elections").view.text
+    assert "keyless" in Learner("elections", width=390).view.attributes["class"]
+    assert "keyless" not in Learner("commit", width=390).view.attributes["class"]

@@ -1,6 +1,7 @@
 """The page of one lesson, with its text and questions beside its pictures.
 
 Lesson texts name the keys of the terminal app. So each button shows its key from that app, and reacts to this key.
+A phone shows no keys, unless the lesson names a button only by its key.
 """
 
 from __future__ import annotations
@@ -29,7 +30,7 @@ from raftlab.web.elements import Child, Element, button, header, marked, tag
 from raftlab.web.legend import legend
 from raftlab.web.page import Browser, Page
 from raftlab.web.progress import BrowserProgress, storage_warning
-from raftlab.web.prose import inline, prose
+from raftlab.web.prose import inline, needs_keys, prose, without_keys
 from raftlab.web.sheet import table
 from raftlab.web.stage import Stage, calm, caption, is_crowded
 
@@ -48,6 +49,11 @@ class LessonPage(Page):
         self._stages = defaultdict[str, Stage](lambda: Stage(browser, fits=True))
         lessons = [it for group in course() for it in group.lessons]
         self._following = next((lessons[it.number] for it in lessons[:-1] if it.name == name), None)
+        self._needs_keys = any(
+            needs_keys(text)
+            for it in play.words.steps.values()
+            for text in (it.text, it.right, *it.hints, *it.wrong.values())
+        )
         self._begun = 0
         self._begin_step()
 
@@ -83,7 +89,9 @@ class LessonPage(Page):
         """Return the page. The focus moves to each new part, such as the text, the animation or the reply."""
         play, controls = self.play, self._controls
         goal = bool(controls.goal) and tag("h2", inline(controls.goal), id="goal")
-        text = tag("div.text", prose(play.text), not play.step.answer and goal, tabindex=-1, data_focus=self._begun)
+        text = tag(
+            "div.text", self._prose(play.text), not play.step.answer and goal, tabindex=-1, data_focus=self._begun
+        )
         reply, is_new = tag("div", self._reply()), play.kind != "read" and not self._show.telling
         reply = tag("div.reply", reply.children, tabindex=-1, data_focus=is_new and (reply.text or None))
         task = tag(
@@ -98,18 +106,25 @@ class LessonPage(Page):
             data_focus=self._jumps or None,
         )
         self._has_moved |= self._show.telling
-        tables = groupby(self._show.tables(headings=True), bool)  # An empty row separates two tables.
         card = tag(
             "section.card" if self._has_moved or self._show.board else "section.card.still",
             tag("p.label", play.label),
             tag("div.figures" if self._lacks_room else "div.figures.wide", self._figures()),
-            tag("div.tables", (table(Sheet(rows=(*rows,)), self._browser) for _, rows in tables)),
+            len(play.step.show) == 1 and self._tables(0),
             aria_label=tr("Picture"), tabindex=-1, data_focus=self._show.telling and len(play.boards),
         )  # fmt: skip
         main = tag("main", text, card, self._way_to_task(), task, tag("div.row.steering", self._buttons()))
-        return tag("div.lesson", self._header(), main, id=f"lesson-{play.lesson.name}")
+        name = "div.lesson.keyless" if self._hides_keys else "div.lesson"
+        return tag(name, self._header(), main, id=f"lesson-{play.lesson.name}")
 
     # -- the text -----------------------------------------------------------------------------------------------------
+
+    @property
+    def _hides_keys(self) -> bool:
+        return self._browser.is_phone and not self._needs_keys
+
+    def _prose(self, text: str) -> Iterator[Element]:
+        return prose(without_keys(text) if self._hides_keys else text)
 
     def _header(self) -> Element:
         play = self.play
@@ -151,13 +166,13 @@ class LessonPage(Page):
     def _reply(self) -> Iterator[Child]:
         controls = self._controls
         for number, hint in enumerate(controls.hints, 1):
-            yield tag("div.muted", prose(hint), data_reveal=number == len(controls.hints))
+            yield tag("div.muted", self._prose(hint), data_reveal=number == len(controls.hints))
         if reply := controls.reply():
             is_right, title, words, where = reply
             yield tag(
                 "div.verdict" if is_right else "div.verdict.wrong",
                 tag("h3", title) if title else None,
-                prose(words),
+                self._prose(words),
                 prose(where),
                 data_reveal=words,
             )
@@ -167,7 +182,8 @@ class LessonPage(Page):
                 yield tag(
                     "p", tr("Next comes lesson {number}: {title}", number=following.number, title=following.title)
                 )
-        yield prose(controls.remark)
+        name = f"**{tr('Let time pass')}**"
+        yield prose(controls.remark.replace("`space`", name) if self._hides_keys else controls.remark)
 
     def _buttons(self) -> Iterator[Element]:
         play, controls, telling = self.play, self._controls, self._show.telling
@@ -261,7 +277,12 @@ class LessonPage(Page):
             stage.is_wide = are_flat
             view = partial(self._acting.picture, stage) if number == self.play.session.focus else stage.view
             is_told = show.telling and not show.board_tells and number == show.front
-            yield figure(name, is_told, caption(scene()), tag("div.room", view(scene, is_narrow=self._lacks_room)))
+            room = tag("div.room", view(scene, is_narrow=self._lacks_room))
+            yield figure(name, is_told, caption(scene()), room, len(step.show) > 1 and self._tables(number))
+
+    def _tables(self, cluster: int) -> Element:
+        tables = groupby(self._show.tables_of(cluster, headings=True), bool)  # An empty row separates two tables.
+        return tag("div.tables", (table(Sheet(rows=(*rows,)), self._browser) for _, rows in tables))
 
     def _stage(self, name: str) -> Stage:
         stage = self._stages[name]
