@@ -67,7 +67,7 @@ class _WithTestCommand(click.Command):
     type=Number(1, 10**6),
     default=180,
     metavar="SECONDS",
-    help=tr("Stop a test after this time (default: 180)."),
+    help=tr("Stop a test after this many seconds (default: 180)."),
 )
 @click.option(
     "-o",

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gc
+import shlex
 from pathlib import Path
 
 import click
@@ -24,17 +25,18 @@ def command(traces: tuple[str, ...], kind: str | None, follow: bool) -> None:
     gc.disable()
     click.get_current_context().call_on_close(gc.enable)
     from raftlab.session.opening import open_traces, refuse_scenario
-    from raftlab.tui.terminal import has_drawing, require_terminal, take_keys_from_terminal
+    from raftlab.tui.terminal import has_drawing, has_terminal, require_terminal, take_keys_from_terminal
 
     for trace in traces:
         refuse_scenario(trace)
         if trace != "-" and not Path(trace).exists():
             raise TraceError(tr("there is no such file"), file=trace)
+    if "-" not in traces and not has_terminal():
+        open_traces(traces, kind, whole=False)  # If the files can't be opened, `raftlab events` would fail, too.
     if "-" not in traces or not has_drawing():
         command_name = "`raftlab debug`"  # not for people
-        require_terminal(
-            command_name, tr("`raftlab events {traces}` prints the events as text", traces=" ".join(traces))
-        )
+        words = shlex.join([*traces, "--import-kind", kind] if kind else traces)
+        require_terminal(command_name, tr("`raftlab events {traces}` prints the events as text", traces=words))
     with progress_bar(tr("reading")) as progress:
         opened = open_traces(traces, kind, progress, whole=False)
     following = None

@@ -68,7 +68,7 @@ _EXAMPLES = examples(
 @click.option("--endpoints", metavar="URL,...", help=tr("Measure the existing cluster at these addresses."))
 @click.option("--cacert", type=_FILE, help=tr("With --endpoints: the cluster's CA certificate."))
 @click.option("--cert", type=_FILE, help=tr("Your client certificate."))
-@click.option("--key", type=_FILE, help=tr("The key of your client certificate."))
+@click.option("--key", type=_FILE, help=tr("The private key of your client certificate."))
 @click.option(
     "--cpus",
     type=Number(1, 1024),

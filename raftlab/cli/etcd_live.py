@@ -103,7 +103,7 @@ def up(
 @click.option("--endpoints", required=True, metavar="URL,...", help=tr("The client address of each node."))
 @click.option("--cacert", type=_FILE, help=tr("The certificate of the authority that signed the nodes' certificates."))
 @click.option("--cert", type=_FILE, help=tr("Your client certificate."))
-@click.option("--key", type=_FILE, help=tr("The key of your client certificate."))
+@click.option("--key", type=_FILE, help=tr("The private key of your client certificate."))
 @_seconds_option
 @trace_option()
 @format_option

@@ -76,7 +76,7 @@ def report(file: Path, name: str) -> None:
 @click.argument("lessons", nargs=-1, metavar="[LESSON...]")
 @lessons_option
 def reset(lessons: tuple[str, ...]) -> None:
-    """Reset your progress in some lessons, or in all.
+    """Reset your progress in some or all lessons.
 
     raftlab first saves a copy, so you can get your old progress back.
     """

@@ -35,8 +35,8 @@ _DEFAULT_END_US = 10_000_000
     "--dialect",
     type=click.Choice(["etcd"]),
     help=tr(
-        "Run SCENARIO as a test script of etcd's Raft library. raftlab checks that its nodes reach the states that "
-        "the script expects."
+        "Run SCENARIO as a test script of etcd's Raft library. raftlab checks that the simulated nodes reach the "
+        "states that the script expects."
     ),
 )
 @format_option

@@ -53,7 +53,7 @@ _HEADINGS = (
     # Replace invalid bytes, so that their line gets the usual error for an invalid time.
     type=click.File("r", errors="replace"),
     metavar="FILE",
-    help=tr("Print the state at each time in FILE. Each line has one time."),
+    help=tr("Print the state at the times in FILE. Put each time on its own line."),
 )
 @click.option("--log", "log", type=Number(0), metavar="N", help=tr("Show only the last N entries of each log."))
 @kind_option
@@ -67,7 +67,7 @@ def command(
     kind: str | None,
     form: str,
 ) -> None:
-    """Show the state of the cluster after an event or at a time. If you give neither, you see the state at the end."""
+    """Show the state of the cluster after an event or at a time. By default, you see the state at the end."""
     if times_file is not None and (events or times):
         flag = "--event" if events else "--time"
         raise click.UsageError(tr("--times doesn't work with {flag}. Leave one of them out", flag=flag))

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 
 class World(Protocol):
-    """The network, the timers, the disks and the trace, as the rules use them."""
+    """The rules use this interface to reach the network, the timers, the disks and the trace."""
 
     def emit(self, event: Event) -> int:
         """Record an event, and update the cluster with it. Return the event's position in the trace."""
@@ -40,7 +40,7 @@ class World(Protocol):
 
 
 class Step:
-    """The argument of each rule: the node, the time, and the methods that emit events, send messages and set timers.
+    """Each rule gets a Step. It has the node, the time, and methods that emit events, send messages and set timers.
 
     A simulation has only one Step. `enter` reuses it for the next node.
     """

@@ -37,7 +37,7 @@ KEYS: Final[tuple[Key, ...]] = (
     ("/", tr_as("action", "cut")),
     ("x", tr("repair")),
     ("u", tr("undo")),
-    ("b", tr("black")),
+    ("b", tr("black screen")),
     ("esc", tr("scenes")),
 )
 """The help (key `?`) lists these keys."""

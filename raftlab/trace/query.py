@@ -108,11 +108,14 @@ class Query:
             raise QueryError(tr("this search has too many parts: make it shorter")) from None
         except SyntaxError as error:
             column = error.offset or len(self.text) + 1  # The offset is 0 if the query ends too early.
+            problem = error.msg
+            if problem == "invalid decimal literal":  # not for people
+                problem = tr("write numbers without a unit, and put texts in quotes")
             raise QueryError(
                 tr(
                     "{text!r} is not a valid search: {problem} (column {column})",
                     text=self.text,
-                    problem=error.msg,
+                    problem=problem,
                     column=column,
                 )
             ) from None

@@ -34,7 +34,7 @@ class Acting(Screen[None]):
         shown("e", "ask_for('timer')", tr_as("key", "election"), tr("start an election on a node")),
         shown("l", "ask_for('link')", tr("one link"), tr("cut or repair one link, or one direction of it")),
         shown("o", "ask_for('set')", tr_as("key", "parameters"), tr("change the timeouts or another parameter")),
-        shown("m", "more", tr_as("key", "more"), tr("more actions, such as reading a key")),
+        shown("m", "more", tr_as("key", "more"), tr("more actions, such as reading a value")),
         shown("z", "freeze", tr("pause node"), tr("pause a node, or let a paused node run again")),
     ]
 

@@ -77,7 +77,7 @@ def _signs(of_screen: Iterable[tuple[str, str]]) -> list[Line]:
         ("■ ■ ┃ □", tr("2 of 3 nodes said yes. ┃ marks a majority")),
         ("×", tr("crashed")),
         ("║", tr("paused")),
-        ("┆n4  2┆", tr("a node without a vote")),
+        ("┆n4  2┆", tr("a node that is not a voter")),
         ("3 x=5", tr("an entry from term 3")),
         *of_screen,
         (tr("filled"), tr("a committed entry: it is safe for ever")),

@@ -48,6 +48,14 @@ def test_without_a_terminal_debug_names_what_works_without(trace: Path) -> None:
     assert done.stdout == ""
 
 
+def test_without_a_terminal_debug_first_says_what_is_wrong_with_the_files(trace: Path) -> None:
+    command = [sys.executable, "-m", "raftlab", "debug", str(trace), __file__]
+
+    done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True)
+
+    assert "Open the trace alone" in done.stderr
+
+
 def test_without_a_terminal_learn_lists_the_course() -> None:
     done = subprocess.run(
         [sys.executable, "-m", "raftlab", "learn"], stdin=subprocess.DEVNULL, capture_output=True, text=True

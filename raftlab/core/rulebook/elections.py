@@ -39,13 +39,13 @@ ELECTIONS: tuple[Rule, ...] = (
         "5.1",
         tr(
             "When a node receives a message with a higher term, it usually adopts this term and becomes a follower. "
-            "The exception is a vote request or a PreVote while the rule `keep_to_leader` applies."
+            "The rule `keep_to_leader` makes an exception for some vote requests and PreVotes."
         ),
         "Election Safety",
         (
             Variant(
                 "lead-on-in-higher-term",
-                tr("A leader takes a higher term but does not become a follower. So one term can have two leaders."),
+                tr("A leader adopts a higher term but does not become a follower. So one term can have two leaders."),
                 "old-leader-returns",
                 ("Election Safety", "State Machine Safety", "Log Matching"),
                 tr("paper 5.1"),
@@ -56,10 +56,10 @@ ELECTIONS: tuple[Rule, ...] = (
         "reject_stale_term",
         "5.1",
         tr(
-            "A node refuses a request from an older term, such as AppendEntries, InstallSnapshot, RequestVote or "
-            "PreVote. The refusal tells the sender the higher term. The node ignores the other messages from an "
-            "older term: answers, `TimeoutNow`, and forwarded commands and reads. In a real etcd, forwarded commands "
-            "and reads have no term, so the leader accepts them."
+            "A node refuses requests from an older term. Requests are messages such as AppendEntries, InstallSnapshot, "
+            "RequestVote and PreVote. The refusal tells the sender the higher term. The node ignores the other "
+            "messages from an older term: answers, `TimeoutNow`, and forwarded commands and reads. In a real etcd, "
+            "forwarded commands and reads have no term, so the leader accepts them."
         ),
         "Election Safety",
     ),
@@ -68,17 +68,17 @@ ELECTIONS: tuple[Rule, ...] = (
         "5.2",
         tr(
             "A node raises its term when it starts an election. It votes for itself and asks the other voters for "
-            "their votes. A voter can have the entry that removes it, without knowing that this entry is committed. "
-            "This node can still start "
-            "an election, but its own vote doesn't count. The rule `leave_cluster` says more about removed nodes."
+            "their votes. Suppose that a membership change removes a voter, and this node already uses the new "
+            "configuration. Until the node knows that the change is committed, it can still start an election. But its "
+            "own vote doesn't count. The rule `leave_cluster` says more about removed nodes."
         ),
         "Candidate Term",
         (
             Variant(
                 "stand-without-raising-term",
                 tr(
-                    "A candidate starts an election without raising its term. So it can vote for itself "
-                    "after a vote for another node in this term."
+                    "A candidate starts an election without raising its term. So it can vote for itself although it "
+                    "has already voted for another node in this term."
                 ),
                 "second-election",
                 ("Candidate Term", "Vote Once", "Election Safety"),
@@ -308,10 +308,11 @@ ELECTIONS: tuple[Rule, ...] = (
         "transfer_leadership",
         "dissertation 3.10",
         tr(
-            "In a leadership transfer, the leader asks another node to become the next leader. First it sends this "
-            "node all missing entries. During the transfer, the leader accepts no new commands and no membership "
-            "changes. If a follower forwards a command during the transfer, the leader ignores this command, and the "
-            "client gets no answer. In a joint configuration, the next leader must be one of the new voters."
+            "In a leadership transfer, the leader asks another node to become the next leader. First the leader sends "
+            "the entries that this node doesn't have yet. During the transfer, the leader accepts no new commands and "
+            "no membership changes. If a follower forwards a command during the transfer, the leader ignores this "
+            "command, and the client gets no answer. In a joint configuration, the next leader must be one of the new "
+            "voters."
         ),
         "Liveness",
     ),

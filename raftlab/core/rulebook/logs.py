@@ -175,8 +175,8 @@ LOGS: tuple[Rule, ...] = (
         "commit_own_term",
         "5.4.2",
         tr(
-            "Copies on a majority are enough for a commit only if the entry is from the leader's own term. When the "
-            "leader commits such an entry, it also commits all entries before it."
+            "A leader never commits an entry of an older term just because a majority has stored it. When the leader "
+            "commits an entry of its own term, it also commits all earlier entries."
         ),
         "Own Term",
         (
@@ -197,7 +197,7 @@ LOGS: tuple[Rule, ...] = (
             "When this entry is committed, all earlier entries are committed, too. The leader then knows what is "
             "committed, so it can answer linearizable reads (section 8 of the paper). If `noop-on-election` is off, "
             "the leader adds the empty entry only when necessary. A read, a key's lease or an unfinished membership "
-            "change can need it."
+            "change can need this entry."
         ),
         "Liveness",
     ),

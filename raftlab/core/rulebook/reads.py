@@ -62,7 +62,7 @@ READING: tuple[Rule, ...] = (
         "dissertation 6.4.1",
         tr(
             "During a read lease, a leader answers a read without asking other nodes. The leader gets a lease when a "
-            "majority answers one of its messages. But the lease's time starts earlier: when the leader sent this "
+            "majority answers one of its messages. But the leader measures the lease from the moment when it sent this "
             "message. The lease lasts for the shortest election timeout, minus a safety margin. The margin is needed "
             "because clocks run at different speeds. After a leadership transfer has started, the leader uses no read "
             "lease for the rest of its term."
@@ -86,9 +86,9 @@ READING: tuple[Rule, ...] = (
         "dissertation 6.4",
         tr(
             "A follower asks for the leader's commit index before it answers a linearizable read. It answers after "
-            "applying its log up to this index. If the other node is no longer the leader, it ignores the follower's "
-            "question. The follower refuses the read if it knows no leader, or if its term changes before the leader "
-            "answers. With `read-mode: log`, the follower treats the read like a command instead."
+            "applying its log up to this index. A node that is no longer the leader ignores the follower's question. "
+            "The follower refuses the read if it knows no leader, or if its term changes before the leader answers. "
+            "With `read-mode: log`, the follower treats the read like a command instead."
         ),
         "Linearizable Read",
     ),

@@ -55,7 +55,9 @@ GUARANTEES = {
 }
 """These are the five guarantees in Figure 3 of the Raft paper, and two guarantees for clients."""
 OTHER_PROPERTIES = {
-    "Liveness": tr("The cluster keeps committing commands. With some faults, even correct rules can't promise this."),
+    "Liveness": tr(
+        "The cluster keeps committing commands. But some faults stop even a cluster that follows all rules."
+    ),
     "Vote Once": tr("A node votes for at most one candidate in a term."),
     "Candidate Term": tr("A candidate's term is higher than the term of each entry in its log."),
     "Election Quorum": tr("A candidate wins only with the votes of a majority."),

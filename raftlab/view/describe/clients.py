@@ -119,7 +119,7 @@ def _answered(event: e.ClientAnswered) -> str:
         )
     if event.outcome == "unknown":
         return tr(
-            "{node} is no longer the leader, so it can't say if {request} will take effect",
+            "{node} is stepping down, so it can't say if {request} will take effect",
             node=event.node,
             request=request,
         )

@@ -59,7 +59,7 @@ _REASONS: Final = (
     (
         re.compile(r"\S+ leads term \d+"),
         "",
-        tr("{node} becomes a follower of {leader} in term {term}: {leader} leads term {term}"),
+        tr("{node} becomes a follower of {leader} in term {term}: it got a message from this leader"),
     ),
 )
 """Each row has a pattern for the event's `reason`, a sentence that names no leader, and one that names the leader."""
