@@ -13,6 +13,7 @@ from raftlab.content import data_path
 from raftlab.core.errors import LessonError
 from raftlab.session.lesson_check import check_lesson
 from raftlab.tutor import lesson_names, open_lesson
+from raftlab.tutor.lesson_file import read_lesson
 from raftlab.tutor.steps import ActStep, AskStep, ReadStep
 from tests.tutor.small import STRUCTURE, TEXT, small
 
@@ -44,6 +45,22 @@ def test_the_last_lesson_is_the_exam_and_mostly_asks() -> None:
     lesson, _ = open_lesson(lesson_names()[-1])
 
     assert sum(isinstance(step, AskStep) for step in lesson.steps) >= 12
+
+
+def test_a_short_log_solves_the_vote_task_although_an_even_shorter_log_votes_for_it() -> None:
+    lesson, words = open_lesson("vote-rule")
+    assert lesson.folder is not None
+    structure = (lesson.folder / "lesson.yaml").read_text("utf-8")
+    usual = '{propose: "y=4"}\n      - {wait: 200ms}\n      - {crash: leader}\n'
+    only_on_n3 = (
+        '{wait: 300ms}\n      - {partition: [[n1], [n2], [n3]]}\n      - {propose: "y=4"}\n'
+        "      - {crash: n3}\n      - {restart: n3}\n"
+    )
+    assert usual in structure
+
+    changed = read_lesson(structure.replace(usual, only_on_n3), lesson.name, lesson.file)
+
+    assert check_lesson(changed, words) == []
 
 
 def test_the_small_lesson_is_right() -> None:
