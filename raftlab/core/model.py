@@ -101,7 +101,7 @@ class Node(Struct):
     - `config` is the configuration in use, and `first_config` is the configuration at the start.
     - `config_index` is the log index of `config`. It is 0 if `config` is the first one or comes from a snapshot.
     - `votes` has the answers that a candidate has counted, including its own vote.
-    - `committed_at_crash` is the commit index just before the last crash. Only pictures use it.
+    - `committed_at_crash` is the commit index just before the last crash. Only pictures and queries use it.
 
     Clients:
     - `reads` has the reads that wait for an answer, and `watches` has the watches. Both use IDs as keys.

@@ -247,7 +247,7 @@ SAID: list[tuple[list[Event | list[Event]], str]] = [
     ),
     (
         [IMPORTED, leads("n1", 2), appends("n1", 1, 2), commits("n1", 1), leads("n3", 3)],
-        "n3 leads term 3, but lacks the entry that was committed at index 1 in term 2",
+        "n3 leads term 3, but lacks the entry that the leader of term 2 committed at index 1",
     ),
     (
         [appends("n1", 1, 1, "a"), appends("n2", 1, 2, "b"), applies("n1", 1), applies("n2", 1)],

@@ -81,6 +81,8 @@ def test_only_the_broken_rule_in_its_full_limits_breaks_a_guarantee(variant: str
         ("lease-without-drift", "Linearizable Read", "from an old state: `x=8`."),
         ("lease-without-drift", "Linearizable Read", "n1 still trusts its lease"),
         ("commit-past-message", "State Machine Safety", "Here n1 makes a mistake."),
+        ("commit-on-rejection", "State Machine Safety", "it lacks entry 1 of n3. n1 applies `x=1`."),
+        ("quorum-of-the-union", "Leader Completeness", "Its list of voters is: n1, n2, n3 (old) and n1 (new)."),
     ],
 )
 def test_the_story_of_a_found_run_tells_what_decides(variant: str, guarantee: str, sentence: str) -> None:
@@ -105,6 +107,14 @@ def test_a_wrong_membership_change_is_marked_before_its_commit() -> None:
     sentences = [beat.sentence for beat in tell(timeline).beats]
 
     assert "stores a new list of voters" in sentences[sentences.index("Here n1 makes a mistake.") - 1]
+
+
+def test_a_wrong_win_is_marked_before_the_empty_entry() -> None:
+    timeline = breaks("quorum-of-the-union").timeline
+    assert timeline is not None
+    sentences = [beat.sentence for beat in tell(timeline).beats]
+
+    assert sentences[sentences.index("Here n2 makes a mistake.") - 1] == "n2 becomes the leader of term 2."
 
 
 def test_a_story_names_the_first_voters_and_each_removed_voter() -> None:

@@ -130,8 +130,8 @@ class Commits:
         self._report(
             "Leader Completeness",
             stored(
-                "{name} leads term {term}, but lacks the entry that was committed at index {index} in term "
-                "{commit_term}",
+                "{name} leads term {term}, but lacks the entry that the leader of term {commit_term} committed "
+                "at index {index}",
                 name=name,
                 term=term,
                 index=index,

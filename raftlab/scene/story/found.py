@@ -119,8 +119,8 @@ def _told(steps: list[NodeStep], *, is_on_time: bool = False) -> list[Beat]:
         _tell(step, beats, is_on_time=is_on_time)
     for beat in beats:
         missing = beat.facts.get("missing", ())
-        notes: list[str] = []
-        for note in (*beat.facts["notes"], *missing, *_votes_on_their_way(beat, steps)):
+        notes = list(beat.facts["notes"])  # Without one of these notes, the story can be false. So keep them all.
+        for note in (*missing, *_votes_on_their_way(beat, steps)):
             if not notes or cells(tight(sentences(*notes, note))) <= LONGEST_REASON:
                 notes.append(note)
         # Lost messages come last. Otherwise "The vote is on its way" seems to be about a lost message.
@@ -157,7 +157,7 @@ class NodeStep:
         return several + [event.entry for event in self.all(e.EntryAppended)]
 
     def beat(self, sentence: str, *notes: str, kind: str = "found", **facts: Any) -> Beat:
-        """Return a beat about this step. Later, `_told` builds its reason from as many `notes` as fit."""
+        """Return a beat about this step. Later, `_told` builds its reason from the `notes`."""
         facts = {"node": self.name, "start": self.start, "arrivals": [], "notes": list(notes), **facts}
         return Beat(kind, self.last, self.at_us, facts, 99, tight(sentence))
 
@@ -318,14 +318,14 @@ def _effects(step: NodeStep) -> Iterator[str]:
                 leader=refused.leader,
             )
         elif refused.reason == "log":
-            why = tr("{leader}'s heartbeat checks the log, too.", leader=refused.leader) if is_checking else ""
-            refusal = tr(
+            if is_checking and not steps_down:  # With "steps down", the reason has no room for this sentence.
+                yield tr("{leader}'s heartbeat checks the log, too.", leader=refused.leader)
+            yield tr(
                 "{name} refuses {leader}'s message: it lacks entry {prev_log_index} of {leader}.",
                 name=name,
                 prev_log_index=refused.prev_log_index,
                 leader=refused.leader,
             )
-            yield sentences(why, refusal)
         else:
             yield tr("{name} refuses {leader}'s message: {name} has a higher term.", name=name, leader=refused.leader)
     if old.role is LEADER and new.current_term == old.current_term:
@@ -370,7 +370,7 @@ def _effects(step: NodeStep) -> Iterator[str]:
             entries=_named(new.log.between(old.last_applied + 1, new.last_applied)),
         )
     if step.all(e.NodeRestarted) and new.config != old.config:
-        yield tr("{name} uses an old list of voters again: {voters}.", name=name, voters=", ".join(new.config.voters))
+        yield tr("{name} uses an old list of voters again: {voters}.", name=name, voters=_voters(new.config))
 
 
 def _wins_by_term(request: m.RequestVote, log: Log) -> bool:
@@ -399,9 +399,7 @@ def _results(step: NodeStep) -> Iterator[Beat]:
             )
         has_changes = any(isinstance(it, e.ConfigChanged) for it in step.timeline)
         if has_changes or len(voters) != len(step.timeline.header.nodes):
-            notes.append(tr("Its list of voters is: {voters}.", voters=", ".join(voters)))
-        if new.config.outgoing:
-            notes.append(tr("The new voters are: {voters}.", voters=", ".join(new.config.voters)))
+            notes.append(tr("Its list of voters is: {voters}.", voters=_voters(new.config)))
         empty = [entry.index for entry in step.new_entries() if entry.kind == "noop"]
         longer = notes + [tr("It stores an empty entry {index}.", index=index) for index in empty]
         if cells(sentences(*longer)) <= LONGEST_REASON:
@@ -469,7 +467,7 @@ def _commit(step: NodeStep, entries: list[Entry], arrivals: list[int]) -> Beat:
                 )
             )
         elif new.config_index and not (step.before.config.outgoing and entry.index < new.config_index):
-            notes.append(tr("{name}'s list of voters is: {voters}.", name=name, voters=", ".join(new.config.voters)))
+            notes.append(tr("{name}'s list of voters is: {voters}.", name=name, voters=_voters(new.config)))
         notes += [
             tr("{name} hasn't saved it on disk yet.", name=it) for it in have if nodes[it].durable_index < entry.index
         ]
@@ -491,8 +489,8 @@ def _add_mistakes(steps: list[NodeStep], beats: list[Beat]) -> None:
         for step, correct in _wrong_steps(steps, off, variant.id).items():
             beat = next((it for it in beats if it.facts["start"] <= step.start <= it.position), step.beat(""))
             place = len(beats)
-            if beat in beats and e.ConfigRefused in map(type, correct):
-                place = beats.index(beat) + 1  # The mistake is the membership change, and not a commit after it.
+            if beat in beats and (beat.kind == "elect.win" or e.ConfigRefused in map(type, correct)):
+                place = beats.index(beat) + 1  # The mistake is the win or the membership change, not what follows it.
             sentence, facts = (
                 tr("Here {name} makes a mistake.", name=step.name),
                 {"node": step.name, "start": step.start},
@@ -539,6 +537,12 @@ def _played(step: NodeStep, off: tuple[str, ...]) -> list[e.Event]:
     except (AssertionError, IndexError, KeyError, RaftlabError):
         return []  # Even correct rules can fail if the state is already broken, or comes from a damaged file.
     return [it for it in events if not isinstance(it, e.TimerSet)]  # In a search, the length of a timer has no effect.
+
+
+def _voters(config: Config) -> str:
+    """Return the names of the voters as one text. For a joint configuration, name both lists."""
+    new = ", ".join(config.voters)
+    return tr("{old} (old) and {new} (new)", old=", ".join(config.outgoing), new=new) if config.outgoing else new
 
 
 def _named(entries: Iterable[Entry]) -> str:
