@@ -12,7 +12,7 @@ from raftlab.lab.config_check import check
 from raftlab.lab.config_file import Address, ConfigFile, read_config
 from raftlab.language import sentences, tr, tr_as
 from raftlab.scene.sheet import Box, Sheet
-from raftlab.scene.story.words import listed
+from raftlab.scene.story.words import list_or_count
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -118,7 +118,7 @@ class EtcdConf(Board, frozen=True):
                 return sentences(tr("{name} doesn't start.", name=config.value("name")), error)
         clusters = self._clusters()
         said = [
-            tr("{names} elect a leader.", names=listed(it))
+            tr("{names} elect a leader.", names=list_or_count(it))
             if len(it) > 1
             else tr("{name} leads its own cluster.", name=it[0])
             for it in clusters

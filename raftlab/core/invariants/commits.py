@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from raftlab.core.invariants.mirror import agree, is_majority, listed
+from raftlab.core.invariants.mirror import agree, is_majority, listed_in_english
 from raftlab.language import stored
 
 if TYPE_CHECKING:
@@ -174,7 +174,7 @@ class Commits:
                 if not match or is_majority(whom, half):
                     continue
                 texts = _CONFIRMED
-            finding = texts[min(len(whom), 2)].format(nodes=listed(whom))
+            finding = texts[min(len(whom), 2)].format(nodes=listed_in_english(whom))
             self._report(
                 name,
                 stored(
@@ -182,7 +182,7 @@ class Commits:
                     name=mirror.name,
                     index=index,
                     term=mirror.term,
-                    voters=listed(half),
+                    voters=listed_in_english(half),
                     finding=finding,
                 ),
             )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from raftlab.core.invariants.mirror import is_majority, listed
+from raftlab.core.invariants.mirror import is_majority, listed_in_english
 from raftlab.core.log import UNKNOWN
 from raftlab.language import stored
 
@@ -129,7 +129,7 @@ class Elections:
             if not is_majority(backed, half):
                 self._report(
                     "Election Quorum" if len(halves) == 1 else "Joint Quorum",
-                    text.format(name=name, term=term, backed=listed(backed), voters=listed(half)),
+                    text.format(name=name, term=term, backed=listed_in_english(backed), voters=listed_in_english(half)),
                 )
                 return
 

@@ -100,8 +100,8 @@ def is_majority(votes: Collection[str], half: tuple[str, ...]) -> bool:
     return 2 * sum(voter in votes for voter in half) > len(half)
 
 
-def listed(names: Collection[str]) -> str:
-    """Sort names and join them as in a sentence, such as "n1, n2 and n3"."""
+def listed_in_english(names: Collection[str]) -> str:
+    """Sort names and join them, such as "n1, n2 and n3". The text is English, because an event stores it."""
     ordered = sorted(names)
     if len(ordered) < 2:
         return ordered[0] if ordered else stored("nobody")

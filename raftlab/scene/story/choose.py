@@ -24,7 +24,7 @@ from raftlab.scene.story.found import found_beats, is_found
 from raftlab.scene.story.lines import add_lines, follow
 from raftlab.scene.story.others import Clients, Members, Others
 from raftlab.scene.story.walk import Commits, Walk
-from raftlab.scene.story.words import ABOUT, ONE_ENTRY, SEVERAL, TEXTS, listed, tight
+from raftlab.scene.story.words import ABOUT, ONE_ENTRY, SEVERAL, TEXTS, list_or_count, tight
 from raftlab.view.quorum import configuration, is_quorum, majority, voters_of
 
 if TYPE_CHECKING:
@@ -154,11 +154,11 @@ def _why_logs_differ(cluster: Cluster) -> str:
     leader, longer = cluster.leader(), longer_logs(cluster)
     if leader is not None and (others := longer_logs(cluster, in_conflict=True)):
         text = tr("{leader} has not yet replaced the conflicting entries of {nodes}.")
-        return text.format(leader=leader.name, nodes=listed(others))
+        return text.format(leader=leader.name, nodes=list_or_count(others))
     if leader is None or not longer:
         return ""
     text = tr("{leader} has no entry {index} yet. Its next entry will replace the extra entries of {nodes}.")
-    return text.format(leader=leader.name, index=leader.log.last_index + 1, nodes=listed(longer))
+    return text.format(leader=leader.name, index=leader.log.last_index + 1, nodes=list_or_count(longer))
 
 
 def _why_it_leads(cluster: Cluster) -> str:
@@ -431,7 +431,7 @@ def status(cluster: Cluster) -> str:
     if leader is None:
         return tr("There is no leader.")
     if rivals := _rivals(cluster):
-        return tr("{nodes} lead the same term.", nodes=listed(rivals))
+        return tr("{nodes} lead the same term.", nodes=list_or_count(rivals))
     if not runs(cluster, leader.name):
         return tr("Leader {leader} is paused.", leader=leader.name)
     voters = voters_of(configuration(cluster))
@@ -448,7 +448,7 @@ def status(cluster: Cluster) -> str:
     silent = [name for name in voters if name in down or name not in near]
     behind = [name for name in voters if (logs[name].last_index, logs[name].last_term) != last]
     if silent != down:
-        return tr("{leader} leads. It gets no answers from {nodes}.", leader=leader.name, nodes=listed(silent))
+        return tr("{leader} leads. It gets no answers from {nodes}.", leader=leader.name, nodes=list_or_count(silent))
     if len(down) == 1 and any(it.name == down[0] for it in cluster.leaders()):  # A crashed node is no leader.
         return tr("{leader} leads. {node} is paused and still thinks that it leads.", leader=leader.name, node=down[0])
     if down:
@@ -457,7 +457,7 @@ def status(cluster: Cluster) -> str:
             "{leader} leads. {nodes} do not run.",
             len(down),
             leader=leader.name,
-            nodes=listed(down),
+            nodes=list_or_count(down),
         )
     if any(logs[name].last_index > leader.log.last_index for name in behind):
         return tr("{leader} leads, but the logs have different entries.", leader=leader.name)
@@ -467,7 +467,7 @@ def status(cluster: Cluster) -> str:
             "{leader} leads. {nodes} do not have the leader's log yet.",
             len(behind),
             leader=leader.name,
-            nodes=listed(behind),
+            nodes=list_or_count(behind),
         )
     if leader.log.last_index == 0:
         return tr("{leader} leads.", leader=leader.name)

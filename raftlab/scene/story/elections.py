@@ -15,7 +15,7 @@ from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.reach import config_of, enough, weakest
-from raftlab.scene.story.words import listed, subject
+from raftlab.scene.story.words import list_or_count, subject
 from raftlab.view.quorum import count_words, is_quorum, majority, missed_configuration, need_words, voters_of
 
 if TYPE_CHECKING:
@@ -346,7 +346,12 @@ class Elections:
         if others:
             because = tr("They are candidates in term {term}. Their lists of voters differ.", term=first.term)
         self._note(
-            "elect.two", start, first, because=because, who=listed(sorted(it.node for it in group)), candidates=counted
+            "elect.two",
+            start,
+            first,
+            because=because,
+            who=list_or_count(sorted(it.node for it in group)),
+            candidates=counted,
         )
         with_votes = [it for it in group if len(it.yes) > 1][:2]
         if with_votes:
@@ -356,7 +361,7 @@ class Elections:
                         "{nodes} votes for {node}.",
                         "{nodes} vote for {node}.",
                         len(it.yes) - 1,
-                        nodes=listed(it.yes[1:]),
+                        nodes=list_or_count(it.yes[1:]),
                         node=it.node,
                     )
                     for it in with_votes
@@ -456,7 +461,7 @@ def _compare(voter: Node, candidate: Node) -> str:
 
 def _why_refused(reason: str, who: list[str], election: Election) -> str:
     """Return a sentence that says why some nodes refuse to vote, or "" for an unknown reason."""
-    count, nodes = len(who), listed(who)
+    count, nodes = len(who), list_or_count(who)
     return {
         "voted": tr_count(
             "{nodes} has already voted in term {term}.",

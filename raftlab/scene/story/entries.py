@@ -20,7 +20,7 @@ from raftlab.scene.reach import (
     share_in_words,
     weakest,
 )
-from raftlab.scene.story.words import entry_name, listed, subject
+from raftlab.scene.story.words import entry_name, list_or_count, subject
 from raftlab.view.quorum import count_words, is_quorum, need_words, voters_of
 
 if TYPE_CHECKING:
@@ -196,7 +196,7 @@ class Entries:
         gone = [name for name in others if name not in near]
         if is_own and gone and walk.timeline.header.source != OWN_RAFT:
             because = tr("{node} has lost contact with {nodes}, but earlier confirmations still count.")
-            because = because.format(node=leader.name, nodes=listed(gone))
+            because = because.format(node=leader.name, nodes=list_or_count(gone))
             if not walk.has("entry.commit"):
                 walk.note("entry.commit", **facts, because=because, situation=walk.situation)
             elif not any(walk.has(kind, situation=walk.situation) for kind in ("entry.commit", "entry.can")):
@@ -229,7 +229,7 @@ class Entries:
             if config.outgoing:
                 because = tr("A majority of the old voters and a majority of the new voters have it.")
             # A recording does not always say who has confirmed an entry.
-            confirm = tr_count("{nodes} confirms it.", "{nodes} confirm it.", len(others), nodes=listed(others))
+            confirm = tr_count("{nodes} confirms it.", "{nodes} confirm it.", len(others), nodes=list_or_count(others))
             sends = tr("{leader} sends {entries}.", leader=leader.name, entries=entry_name(entry))
             text = sentences(sends, confirm if others else tr("A majority confirms it."))
             walk.note("entry.can", **facts, nodes=others, text=text, because=because)
@@ -340,7 +340,7 @@ class Entries:
         elif len(lost) > 2:
             what = tr("{count} entries", count=len(deleted))
         else:
-            what = listed([entry_name(it) for it in lost])
+            what = list_or_count([entry_name(it) for it in lost])
         walk.note_return(name)
         beats = [beat for beat in walk.beats[-4:] if beat.kind == "log.drop" and beat.facts["what"] == what]
         beats = [beat for beat in beats if beat.position > max(walk.actions[-1:], default=0)]
@@ -382,13 +382,19 @@ def _wait_words(
     leader: str, entries: list[Entry], near: list[str], config: Config, parameters: Parameters
 ) -> dict[str, Any]:
     """Return the sentence and the reason for a leader that reaches too few nodes to commit its entries."""
-    what = tr("{count} entries", count=len(entries)) if len(entries) > 2 else listed([entry_name(it) for it in entries])
+    what = (
+        tr("{count} entries", count=len(entries))
+        if len(entries) > 2
+        else list_or_count([entry_name(it) for it in entries])
+    )
     text = tr("{leader} sends {what}, but nobody can answer.", leader=leader, what=what)
     # With these settings, the leader perhaps never sends some of the entries.
     if parameters.batch_delay_us or parameters.max_inflight or len(entries) > parameters.max_entries_per_message:
         text = tr("{leader} stores {what}, but too few voters can answer.", leader=leader, what=what)
     elif others := [name for name in near if name != leader]:
-        text = tr("{leader} sends {what}, but only {nodes} can answer.", leader=leader, what=what, nodes=listed(others))
+        text = tr(
+            "{leader} sends {what}, but only {nodes} can answer.", leader=leader, what=what, nodes=list_or_count(others)
+        )
     count, n, group = weakest(config, near)
     share = share_in_words(count, n, group or ("voters" if config.learners else "nodes"))
     if len(entries) == 1:

@@ -13,7 +13,7 @@ from raftlab.core.widths import cells
 from raftlab.documents.settings import PARAMETERS
 from raftlab.language import sentences, tr, tr_count
 from raftlab.scene.reach import config_of, loses_all, members, reached, runs, share_in_words, sides, weakest
-from raftlab.scene.story.words import listed
+from raftlab.scene.story.words import list_or_count
 from raftlab.view.quorum import configuration, count_words, is_quorum, majority, voters_of
 
 if TYPE_CHECKING:
@@ -167,10 +167,10 @@ class Faults:
                 about_them = disk if kind is e.NodeRestarted else ""
             elif kind is e.NodeRemoved and (needed := [name for name in who if self._still_votes(name)]):
                 because = tr_count(
-                    "{nodes} is still a voter.", "{nodes} are still voters.", len(needed), nodes=listed(needed)
+                    "{nodes} is still a voter.", "{nodes} are still voters.", len(needed), nodes=list_or_count(needed)
                 )
                 if any(name not in voters_of(config_of(cluster, name)) for name in needed):
-                    because = tr("Other nodes still count {nodes} among the voters.", nodes=listed(needed))
+                    because = tr("Other nodes still count {nodes} among the voters.", nodes=list_or_count(needed))
             elif not set(who) & set(voters_of(self._config)) and set(who) & _voters_in_change(cluster):
                 because = tr("The membership change isn't finished yet.")
             elif kind is e.NodeRemoved or not set(who) & set(voters_of(self._config)):
@@ -219,15 +219,18 @@ class Faults:
         whole_side = away
         away = [name for name in away if runs(cluster, name)] or away
         text = tr_count(
-            "{nodes} is cut off from the others.", "{nodes} are cut off from the others.", len(away), nodes=listed(away)
+            "{nodes} is cut off from the others.",
+            "{nodes} are cut off from the others.",
+            len(away),
+            nodes=list_or_count(away),
         )
         if len(away) > 1 and len(sides(cluster)) > 2:
-            text = tr("{nodes} are cut off from the others, and from each other.", nodes=listed(away))
+            text = tr("{nodes} are cut off from the others, and from each other.", nodes=list_or_count(away))
         elif len(whole_side) == len(rest) and len(sides(cluster)) == 2:
             text = tr(
                 "The network has two halves: {nodes} can't reach {others}.",
-                nodes=listed(whole_side),
-                others=listed(rest),
+                nodes=list_or_count(whole_side),
+                others=list_or_count(rest),
             )
         leaders = [name for name in away if cluster.nodes[name].role is LEADER]
         if leaders:
@@ -261,7 +264,9 @@ class Faults:
         if len(sources) == 1 or len(targets) == 1:
             one_way = not any(loses_all(cluster.link(target, source)) for source, target in new)
             reason = tr("The other direction still works.") if one_way else ""
-            return tr("{nodes} can't reach {others} any more.", nodes=listed(sources), others=listed(targets)), reason
+            return tr(
+                "{nodes} can't reach {others} any more.", nodes=list_or_count(sources), others=list_or_count(targets)
+            ), reason
         live = [name for name in cluster.nodes if runs(cluster, name)]
         near = {name: [it for it in live if it != name and not loses_all(cluster.link(name, it))] for name in live}
         most, n = max(map(len, near.values()), default=0), len(members(cluster))
@@ -281,7 +286,7 @@ class Faults:
             if isinstance(event, e.DiskChanged) and event.model and event.model.fsync_us:
                 disks.setdefault(event.model.fsync_us, []).append(str(event.node))
         said = [
-            tr("An fsync takes at least {time} on {nodes} now.", time=format_span(us), nodes=listed(who))
+            tr("An fsync takes at least {time} on {nodes} now.", time=format_span(us), nodes=list_or_count(who))
             for us, who in disks.items()
         ]
         parameters = self.walk.cluster.parameters
@@ -319,7 +324,7 @@ class Faults:
                 name = _WORDS.get(event.name, event.name)
                 value = f"{int(event.value) / 1000:g} ms" if event.name.endswith("_us") else event.value
                 said.append(tr("`{name}` is {value} now.", name=name, value=str(value).replace("_", "-")))
-        return [*said, tr("The cluster now uses {settings}.", settings=listed(on))] if on else said
+        return [*said, tr("The cluster now uses {settings}.", settings=list_or_count(on))] if on else said
 
     def _note_slow(self, event: e.LinkChanged, before: LinkModel) -> None:
         """Add a beat for a new delay or loss rate. Links with the same change at the same time share one beat."""
@@ -338,7 +343,7 @@ class Faults:
 
 
 def _done_to(kind: type[e.Event], who: list[str]) -> str:
-    nodes, count = listed(who), len(who)
+    nodes, count = list_or_count(who), len(who)
     return {
         e.NodeCrashed: tr_count("{nodes} crashes.", "{nodes} crash.", count, nodes=nodes),
         e.NodePaused: tr_count("{nodes} pauses.", "{nodes} pause.", count, nodes=nodes),
@@ -350,19 +355,21 @@ def _done_to(kind: type[e.Event], who: list[str]) -> str:
 
 def _first_start(kind: type[e.Event], who: list[str]) -> str:
     if kind is e.NodeCrashed:
-        return tr_count("{nodes} has not started yet.", "{nodes} have not started yet.", len(who), nodes=listed(who))
-    return tr_count("{nodes} starts.", "{nodes} start.", len(who), nodes=listed(who))
+        return tr_count(
+            "{nodes} has not started yet.", "{nodes} have not started yet.", len(who), nodes=list_or_count(who)
+        )
+    return tr_count("{nodes} starts.", "{nodes} start.", len(who), nodes=list_or_count(who))
 
 
 def _only(best: list[str], near: list[str], total: int) -> str:
     """Return a sentence such as "Now only n1 reaches all nodes". `near` has the nodes that `best[0]` reaches."""
-    nodes, most = listed(best), len(near)
+    nodes, most = list_or_count(best), len(near)
     if most == total - 1:
         return tr_count(
             "Now only {nodes} reaches all nodes.", "Now only {nodes} reach all nodes.", len(best), nodes=nodes
         )
     if len(best) == 1 and most < 4:
-        return tr("Now only {nodes} reaches {others}.", nodes=nodes, others=listed(near))
+        return tr("Now only {nodes} reaches {others}.", nodes=nodes, others=list_or_count(near))
     return tr_count(
         "Now only {nodes} reaches {most} other nodes.",
         "Now only {nodes} reach {most} other nodes.",
@@ -380,7 +387,7 @@ def _on_links(links: list[tuple[str, str]], change: str, value: float = 0) -> st
         text = one_way
     elif set(sources) == set(targets) and len(links) == 2:
         text = both_ways
-    return text.format(sources=listed(sources), targets=listed(targets), count=len(links), value=value)
+    return text.format(sources=list_or_count(sources), targets=list_or_count(targets), count=len(links), value=value)
 
 
 def _can_elect(cluster: Cluster, config: Config, names: list[str]) -> bool:
@@ -409,7 +416,7 @@ def _repaired(cluster: Cluster, links: list[e.LinkChanged]) -> str:
     targets = sorted({event.target for event in links if event.source == name and runs(cluster, event.target)})
     if name is None or not runs(cluster, name) or not targets:
         return tr("Some links work again.")
-    return tr("{name} reaches {others} again.", name=name, others=listed(targets))
+    return tr("{name} reaches {others} again.", name=name, others=list_or_count(targets))
 
 
 def _lost_entries(crashes: list[e.NodeCrashed]) -> str:
@@ -424,13 +431,13 @@ def _lost_entries(crashes: list[e.NodeCrashed]) -> str:
             "{nodes} loses its newest entries, even entries that were already on disk.",
             "{nodes} lose their newest entries, even entries that were already on disk.",
             len(names),
-            nodes=listed(names),
+            nodes=list_or_count(names),
         )
     return tr_count(
         "{nodes} loses its newest entries, because they were not on disk yet.",
         "{nodes} lose their newest entries, because they were not on disk yet.",
         len(names),
-        nodes=listed(names),
+        nodes=list_or_count(names),
     )
 
 
@@ -464,8 +471,8 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
                 "{nodes} uses another list of voters: {voters}.",
                 "{nodes} use another list of voters: {voters}.",
                 len(who),
-                nodes=listed(who),
-                voters=listed(voters_of(own)),
+                nodes=list_or_count(who),
+                voters=list_or_count(voters_of(own)),
             )
             return sentences(known, tr("{count} nodes are a majority.", count=count_words(own, who)))
     left, n, group = weakest(config, live)
@@ -484,6 +491,7 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
     side = next(part for part in parts if is_quorum(config, part))
     if len(parts) > 1 and n > 1 and not any(loses_all(cluster.link(*ends)) for ends in permutations(side, 2)):
         return tr(
-            "{nodes} reach each other. They are a majority.", nodes=listed([name for name in side if name in live], 5)
+            "{nodes} reach each other. They are a majority.",
+            nodes=list_or_count([name for name in side if name in live], 5),
         )
     return sentences(running, _is_enough(True)) if _can_elect(cluster, config, live) else running

@@ -14,7 +14,7 @@ from raftlab.core.rulebook import RULES
 from raftlab.core.widths import cells
 from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.scene.story.beat import Beat
-from raftlab.scene.story.words import entry_name, listed, tight
+from raftlab.scene.story.words import entry_name, list_or_count, tight
 from raftlab.view.message_words import is_heartbeat
 from raftlab.view.quorum import majority, voters_of
 
@@ -255,9 +255,9 @@ def _voter_changes(old: Config, new: Config) -> Iterator[str]:
         yield tr("The old voters still count, too.")
         return
     if removed := [it for it in voters_of(old) if it not in new.voters]:
-        yield tr("This removes {nodes}.", nodes=listed(removed, 9))
+        yield tr("This removes {nodes}.", nodes=list_or_count(removed, 9))
     if added := [it for it in new.voters if it not in old.voters]:
-        yield tr("This adds {nodes}.", nodes=listed(added, 9))
+        yield tr("This adds {nodes}.", nodes=list_or_count(added, 9))
 
 
 def _missing(step: NodeStep) -> Iterator[str]:
@@ -268,7 +268,7 @@ def _missing(step: NodeStep) -> Iterator[str]:
         yield (
             tr("{sender}'s message to {name} is lost.", sender=sent[0].node, name=lost[0])
             if len(lost) == 1
-            else tr("{sender}'s messages to {nodes} are lost.", sender=sent[0].node, nodes=listed(lost))
+            else tr("{sender}'s messages to {nodes} are lost.", sender=sent[0].node, nodes=list_or_count(lost))
         )
     model = step.timeline.state(step.start).link_model
     for it in sent:
@@ -389,7 +389,7 @@ def _results(step: NodeStep) -> Iterator[Beat]:
     elif step.all(e.BecameLeader):
         yes, voters = [voter for voter, granted in new.votes.items() if granted], voters_of(new.config)
         notes = [
-            tr("It has votes from {nodes}.", nodes=listed(sorted(yes), 9))
+            tr("It has votes from {nodes}.", nodes=list_or_count(sorted(yes), 9))
             if yes != [name]
             else tr("It has only its own vote.")
         ]
@@ -453,10 +453,12 @@ def _commit(step: NodeStep, entries: list[Entry], arrivals: list[int]) -> Beat:
         ]
         only = tr("Entry {index} is only on {name}.", index=entry.index, name=name)
         notes.append(
-            tr("Entry {index} is on {nodes}.", index=entry.index, nodes=listed(have, 9)) if len(have) > 1 else only
+            tr("Entry {index} is on {nodes}.", index=entry.index, nodes=list_or_count(have, 9))
+            if len(have) > 1
+            else only
         )
         if wrong := [peer for peer, it in new.progress.items() if it.match_index >= entry.index and peer not in have]:
-            notes.append(tr("But {name} also counts {nodes}.", name=name, nodes=listed(wrong)))
+            notes.append(tr("But {name} also counts {nodes}.", name=name, nodes=list_or_count(wrong)))
         if entry.term != new.current_term:
             notes.append(
                 tr(
@@ -547,4 +549,4 @@ def _voters(config: Config) -> str:
 
 def _named(entries: Iterable[Entry]) -> str:
     """Return the names of some entries as one text, such as "`x=1` and entry 2"."""
-    return listed([entry_name(entry) for entry in dict.fromkeys(entries)] or [tr_as("entries", "nothing")], 99)
+    return list_or_count([entry_name(entry) for entry in dict.fromkeys(entries)] or [tr_as("entries", "nothing")], 99)

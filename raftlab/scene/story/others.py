@@ -11,7 +11,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER, Config
 from raftlab.language import sentences, shown, tr, tr_count
 from raftlab.scene.reach import config_of, groups, has_stopped_leading, runs, share_in_words
-from raftlab.scene.story.words import CHANGE_REFUSED, entry_name, is_person, listed, subject
+from raftlab.scene.story.words import CHANGE_REFUSED, entry_name, is_person, list_or_count, subject
 from raftlab.trace.looking_back import Past
 from raftlab.view.quorum import is_quorum, majority, voters_of
 
@@ -62,7 +62,7 @@ class Members:
             kind = "conf.both" if walk.cluster.parameters.config_on == "apply" else "conf.joint"
             walk.note(
                 kind, node=event.node, n=len(old), need=majority(len(old)), n2=n, need2=need, old=old,
-                new=config.voters, index=event.index, list=listed(config.voters, 5),
+                new=config.voters, index=event.index, list=list_or_count(config.voters, 5),
             )  # fmt: skip
             self._joint, self._counted = (event.index, config) if kind == "conf.joint" else None, []
         else:
@@ -78,11 +78,14 @@ class Members:
             term = walk.cluster.nodes[event.node].log.term_at(event.index)
             if walk.has("conf.new", index=event.index, entry_term=term, voters=config.voters):
                 return  # In etcd, the next leader can apply the same entry later.
-            text = tr("{node} counts only {nodes} now.", node=event.node, nodes=listed(config.voters))
+            text = tr("{node} counts only {nodes} now.", node=event.node, nodes=list_or_count(config.voters))
             if not less:
                 text = (
                     tr_count(
-                        "{nodes} is a voter now, too.", "{nodes} are voters now, too.", len(more), nodes=listed(more)
+                        "{nodes} is a voter now, too.",
+                        "{nodes} are voters now, too.",
+                        len(more),
+                        nodes=list_or_count(more),
                     )
                     if more
                     else ""
@@ -90,7 +93,7 @@ class Members:
             elif not more and less == [event.node]:
                 text = tr("{node} removes itself from its list of voters.", node=event.node)
             elif not more:
-                text = tr("{node} removes {nodes} from its list of voters.", node=event.node, nodes=listed(less))
+                text = tr("{node} removes {nodes} from its list of voters.", node=event.node, nodes=list_or_count(less))
             result = ""
             if walk.before.config is not UNKNOWN and walk.before.config.outgoing:
                 text, result = tr("A second entry lists only the new voters."), text
@@ -121,7 +124,7 @@ class Members:
                 facts["text"] = tr(
                     "{node} tries to change the voters to {voters}.",
                     node=facts["node"],
-                    voters=listed(facts["voters"], 5),
+                    voters=list_or_count(facts["voters"], 5),
                 )
                 facts["because"] = tr("This change isn't committed yet. Nodes without this entry use an older list.")
 
@@ -214,7 +217,7 @@ class Members:
     def lose_catch_up(self, event: e.BecameLeader) -> None:
         """Add a beat if the leader changes while new nodes catch up. The new leader doesn't know about these nodes."""
         if self._catching_up:
-            self.walk.note("conf.lost", node=event.node, new=listed(self._catching_up))
+            self.walk.note("conf.lost", node=event.node, new=list_or_count(self._catching_up))
             self._catching_up = ()
 
 
@@ -225,10 +228,10 @@ def _has_two_lists(config: Config) -> bool:
 
 def _confirming(who: list[str], *, too: bool = False) -> dict[str, Any]:
     """Return the facts of a beat in which nodes confirm a joint configuration."""
-    text = tr_count('{nodes} confirms "old+new".', '{nodes} confirm "old+new".', len(who), nodes=listed(who))
+    text = tr_count('{nodes} confirms "old+new".', '{nodes} confirm "old+new".', len(who), nodes=list_or_count(who))
     if too:
         text = tr_count(
-            '{nodes} confirms "old+new", too.', '{nodes} confirm "old+new", too.', len(who), nodes=listed(who)
+            '{nodes} confirms "old+new", too.', '{nodes} confirm "old+new", too.', len(who), nodes=list_or_count(who)
         )
     return {"nodes": who, "text": text}
 

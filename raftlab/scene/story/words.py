@@ -9,8 +9,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Final
 
-from raftlab import language
-from raftlab.language import tr
+from raftlab.language import listed, tr
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -228,11 +227,11 @@ ABOUT: Final = {  # not for people
 """This lists the kinds of beats that are important for each topic of a scenario."""
 
 
-def listed(names: Sequence[str], most: int = 3) -> str:
+def list_or_count(names: Sequence[str], most: int = 3) -> str:
     """Return "n1, n2 and n3", or "4 nodes" if there are more than `most`."""
     if len(names) > most:
         return tr("{count} nodes", count=len(names))
-    return language.listed(names)
+    return listed(names)
 
 
 def tight(text: str) -> str:
@@ -242,7 +241,7 @@ def tight(text: str) -> str:
 
 def subject(names: list[str]) -> dict[str, Any]:
     """Return the facts `who` and `nodes` for a sentence such as "{who} confirms the entry"."""
-    return {"who": listed(names), "nodes": names}
+    return {"who": list_or_count(names), "nodes": names}
 
 
 def entry_name(entry: Entry) -> str:
