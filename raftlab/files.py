@@ -187,6 +187,24 @@ def output_target(path: Path | str) -> Path:
     return target
 
 
+def is_stream(path: str) -> bool:
+    """Return whether an output path names standard output, a pipe or a device."""
+    return path in STANDARD_OUTPUT or (os.path.exists(path) and not os.path.isfile(path))
+
+
+def check_writable(path: str) -> None:
+    """Raise an OSError if raftlab can't write a file at `path`. Call this before long work. It leaves no file."""
+    from tempfile import TemporaryFile
+
+    folder = output_target(path).parent
+    if not is_stream(path):
+        try:
+            with TemporaryFile(dir=folder) as file:
+                file.write(b"x")  # A full disk can still have room for an empty file.
+        except OSError as error:
+            raise OSError(error.errno, error.strerror, path) from None
+
+
 @contextmanager
 def whole_file(path: Path | str) -> Iterator[IO[bytes]]:
     """Yield a temporary file to write to. If the `with` block ends without an error, rename the file to `path`.

@@ -156,17 +156,18 @@ def compiled(language: str) -> bytes:
 
     # This doesn't use platformdirs, because importing that package would slow down the start of each command.
     folder = Path(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "raftlab")
-    kept = folder / f"{language}-{crc32(source.read_bytes()):08x}.mo"
+    kept = folder / f"{language}-{crc32(source.read_bytes()):08x}.catalog"
     with suppress(OSError):
-        if catalog := kept.read_bytes():  # After a power cut, the file can be empty.
-            return catalog
+        data = kept.read_bytes()
+        if data[4:] and data[:4] == crc32(data[4:]).to_bytes(4):  # After a power cut, the file can be damaged.
+            return data[4:]
     from babel.messages import mofile, pofile
 
     mofile.write_mo(result := io.BytesIO(), pofile.read_po(io.BytesIO(source.read_bytes())))
     with suppress(OSError):  # Without a cache, raftlab still works, but starts more slowly.
         kept.parent.mkdir(parents=True, exist_ok=True)
         new = kept.with_suffix(f".{os.getpid()}")
-        new.write_bytes(result.getvalue())
+        new.write_bytes(crc32(result.getvalue()).to_bytes(4) + result.getvalue())
         new.replace(kept)
     return result.getvalue()
 

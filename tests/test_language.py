@@ -227,10 +227,11 @@ def test_help_and_clicks_own_errors_are_chinese_and_fit_the_terminal():
     assert re.findall("(?:用法|选项|示例):", output) == []
 
 
-def test_an_empty_file_in_the_cache_is_compiled_again(tmp_path, monkeypatch):
+@pytest.mark.parametrize("size", [0, 4096])
+def test_a_cut_file_in_the_cache_is_compiled_again(size, tmp_path, monkeypatch):
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     catalog = compiled("zh")
-    next(tmp_path.rglob("*.mo")).write_bytes(b"")
+    next(tmp_path.rglob("zh-*")).write_bytes(catalog[:size])
 
     assert len(compiled("zh")) == len(catalog)
 

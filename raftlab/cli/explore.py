@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING
 
 import click
 
-from raftlab.cli.explore_work import Means, check_checkpoint, memory_limit, work
+from raftlab.cli.explore_work import Means, memory_limit, work
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, dask_option, format_option, off_option, trace_option
 from raftlab.cli.output import beside_trace, print_json, say
-from raftlab.files import output_target, refuse_input, refuse_other_kind, whole_file
+from raftlab.files import check_writable, is_stream, refuse_input, refuse_other_kind, whole_file
 from raftlab.language import sentences, tr
 
 if TYPE_CHECKING:
@@ -112,10 +112,10 @@ def command(
         raise click.UsageError(tr("--output, --graph and --checkpoint need different files"))
     refuse_input(trace, ())
     refuse_input(checkpoint, ())
-    for path in filter(None, (trace, graph)):
-        output_target(path)  # Report a bad path now, and not after a long search.
-    if checkpoint:
-        check_checkpoint(checkpoint)
+    for path in filter(None, (trace, graph, checkpoint)):
+        check_writable(path)
+    if checkpoint and is_stream(checkpoint):
+        raise click.UsageError(tr("--checkpoint needs a normal file. Use a name such as saved.search"))
     if graph:
         refuse_other_kind(Path(graph), r'<svg [^>]* font-family="sans-serif" font-size="14">\n<rect')  # not for people
     if trace:

@@ -9,13 +9,11 @@ import signal
 import sys
 import time
 from contextlib import closing, contextmanager
-from tempfile import TemporaryFile
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 import click
 
 from raftlab.cli.output import say, say_progress
-from raftlab.files import STANDARD_OUTPUT, output_target
 from raftlab.language import tr
 
 if TYPE_CHECKING:
@@ -47,18 +45,6 @@ def memory_limit(context: click.Context, option: click.Parameter, text: str | No
     if size is None:
         raise click.UsageError(tr("--max-memory must be a size such as 500M or 4G, not {text!r}", text=text))
     return int(float(size[1]) * (1 << 20 if size[2] == "M" else 1 << 30))
-
-
-def check_checkpoint(path: str) -> None:
-    """Raise a UsageError or an OSError if raftlab can't save a search at `path`. This leaves no file behind."""
-    target = output_target(path)
-    if path in STANDARD_OUTPUT or (target.exists() and not target.is_file()):
-        raise click.UsageError(tr("--checkpoint needs a normal file. Use a name such as saved.search"))
-    try:
-        with TemporaryFile(dir=target.parent) as file:
-            file.write(b"x")  # A full disk can still have room for an empty file.
-    except OSError as error:
-        raise OSError(error.errno, error.strerror, path) from None
 
 
 def work(exploration: Exploration, question: Question, means: Means) -> Exception | None:
@@ -139,15 +125,21 @@ def _save(search: SharedSearch, question: Question, path: str) -> None:
 
     with _if_anyone_listens():
         say(tr("Saving…"), err=True)
-    if checkpoint.save(search, question, path):
+    saved = checkpoint.save(search, question, path)
+    if saved == path:
         text = tr("raftlab saved the search in {checkpoint}. To continue, run the command again.")
+    elif saved:
+        text = tr(
+            "{checkpoint} now has other data, so raftlab saved the search in {saved}. "
+            "To continue, run the command with `--checkpoint {saved}`."
+        )
     else:
         text = tr(
             "{checkpoint} already has more states of this search, so raftlab didn't replace it. "
             "To continue, run the command again."
         )
     with _if_anyone_listens():
-        say(text.format(checkpoint=path), err=True)
+        say(text.format(checkpoint=path, saved=saved), err=True)
 
 
 def _advance(exploration: Exploration, search: SharedSearch | None, means: Means, stops: list[int]) -> None:

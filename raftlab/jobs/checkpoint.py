@@ -10,13 +10,14 @@ import os
 import struct
 from contextlib import ExitStack, suppress
 from itertools import islice
+from pathlib import Path
 from typing import IO, TYPE_CHECKING, Final, TypeVar
 from zlib import crc32
 
 from msgspec import Struct, msgpack
 
 from raftlab.core.errors import TraceError
-from raftlab.files import JSON_ERRORS, check_readable, locked, output_target, whole_file
+from raftlab.files import JSON_ERRORS, check_readable, free_name, locked, output_target, whole_file
 from raftlab.jobs.packets import Packet, Translator
 from raftlab.jobs.question import Question
 from raftlab.jobs.workers import code_version
@@ -40,12 +41,11 @@ class _Header(Struct, frozen=True):
     place: int
 
 
-class _LargerSearchError(Exception):
-    """The file already has more states of the same search."""
+def save(search: Search, question: Question, path: str) -> str | None:
+    """Write an unfinished search to the file `path`, and return the name of the written file.
 
-
-def save(search: Search, question: Question, path: str) -> bool:
-    """Write an unfinished search to the file `path`. If that file has more states of it, keep them and return False."""
+    If `path` has other data, use a free name instead. If it has more states of this search, keep them and return None.
+    """
     translator = Translator(search)
     header = _Header(code_version(), question, search.generated, search.distinct, search.levels, search.place)
     pairs = ((state, parent) for state, parent in search.parents.items() if parent is not None)
@@ -57,20 +57,28 @@ def save(search: Search, question: Question, path: str) -> bool:
                 _write(file, translator.pack([*some, *some.values()]))
             # Compare only now, because another process can replace the file while we write.
             until_renamed.enter_context(locked(output_target(path).parent))
-            if _has_more_states(path, header):
-                raise _LargerSearchError
-    except _LargerSearchError:
-        return False
-    return True
+            saved = _saved_states(path, header)
+            if saved is None or saved > header.distinct:
+                raise _KeepFileError
+    except _KeepFileError:
+        return save(search, question, str(free_name(Path(path), "other"))) if saved is None else None
+    return path
 
 
-def _has_more_states(path: str, ours: _Header) -> bool:
-    if os.path.isfile(path):
-        with suppress(OSError, *JSON_ERRORS, ValueError, struct.error), open(path, "rb") as file:
-            if file.read(len(_FIRST_LINE)) == _FIRST_LINE:
-                old = _read(file, _Header)
-                return (old.version, old.question) == (ours.version, ours.question) and old.distinct > ours.distinct
-    return False
+class _KeepFileError(Exception):
+    """Stops `whole_file` before it replaces the old file."""
+
+
+def _saved_states(path: str, ours: _Header) -> int | None:
+    """Return how many states of our search the file has. Return None if the file has other data."""
+    if not os.path.isfile(path):
+        return 0
+    with suppress(OSError, *JSON_ERRORS, ValueError, struct.error), open(path, "rb") as file:
+        if file.read(len(_FIRST_LINE)) == _FIRST_LINE:
+            old = _read(file, _Header)
+            if (old.version, old.question) == (ours.version, ours.question):
+                return old.distinct
+    return None
 
 
 def load(search: Search, question: Question, path: str) -> None:

@@ -237,6 +237,7 @@ def test_a_wrong_file_stays_as_it_is(change: Callable[[bytes], bytes], more: str
         ("--limit terms=1 --checkpoint -", 2, "needs a normal file"),
         ("--checkpoint /dev/null", 2, "needs a normal file"),
         ("--checkpoint /proc/saved", 2, "/proc/saved: "),
+        ("--limit terms=1 -o /proc/found.trace", 2, "/proc/found.trace: "),
         ("--dask nowhere", 2, "such as tcp"),
         ("--graph states.png", 2, ".svg"),
     ],

@@ -127,3 +127,20 @@ def test_a_worker_leaves_signals_to_the_main_process() -> None:
         blocked = worker.submit(signal.pthread_sigmask, signal.SIG_BLOCK, ()).result()
 
     assert blocked >= {signal.SIGINT, signal.SIGTERM, signal.SIGHUP}
+
+
+@pytest.mark.parametrize(
+    "action",
+    [
+        "other = Question(reach='n1.term == 9'); checkpoint.save(other.search(), other, 'saved')",
+        "print('my notes', file=open('saved', 'w'), flush=True)",
+    ],
+)
+def test_a_file_that_appears_during_the_search_stays(action: str, tmp_path: Path) -> None:
+    code, output, errors = stopped(f"{action}; os.link('saved', 'same'); os.killpg(0, SIGINT)", tmp_path)
+
+    assert code == 0
+    assert "--checkpoint saved.other-1" in errors
+    assert (tmp_path / "saved").samefile(tmp_path / "same")
+    checkpoint.load(search := Question().search(), Question(), str(tmp_path / "saved.other-1"))
+    assert search.distinct == json.loads(output)["distinct"]
