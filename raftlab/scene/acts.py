@@ -379,15 +379,21 @@ class Director:
         facts = beat.facts
         node, index = facts["node"], facts["index"]
         who = [name for name in facts["voters"] if name != node]
-        own = (node,) if node in facts["voters"] else ()  # The leader counts itself only after it has saved the entry.
-        position = self.after(facts["start"])
+        # The leader counts itself only after it has saved the entry.
+        own: tuple[str, ...] = (node,) if node in facts["voters"] else ()
+        position = self.after(facts.get("resumed", facts["start"]))
         cluster = self.state(position)
         done = self.after(beat.position)
+        leader = cluster.nodes[node]
+        if "resumed" in facts and leader.current_term == self.state(done).nodes[node].current_term:
+            matches = {name: it.match_index for name, it in leader.progress.items() if it.match_index is not UNKNOWN}
+            own += tuple(name for name in who if matches.get(name, 0) >= index)
+            who = [name for name in who if name not in own]
         # The voters can change while the entry is on its way, so we use the voters at the time of the commit.
         bars = self._entry_bars(self.state(done), node, own, index, who)
-        start = self.show(position, index, about=(node, *who), bars=bars)
+        start = self.show(position, index, about=(node, *own, *who), bars=bars)
         full = self._entry_bars(self.state(done), node, (*own, *who), index)
-        end = self.show(done, index, about=(node, *who), bars=full)
+        end = self.show(done, index, about=(node, *own, *who), bars=full)
         answers = _answers(who, node, bars[0].term, ROUND_TRIP_MS)
         return Act(start, end, self._entries(cluster, node, who, index) + answers)
 

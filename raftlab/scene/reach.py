@@ -17,7 +17,6 @@ if TYPE_CHECKING:
 _SHARES: Final = {
     "": tr_as("share", "{count} of {total}"),
     "nodes": tr_as("share", "{count} of {total} nodes"),
-    "voters": tr_as("share", "{count} of {total} voters"),
     "old": tr_as("share", "{count} of {total} old voters"),
     "new": tr_as("share", "{count} of {total} new voters"),
     "votes": tr_as("share", "{count} of {total} votes"),

@@ -118,6 +118,9 @@ class KeyLine(Cells):
         for hint in rest[len(fitting) :]:
             if hint[2] == "do('hint')":
                 last[0] = hint  # In a hard task, a learner needs `h` more than `q`.
+        more = _fitting(rest, room - cell_len(f"{last[-1][0]} {last[-1][1]}") - 1) if last else []
+        if "do('reset')" in [hint[2] for hint in more[len(fitting) :]]:
+            fitting, last = more, last[-1:]  # The text of a task often says "press `t`".
         x = 1
         for key, word, action in [*fitting, *last]:
             canvas.text(x, 0, key, theme.ink, "", BOLD)

@@ -22,3 +22,10 @@ def test_a_story_that_starts_after_all_snapshots_knows_the_entries_in_them() -> 
     assert not commits.has(2, 1)
     assert commits.has(2, 2)
     assert commits.has(1, 1)
+
+
+def test_the_bar_keeps_a_confirmation_from_before_the_repair() -> None:
+    told = show("tests/data/stories/commit-after-repair.yaml")
+    commit = next(at for at, beat in enumerate(told.beats) if beat.kind == "entry.commit")
+
+    assert told.act(commit).start.bars[0].counted == ("n1", "n2")

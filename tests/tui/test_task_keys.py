@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from raftlab.core.commands import Propose
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.tui.learn import LearnScreen
 from raftlab.tutor import Progress, open_lesson
@@ -66,3 +67,17 @@ async def test_m_says_why_its_only_command_is_impossible() -> None:
 
         assert app.screen is screen
         assert "You can't do this now" in words_in(app, "#text")
+
+
+async def test_the_key_to_try_again_is_more_important_than_the_key_to_leave() -> None:
+    async with showing(lambda: screen_at("partition-recovery", 5), (96, 24)) as (app, _):
+        assert "t try again" in words_in(app, "KeyLine")
+
+
+def test_figure_8_says_that_the_old_entry_stays_only_after_the_commit() -> None:
+    screen = screen_at("figure-8", 3)
+    screen.controls.give(Propose(text="y=4"))
+    screen.play.let_pass(1_000_000)
+
+    assert screen.controls.has_failed
+    assert screen.play.session.state().nodes["n1"].commit_index == 3

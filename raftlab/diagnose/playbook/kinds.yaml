@@ -840,13 +840,13 @@ returning-node:
   unless: [slow-disk, paused, paused-leader, paused-follower, majority-lost]
   headline:
     - "{?away}{node} came back and made the leader step down."
-    - "{?heard}{node} could not hear the leader, and its higher term made the leader step down."
+    - "{?heard}{node} probably could not hear the leader, and its higher term made the leader step down."
     - "{node} had a higher term and made the leader step down."
   effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role at {first.time}."]
   steps:
     first: ["{?away}{node} is back. Its term is higher, so {first} steps down.", "{first} sees the higher term of {node} and steps down."]
     asks: "{node} starts elections. Its term reaches {term} before {first} steps down."
-    heard: "{heard} gets {node}'s request. So {node} can still send."
+    heard: "{heard} ignores {node}'s request, because the cluster has a leader. So {node} can send, but probably doesn't hear the leader."
     gave_up: &gives-up "{node} hears no majority and steps down."
     new_leader: *leads
 cut:

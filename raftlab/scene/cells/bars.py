@@ -20,7 +20,6 @@ if TYPE_CHECKING:
     from raftlab.scene.picture import Bar, Picture
 
 _SHARED_LABELS: Final = {
-    "nodes": (tr("{count} of {total} nodes each"), tr("{node}: {count} of {total} nodes")),
     "votes": (tr("{count} of {total} votes each"), tr("{node}: {count} of {total} votes")),
     "pre-votes": (tr("{count} of {total} pre-votes each"), tr("{node}: {count} of {total} pre-votes")),
     "reaches": (tr("each reaches {count} of {total}"), tr("{node} reaches {count} of {total}")),
@@ -123,7 +122,7 @@ def _label(bars: list[Bar], nearest: int, width: int) -> str:
     If their counts differ, the label has the count of `bars[nearest]` and the name of its node.
     If `_SHARED_LABELS` has no text for this kind of count, return the normal label of that bar.
     """
-    labels = [share_of(len(it.counted), len(it.voters), "nodes") if it.is_open else it.label for it in bars]
+    labels = [share_of(len(it.counted), len(it.voters), "nodes") if it.is_open and it.blocked else it.label for it in bars]
     if len(labels) == 1 or not all(labels):
         return labels[-1]
     bar, label = bars[nearest], labels[nearest]

@@ -190,6 +190,9 @@ class Entries:
             "needs": need_words(config), "copies": count_words(config, have), "is_enough": is_quorum(config, have),
             "is_alone": set(voters) == {leader.name},
         }  # fmt: skip
+        if stored_at < walk.start or walk.has("entry.wait", index=entry.index, node=leader.name):
+            # The picture of a waiting entry goes on after the repair, so it keeps the earlier confirmations.
+            facts["resumed"] = max([stored_at, *walk.actions[-1:]])
         majority, safe, can_commit = (it.format(**facts) for it in (_OF_VOTERS if config.learners else _OF_NODES))
         is_own = entry.term == leader.current_term
         near = reached(walk.cluster, leader.name)

@@ -11,7 +11,7 @@ from raftlab.core.model import LEADER, Config
 from raftlab.core.times import format_span
 from raftlab.core.widths import cells
 from raftlab.documents.settings import PARAMETERS
-from raftlab.language import sentences, tr, tr_count
+from raftlab.language import sentences, tr, tr_as, tr_count
 from raftlab.scene.reach import config_of, loses_all, members, reached, runs, share_in_words, sides, weakest
 from raftlab.scene.story.words import list_or_count
 from raftlab.view.quorum import configuration, count_words, is_quorum, majority, voters_of
@@ -494,4 +494,5 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
             "{nodes} reach each other. They are a majority.",
             nodes=list_or_count([name for name in side if name in live], 5),
         )
-    return sentences(running, _is_enough(True)) if _can_elect(cluster, config, live) else running
+    enough = _is_enough(True) if more else tr_as("after a crash", "That is a majority.")
+    return sentences(running, enough) if _can_elect(cluster, config, live) else running
