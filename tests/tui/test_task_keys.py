@@ -76,8 +76,8 @@ async def test_the_key_to_try_again_is_more_important_than_the_key_to_leave() ->
 
 def test_figure_8_says_that_the_old_entry_stays_only_after_the_commit() -> None:
     screen = screen_at("figure-8", 3)
-    screen.controls.give(Propose(text="y=4"))
+    screen.play.do(Propose(text="y=4"))
     screen.play.let_pass(1_000_000)
 
-    assert screen.controls.has_failed
+    assert screen.play.verdict is not None
     assert screen.play.session.state().nodes["n1"].commit_index == 3

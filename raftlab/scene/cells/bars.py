@@ -122,7 +122,9 @@ def _label(bars: list[Bar], nearest: int, width: int) -> str:
     If their counts differ, the label has the count of `bars[nearest]` and the name of its node.
     If `_SHARED_LABELS` has no text for this kind of count, return the normal label of that bar.
     """
-    labels = [share_of(len(it.counted), len(it.voters), "nodes") if it.is_open and it.blocked else it.label for it in bars]
+    labels = [
+        share_of(len(it.counted), len(it.voters), "nodes") if it.is_open and it.blocked else it.label for it in bars
+    ]
     if len(labels) == 1 or not all(labels):
         return labels[-1]
     bar, label = bars[nearest], labels[nearest]
