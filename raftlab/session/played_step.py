@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from raftlab.core.events import LinkChanged
 from raftlab.session.lane import Lane
 from raftlab.tutor.judge import Judge
 from raftlab.tutor.script import Script
@@ -123,9 +124,11 @@ class PlayedStep:
                 self._seen[number] = lane.position
         if len(self.lanes) > 1:
             news.sort(key=lambda new: new[:2])
-        for _, number, event in news:
+        for index, (_, number, event) in enumerate(news):
             name = self.names[number]
             self.clusters[name].fold((event,))
+            if index + 1 < len(news) and _same_network_change(event, news[index + 1][2]):
+                continue  # A command changes its links one by one. A goal must see only the final network.
             self.judge.see(name, event, self.clusters[name])
             self.script.see(name, event, self.clusters[name])
         self.judge.pass_time(now_us)
@@ -150,3 +153,8 @@ class PlayedStep:
             elif lane.live is not None:
                 dues.append(lane.live.next_due_us())
         return min((due for due in dues if due is not None), default=None)
+
+
+def _same_network_change(event: Event, following: Event) -> bool:
+    """Return whether both events change a link, and come from the same command."""
+    return isinstance(event, LinkChanged) and isinstance(following, LinkChanged) and event.cause == following.cause

@@ -63,6 +63,34 @@ def test_a_short_log_solves_the_vote_task_although_an_even_shorter_log_votes_for
     assert check_lesson(changed, words) == []
 
 
+@pytest.mark.parametrize(
+    ("name", "usual", "unusual"),
+    [
+        # The side without n1 elects a second leader, but the entry goes to n1.
+        (
+            "quorum-math",
+            '{crash: n3}\n      - {propose: "x=2"}',
+            '{wait: 1s}\n      - {crash: n3}\n      - {propose: {text: "x=2", node: n1}}',
+        ),
+        # Node f can't reach crashed nodes.
+        (
+            "figure-7",
+            "{partition: [[f], [g, a]]}\n      - {propose",
+            "{crash: g}\n      - {crash: a}\n      - {propose",
+        ),
+    ],
+)
+def test_an_unusual_solution_solves_the_task(name: str, usual: str, unusual: str) -> None:
+    lesson, words = open_lesson(name)
+    assert lesson.folder is not None
+    structure = (lesson.folder / "lesson.yaml").read_text("utf-8")
+    assert structure.count(usual) == 1
+
+    changed = read_lesson(structure.replace(usual, unusual), lesson.name, lesson.file)
+
+    assert check_lesson(changed, words) == []
+
+
 def test_the_small_lesson_is_right() -> None:
     assert check_lesson(*small()) == []
 
