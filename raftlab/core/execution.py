@@ -48,9 +48,10 @@ def execute(machine: Machine, entry: Entry) -> Result:
     else:
         last = machine.last_result(client)
         if last is not None and sequence <= last.sequence:
-            # A session stores only the last answer. The client no longer waits for older answers.
-            answer = last.answer if sequence == last.sequence else None
-            return Result("repeated", answer, (), machine.revision)
+            if sequence < last.sequence:
+                # A session stores only the last answer. The client no longer waits for older answers.
+                return Result("repeated", None, (), machine.revision)
+            return Result("repeated", last.answer, (), machine.revision, first_outcome=last.outcome)
     put = plain_put(entry.text)
     if put is not None:
         return Result("ok", None, (Change(*put),), machine.revision + 1, client, sequence)

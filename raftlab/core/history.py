@@ -55,7 +55,7 @@ class Result(Struct, frozen=True, gc=False, array_like=True, omit_defaults=True)
 
     `revision` is the store's revision after the entry, or 0 for an entry without a command. If the client has a
     session, `client` and `sequence` name its request. After a `compact` command, `compacted` is the oldest readable
-    revision.
+    revision. For a repeated request, `first_outcome` is the outcome that the session has stored, if it still has one.
     """
 
     outcome: str = "ok"
@@ -66,6 +66,12 @@ class Result(Struct, frozen=True, gc=False, array_like=True, omit_defaults=True)
     sequence: int = 0
     lease: LeaseChange | None = None
     compacted: int = 0
+    first_outcome: str = ""
+
+    @property
+    def client_outcome(self) -> str:
+        """The outcome that the client gets. It is "repeated" only if the first outcome is no longer stored."""
+        return self.first_outcome or self.outcome
 
 
 NOTHING: Final = Result("nothing")

@@ -270,7 +270,7 @@ class Machine:
                 history.attached.setdefault(found.lease, {})[key] = None
         # A History finds leases, sessions and compactions in its results. So create a result for each of them.
         told = [Result("nothing", lease=LeaseChange(lease, ttl_us)) for lease, ttl_us in content.leases]
-        told += [Result("nothing", answer, (), 0, client, number) for client, number, answer in content.sessions]
+        told += [Result(it.outcome, it.answer, (), 0, it.client, it.sequence) for it in content.sessions]
         if content.compacted:
             told.append(Result("nothing", compacted=content.compacted))
         history.born_empty = False
@@ -301,13 +301,23 @@ class Machine:
         self.revision = known.revision
 
     def _content(self) -> _Content:
+        results = ((client, self.last_result(client)) for client in sorted(self._history.sessions))
         return _Content(
             self.revision,
             self.compacted_revision,
             self.key_values(),
             [(lease, found.ttl_us) for lease, found in self.leases().items()],
-            [(client, number, answer) for client, (number, answer) in self.sessions().items()],
+            [_Session(client, last.sequence, last.answer, last.outcome) for client, last in results if last],
         )
+
+
+class _Session(Struct, array_like=True, omit_defaults=True):
+    """A client's last request and its result, as a snapshot stores them."""
+
+    client: str
+    sequence: int
+    answer: str | None
+    outcome: str = "ok"
 
 
 class _Content(Struct):
@@ -317,7 +327,7 @@ class _Content(Struct):
     compacted: int
     keys: list[tuple[str, KeyValue]]
     leases: list[tuple[str, int]]
-    sessions: list[tuple[str, int, str | None]]
+    sessions: list[_Session]
 
 
 _encoder = msgspec.json.Encoder()

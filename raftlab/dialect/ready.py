@@ -109,8 +109,8 @@ def apply_entries(world: World, name: str, entries: tuple[Entry, ...]) -> None:
         step.because(world.emit(EntryApplied(*step.stamp, "apply_committed", entry.index, result)))
         request = node.waiting.get(entry.index)
         if request is not None:
-            answered = ClientAnswered(*step.stamp, "apply_committed", *request, "ok", entry.index, None, result.answer)
-            world.emit(answered)
+            fields = (*step.stamp, "apply_committed", *request, "ok", entry.index, None, result.answer)
+            world.emit(ClientAnswered(*fields, result=result.client_outcome))
         if entry.kind == "config":
             rules.use_config(step, entry)
 

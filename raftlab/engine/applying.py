@@ -43,11 +43,10 @@ def apply_committed(step: Step) -> None:
             request = node.waiting.get(entry.index)
             if request is not None:
                 client, sequence = request
-                forgotten = _is_forgotten(node, entry, result)
-                missing = None if forgotten else _missing_key(entry, result)
+                outcome = result.client_outcome
                 answered = ClientAnswered(
-                    *step.stamp, "apply_committed", client, sequence, "ok", entry.index, None,
-                    result.answer, missing, _deleted_keys(entry, result), forgotten, result.outcome,
+                    *step.stamp, "apply_committed", client, sequence, "ok", entry.index, None, result.answer,
+                    _missing_key(entry, result), _deleted_keys(entry, result), outcome == "repeated", outcome,
                 )  # fmt: skip
                 step.emit(answered)
     if node.watches:
@@ -61,17 +60,9 @@ def apply_committed(step: Step) -> None:
         follow_up(step, entries)
 
 
-def _is_forgotten(node: Node, entry: Entry, result: Result) -> bool:
-    """Return whether the entry repeats an old request whose answer is no longer stored."""
-    if result.outcome != "repeated" or result.answer is not None:
-        return False
-    last = node.machine.last_result(entry.client or "")
-    return last is not None and last.sequence > entry.sequence
-
-
 def _missing_key(entry: Entry, result: Result) -> str | None:
     """Return the key that a `get` command didn't find, or None for every other result."""
-    if result.answer is not None or result.changes or result.outcome not in ("ok", "repeated"):
+    if result.answer is not None or result.changes or result.client_outcome != "ok":
         return None
     operation = parse(entry.text)
     return operation.key if isinstance(operation, Get) else None

@@ -6,7 +6,7 @@ There is one small method for each kind of beat. A node's step is atomic, so a p
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -584,27 +584,43 @@ class Director:
         return Act(start, replace(start, bars=full), asks + answers)
 
 
-def look_of(message: m.Message, sender: str, node: str) -> tuple[Flight, str, int, int]:
-    """Return a message's flight to `node`, its candidate or "", and `lit` and `near` for `Director.show`."""
-    kind, text, term, candidate = "value", tr("heartbeat"), message.term, ""
+class MessageLook(NamedTuple):
+    """How a picture shows a message. The bar counts the votes of `candidate`. `Director.show` uses `lit` and `near`."""
+
+    flight: Flight
+    candidate: str
+    lit: int
+    near: int
+
+
+def look_of(message: m.Message, sender: str, node: str) -> MessageLook:
+    """Return how a picture shows a message to `node`. A message without a label of its own gets a dot."""
+    kind, text, term, candidate = "value", "·", message.term, ""
     lit = near = 0
-    if isinstance(message, m.AppendEntriesReply):
-        kind, text = ("vote", sender) if message.success else ("no", NO)
-        lit = 0 if message.success else message.rejected_index
-    elif isinstance(message, (m.RequestVoteReply, m.PreVoteReply)):
-        kind, text = ("vote", sender) if message.granted else ("no", NO)
-        candidate = node
-    elif isinstance(message, (m.RequestVote, m.PreVote)):
-        kind, text, candidate = "ask", "?", sender
-    elif isinstance(message, m.InstallSnapshot):
-        kind, text = "snapshot", tr_as("flight", "piece") if message.offset else snapshot_text(message.last_index)
-    elif isinstance(message, m.ReadIndexReply):
-        text = tr("entry {read_index}", read_index=message.read_index)
-    elif isinstance(message, m.AppendEntries) and message.entries:
-        one, count = message.entries[0], len(message.entries)
-        kind, near, term = "entry", message.entries[-1].index, one.term
-        lit, text = (one.index, _short(one)) if count == 1 else (0, f"+{count}")
-    return Flight(kind, sender, node, text, term), candidate, lit, near
+    match message:
+        case m.AppendEntries() if message.entries:
+            one, count = message.entries[0], len(message.entries)
+            kind, near, term = "entry", message.entries[-1].index, one.term
+            lit, text = (one.index, _short(one)) if count == 1 else (0, f"+{count}")
+        case m.AppendEntries() | m.Heartbeat():
+            text = tr("heartbeat")
+        case m.AppendEntriesReply():
+            kind, text = ("vote", sender) if message.success else ("no", NO)
+            lit = 0 if message.success else message.rejected_index
+        case m.RequestVote() | m.PreVote():
+            kind, text, candidate = "ask", "?", sender
+        case m.RequestVoteReply() | m.PreVoteReply():
+            kind, text = ("vote", sender) if message.granted else ("no", NO)
+            candidate = node
+        case m.InstallSnapshot():
+            kind, text = "snapshot", tr_as("flight", "piece") if message.offset else snapshot_text(message.last_index)
+        case m.TimeoutNow():
+            text = tr_as("flight", "lead!")
+        case m.ReadIndex():
+            kind, text = "ask", "?"
+        case m.ReadIndexReply():
+            text = tr("entry {read_index}", read_index=message.read_index)
+    return MessageLook(Flight(kind, sender, node, text, term), candidate, lit, near)
 
 
 def _client(beat: Beat, words: str) -> Client:

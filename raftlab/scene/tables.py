@@ -185,43 +185,33 @@ class _Request(Struct):
 
 
 _NOT_DONE: Final = {"unknown": tr("result unknown"), "nobody": tr("reached no node")}
-_DONE: Final = {"else": tr("check failed"), "error": tr("error")}
+_DONE: Final = {
+    "done": tr_as("request", "done"), "else": tr("check failed"), "error": tr("error"),
+    "missing": tr("no such key"), "forgotten": tr("result unknown"),
+}  # fmt: skip
 
 
 def _requests(timeline: Timeline, position: int) -> list[_Request]:
     """Return all requests up to an event, the oldest first."""
     found: dict[tuple[str, int], _Request] = {}
-    outcomes: dict[int, str] = {}
     for event in timeline.events(0, position + 1):
         match event:
             case e.ClientAsked():
                 before = found.get((event.client, event.sequence))
                 found[event.client, event.sequence] = _Request(before.first if before else event, event)
-            case e.EntryApplied():
-                outcomes[event.index] = event.result.outcome
-            case e.EntriesApplied():
-                outcomes.update(enumerate((result.outcome for result in event.results), event.first))
             case e.ClientAnswered() | e.ReadAnswered() if request := found.get((event.client, event.sequence)):
                 # An old leader can report a failure after the new leader has answered a later try. We keep the success.
                 if request.answer is None or request.answer.look == "bad":
-                    request.answer, request.answered_us = _answer(event, outcomes), event.at_us
+                    request.answer, request.answered_us = _answer(event), event.at_us
     return list(found.values())
 
 
-def _answer(event: e.ClientAnswered | e.ReadAnswered, outcomes: dict[int, str]) -> Box:
+def _answer(event: e.ClientAnswered | e.ReadAnswered) -> Box:
     if isinstance(event, e.ReadAnswered):
         return Box(tr("no such key") if event.value is None else tr("got {value}", value=event.value), "strong")
     if event.outcome != "ok":
         return Box(_NOT_DONE.get(event.outcome, tr_as("request", "refused")), "bad")
-    if event.missing:
-        return Box(tr("no such key"), "strong")
-    return Box(
-        _DONE.get(
-            outcomes.get(event.index, ""),
-            tr("got {value}", value=event.answer) if event.answer else tr_as("request", "done"),
-        ),
-        "strong",
-    )
+    return Box(_DONE.get(event.meaning) or tr("got {value}", value=event.answer), "strong")
 
 
 def _clients(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:

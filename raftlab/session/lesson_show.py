@@ -23,7 +23,6 @@ from raftlab.scene.story import status
 from raftlab.session.board_show import BoardShow
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
-from raftlab.tutor.course import number_if_later
 from raftlab.tutor.goals import WatchedGoal
 
 if TYPE_CHECKING:
@@ -163,7 +162,7 @@ class LessonShow:
             show = Show(timeline, only_lines=True, lines=(line,), beats=[replace(show.beats[0], kind="stays")])
         sent = (it for it in lane.state().flights.values() if isinstance(it, MessageSent))
         if waiting := next((it for it in sent if (it.node, it.to) == self.play.step.on_the_way), None):
-            show.waiting = (Flying(look_of(waiting.message, str(waiting.node), waiting.to)[0], 0.8),)
+            show.waiting = (Flying(look_of(waiting.message, str(waiting.node), waiting.to).flight, 0.8),)
         player = Player(lane, show)
         player.go(0)
         return player
@@ -322,7 +321,6 @@ class LessonShow:
         for number, (lane, show) in enumerate(zip(lanes, shows, strict=True)):
             if show is None:
                 continue
-            self._name_later_lesson(show)
             self.players[number] = Player(lane, show)
             self._queue += [_Turn(show.beats[place].at_us, number, place) for place in self._worth_telling(show)]
         self._queue.sort()
@@ -336,10 +334,10 @@ class LessonShow:
     def _worth_telling(self, show: Show) -> Iterator[int]:
         """Yield the numbers of the beats to play.
 
-        During a task, skip the beats in which nothing happens. If elections come later in the course, a task
-        also skips some lost elections. It shows them only until the learner has seen a first result of the action.
+        During a task, skip the beats in which nothing happens. With `skip-lost-elections`, a task
+        shows lost elections only until the learner has seen a first result of the action.
         """
-        is_brief = bool(self.play.allowed and number_if_later("elections", self.play.lesson.name))
+        is_brief = bool(self.play.allowed) and self.play.lesson.skips_lost_elections
         won = {(it.facts["node"], it.facts["term"]) for it in show.beats if it.kind == "elect.win"}
         has_result = False
         for place, beat in enumerate(show.beats):
@@ -347,21 +345,6 @@ class LessonShow:
             if not (is_brief and has_result and is_lost) and not (self._in_step and beat.kind == "stays"):
                 yield place
             has_result |= beat.is_about("elect.lost", "elect.split", "entry.wait", "entry.commit")
-
-    def _name_later_lesson(self, show: Show) -> None:
-        """Name the later lesson that explains a beat: why terms rise, or why an old entry isn't committed."""
-        for beat in show.beats:
-            if beat.kind == "elect.lost" and (number := number_if_later("elections", self.play.lesson.name)):
-                beat.reason = tr(
-                    "That is too few. Each new try raises the term, the node's small number (lesson {number}).",
-                    number=number,
-                )
-            if beat.kind == "entry.old" and (number := number_if_later("commit", self.play.lesson.name)):
-                beat.reason = tr(
-                    "{leader} first needs a majority for an entry of its own term (lesson {number}).",
-                    leader=beat.facts["node"],
-                    number=number,
-                )
 
     def _next(self) -> None:
         """Begin the next beat, or end the animation."""

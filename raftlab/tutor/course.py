@@ -94,12 +94,6 @@ def lesson_after(name: str) -> Entry | None:
     return next((_entry(number, after) for number, (before, after) in pairs if before == name), None)
 
 
-def number_if_later(name: str, current: str) -> int | None:
-    """Return the number of the lesson `name` if it comes after the lesson `current` in the course, or else None."""
-    numbers = {it.name: it.number for group in course() for it in group.lessons}
-    return numbers[name] if current in numbers and numbers[current] < numbers.get(name, 0) else None
-
-
 def _entry(number: int, name: str) -> Entry:
     try:
         lesson, words = open_lesson(name)

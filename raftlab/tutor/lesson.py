@@ -98,6 +98,7 @@ class Lesson(Struct, frozen=True):
     file: str = "lesson.yaml"
     boards: dict[str, Board] = {}
     folder: Path | None = None
+    skips_lost_elections: bool = False
 
     @property
     def exam(self) -> tuple[Step, ...]:

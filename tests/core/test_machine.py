@@ -157,7 +157,16 @@ def test_6_3_a_request_older_than_the_last_has_no_answer_any_more() -> None:
     machine.record(machine.plan([entry("add x 1", "c1", 1), entry("add x 1", "c1", 2)]))
 
     assert machine.plan([entry("add x 1", "c1", 1)]) == (Result("repeated", None, (), 3),)
-    assert machine.plan([entry("add x 1", "c1", 2)]) == (Result("repeated", "2", (), 3),)
+    assert machine.plan([entry("add x 1", "c1", 2)]) == (Result("repeated", "2", (), 3, first_outcome="ok"),)
+
+
+def test_6_3_a_snapshot_remembers_that_a_condition_was_false() -> None:
+    machine, request = Machine(), entry("if x==3 then y=1", "c1", 1)
+    machine.record(machine.plan([request]))
+
+    (again,) = Machine.load(machine.dump()).plan([request])
+
+    assert (again.outcome, again.client_outcome) == ("repeated", "else")
 
 
 def test_6_3_an_error_is_an_answer_too() -> None:

@@ -8,8 +8,10 @@ from typing import TYPE_CHECKING
 import pytest
 from msgspec.structs import replace
 
+from raftlab.core import messages as m
 from raftlab.core.commands import Crash, Propose, Restart
 from raftlab.core.log import Log
+from raftlab.scene.acts import look_of
 from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK
 from raftlab.scene.story import status
@@ -161,11 +163,13 @@ def test_a_question_about_a_message_shows_this_message(step: int, label: str) ->
     assert [it.flight.text for it in at("log-replication", step).players[0].scene().flying] == [label]
 
 
+@pytest.mark.parametrize(
+    ("message", "label"),
+    [(m.Heartbeat(1), "heartbeat"), (m.TimeoutNow(1), "lead!"), (m.ReadIndex(1), "?"), (m.Proposal(1), "·")],
+)
+def test_only_a_heartbeat_has_the_label_heartbeat(message: m.Message, label: str) -> None:
+    assert look_of(message, "n1", "n2").flight.text == label
+
+
 def test_the_caption_names_the_old_leader_too() -> None:
     assert at("elections", 6).players[0].scene().sentence == "n2 leads term 2. n1 is the old leader of term 1."
-
-
-def test_before_the_lesson_on_elections_a_lost_election_explains_the_rising_term() -> None:
-    show = at("odd-node-sizing", 4)
-    show.solve()
-    assert "small number" in next(it.reason for it in show.players[0].show.beats if it.kind == "elect.lost")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from itertools import pairwise
 
 import pytest
+from msgspec.structs import replace
 
 from raftlab.core.commands import Crash, Heal, Partition, Propose, Restart
 from raftlab.session.lesson_play import LessonPlay
@@ -312,15 +313,15 @@ def test_after_a_return_a_wrong_answer_is_not_shown_as_a_right_one() -> None:
     assert again.solution_shown
 
 
-@pytest.mark.parametrize(("lesson", "names_lesson"), [("log-replication", True), ("final-exam", False)])
-def test_before_lesson_7_an_uncommitted_entry_on_a_majority_names_this_lesson(lesson: str, names_lesson: bool) -> None:
-    show = course_step("log-replication", "repair")
-    show.play.lesson = open_lesson(lesson)[0]
-    show.do(Crash("n1"))
+def test_a_lesson_can_skip_lost_elections() -> None:
+    def sentences(skips: bool) -> list[str]:
+        show = course_step("odd-node-sizing", "one-cut")
+        assert show.play.lesson.skips_lost_elections
+        show.play.lesson = replace(show.play.lesson, skips_lost_elections=skips)
+        show.do(Partition((("n1", "n2"), ("n3", "n4"))))
+        return told(show)
 
-    old = next(beat for beat in show.players[0].show.beats if beat.kind == "entry.old")
-    assert ("lesson 7" in old.reason) == names_lesson
-    assert "first needs a majority for an entry of its own term" in old.reason  # No node can replace this entry.
+    assert set(sentences(True)) < set(sentences(False))
 
 
 def test_while_a_task_waits_for_the_learner_the_table_shows_the_moment_of_the_picture() -> None:

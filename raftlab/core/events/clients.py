@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Literal
+
 from raftlab.core.events.base import NOISE, STEP, Event, name_of
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import Client, Cluster, PendingRead, Request, Watch
@@ -87,6 +89,7 @@ class ClientAnswered(Event, frozen=True, gc=False):
     For `del` and `lease revoke`, the answer is the number of deleted keys. `deleted` then has this number, too.
     A session keeps only its newest answer. If an older request arrives again, its answer is lost: `forgotten` is set.
     `result` is the outcome of the applied entry, such as "else" or "error" (see `core.history.Result`).
+    A repeated request gets the same `result` and `answer` as the first time.
     """
 
     client: str
@@ -99,6 +102,21 @@ class ClientAnswered(Event, frozen=True, gc=False):
     deleted: int | None = None
     forgotten: bool = False
     result: str = "ok"
+
+    @property
+    def meaning(self) -> Literal["error", "else", "forgotten", "deleted", "missing", "value", "done"]:
+        """What the answer tells the client if `outcome` is "ok". Every screen chooses its words from this value."""
+        if self.result == "error":
+            return "error"
+        if self.result == "else":
+            return "else"
+        if self.forgotten:
+            return "forgotten"
+        if self.deleted is not None:
+            return "deleted"
+        if self.missing:
+            return "missing"
+        return "done" if self.answer is None else "value"
 
     def evolve(self, cluster: Cluster) -> None:
         _settle(cluster, self.client, self.sequence, self.outcome in ("ok", "too large"))  # not for people

@@ -397,7 +397,7 @@ class Clients:
     def answer(self, event: e.ClientAnswered) -> None:
         """Add a beat if a client gets a value, a refusal or no answer."""
         asked = self._asked.get((event.client, event.sequence))
-        if asked is None:
+        if asked is None or event.meaning == "forgotten":
             return
         if event.outcome != "ok":
             self._refused.add((event.client, event.sequence))
@@ -410,18 +410,21 @@ class Clients:
             else:
                 self._refuse_read(event.node or asked.node, asked.text, event.outcome)
         elif event.outcome == "ok" and ((event.answer and " " in asked.text) or is_person(event.client)):
-            answer = event.answer or ("false" if event.result == "else" else "OK")  # not for people
+            answer = event.answer or ("false" if event.meaning == "else" else "OK")  # not for people
             answer = answer if len(answer) <= 28 else f"{answer[:27]}…"
             text = tr("{node} answers the client: `{answer}`.", node=event.node, answer=answer)
-            if event.result == "error":
+            if event.meaning == "error":
                 text = tr("{node} answers that the command has failed.", node=event.node)
-            elif event.result == "else" and not event.answer:
+            elif event.meaning == "else" and not event.answer:
                 text = tr("{node} answers that the condition is false.", node=event.node)
-            elif event.deleted is not None:
+            elif event.meaning == "missing":
+                text = tr("{node} answers the client: there is no `{key}`.", node=event.node, key=event.missing)
+                answer = tr("no {key}", key=event.missing)
+            elif event.meaning == "deleted":
                 text = tr_count(
                     "{node} answers that it has deleted {count} key.",
                     "{node} answers that it has deleted {count} keys.",
-                    event.deleted,
+                    event.deleted or 0,
                     node=event.node,
                 )
             elif _has_name(event.client):

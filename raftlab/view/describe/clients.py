@@ -65,36 +65,40 @@ def _ignored(event: e.RequestIgnored) -> str:
 
 
 def _applied(event: e.ClientAnswered, request: str) -> str:
-    if event.result == "error":
+    if event.meaning == "error":
         error = shown(str(event.answer))
         return tr("{node} answers {request} with an error: {error}", node=event.node, request=request, error=error)
-    if event.result == "else":
+    if event.meaning == "else":
         fact = tr("{node} answers {request}: the condition is false", node=event.node, request=request)
         return followed_by(fact, tr("The answer is {answer}", answer=code(event.answer)) if event.answer else "")
-    if event.deleted is not None:
+    if event.meaning == "deleted":
         return tr_count(
             "{node} answers {request}: the command has deleted {count} key",
             "{node} answers {request}: the command has deleted {count} keys",
-            event.deleted,
+            event.deleted or 0,
             node=event.node,
             request=request,
         )
-    if event.forgotten:
+    if event.meaning == "forgotten":
         return tr(
             "{node} answers {request}: this request was applied earlier, but its result is no longer stored",
             node=event.node,
             request=request,
         )
-    if event.missing:
+    if event.meaning == "missing":
         return tr(
-            "{node} answers {request}: {key} does not exist", node=event.node, request=request, key=code(event.missing)
+            "{node} answers {request}: {key} does not exist",
+            node=event.node,
+            request=request,
+            key=code(str(event.missing)),
         )
-    if event.answer is None and event.result == "repeated":  # A session doesn't remember if a condition was false.
-        return tr("{node} answers {request}: this request was applied earlier", node=event.node, request=request)
-    if event.answer is None:
+    if event.meaning == "done":
         return tr("{node} answers {request}: done", node=event.node, request=request)
     return tr(
-        "{node} answers {request}: the result is {answer}", node=event.node, request=request, answer=code(event.answer)
+        "{node} answers {request}: the result is {answer}",
+        node=event.node,
+        request=request,
+        answer=code(str(event.answer)),
     )
 
 
