@@ -6,6 +6,8 @@ import re
 from collections.abc import Callable
 from typing import Any, Final
 
+from msgspec.structs import replace
+
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.history import OLD_NEWS, History
 from raftlab.diagnose.playbook import Advice, System, kinds
@@ -71,7 +73,15 @@ def advice_for(case: Case, system: System, applies: Callable[[Advice], object]) 
         advice = system.advice.get("removed-later", advice)
     elif {"later_start", "back"} & case.marks.keys() and any(it.wipes and applies(it) for it in advice):
         advice = system.advice["perhaps-repaired"] + advice
-    return [it for it in advice if applies(it)]
+    program = _program(case.history, system) if any(it.commands for it in advice) else ""
+    return [replace(it, command=it.commands.get(program, it.command)) for it in advice if applies(it)]
+
+
+def _program(history: History, system: System) -> str:
+    """Return the program that wrote the files, such as "nomad". Return "" if the files don't show one program."""
+    text = " ".join([*history.files, *(f"{it.peer} {it.values.get('text', '')}" for it in history.signs[:1000])])
+    found = [name for name, pattern in system.programs.items() if re.search(pattern, text)]
+    return found[0] if len(found) == 1 else ""
 
 
 def placeholder_notes(command: str, words: dict[str, Any]) -> list[str]:

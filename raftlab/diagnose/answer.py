@@ -33,6 +33,10 @@ if TYPE_CHECKING:
 MOST_STEPS: Final = 4
 _LONGEST_VALUE: Final = 160
 _NO_TROUBLE: Final = tr("raftlab found no trouble in these files. They can't show every pause or failed request.")
+_QUIET: Final = tr(
+    "{quiet}'s log file has no important line after {quiet.time}. "
+    "Perhaps its process or machine hangs, or the file is incomplete."
+)
 _ABOUT_REMOVALS: Final = (
     "forced-new-cluster",
     "old-id",
@@ -304,6 +308,7 @@ class _Writer:
         effect = fill(kind.effect, values) or self._when_shown([case.start_us, *starts.values()])
         effect = sentences(effect, fill(tr("A majority is {needed} of the {size} voters."), values))
         effect = sentences(effect, fill(tr("{alone} found no majority for {alone_for}."), values))
+        effect = sentences(effect, fill(_QUIET, values))
         if len(cases) > 1:
             again = tr("This happened {count:,} times, first at {time}.")
             first_us = min(it.first.at_us if kind.sign == "higher-term" else it.start_us for it in cases)
@@ -454,7 +459,19 @@ class _Writer:
         loss = fill(tr("At the very end, {node} loses its connection to {peer}."), lost)
         same_term = fill(SAME_TERM, leaders_of_one_term(history))
         state = fill(SENTENCES, self.ending)
-        return sentences(same_term, state, fill(LAST_LEADER, self.ending | {"is_first": not state}), loss, removal)
+        leader = fill(LAST_LEADER, self.ending | {"is_first": not state})
+        return sentences(same_term, state, leader, self._last_stop(), loss, removal)
+
+    def _last_stop(self) -> str:
+        """Return sentences about a shutdown at the end, if other voters have no log files and can still run."""
+        history, shutdown = self.history, self.history.shutdown
+        if not shutdown or not self.surely_missing():
+            return ""
+        nodes = sorted({it.node for it in history.signs if it.name == "signal" and it.position >= shutdown.position})
+        text = tr(
+            "A shutdown begins at {time}: {nodes} <nodes:gets|get> a signal to stop. The files show no later start."
+        )
+        return fill(text, {"time": self._time(shutdown.at_us), "nodes": nodes})
 
     def surely_missing(self) -> tuple[str, ...]:
         """Return the voters that have no lines in the files."""

@@ -134,6 +134,15 @@ class History:
         asking = self.last("election", end_us=at_us) or self.first("election")
         return sorted({asking.node, *asking.values["asked"]}) if asking and asking.values.get("asked") else []
 
+    def too_few_follow(self, search: Sign) -> bool:
+        """Return whether no leader can have a majority in the middle of a "search" period.
+
+        This is so if too many voters are down or look for a leader.
+        """
+        voters, at_us = self.voters(search.node, search.at_us), (search.at_us + search.end_us) // 2
+        rest = [it for it in voters if not (self.period("down", it, at_us) or self.period("search", it, at_us))]
+        return bool(voters) and 2 * len(rest) <= len(voters)
+
     def gone(self) -> set[str]:
         """Return the nodes that were removed, and that did not join again."""
         last = {it.node: it for it in self.all("removed")}

@@ -26,6 +26,7 @@ from raftlab.trace import Timeline
 
 _NOT_A_LEADER: Final = ("follower", "follows", "lost-majority", "election", "ended", "started", "restarted", "removed")
 _LOSES_ITS_LEADER: Final = ("lost-leader", "leaderless", "election", "follower", "follows")
+_FAILED_ELECTIONS: Final = ("no-majority", "votes-refused", "log-behind")
 _STOPS: Final = ("down", "removed")
 
 
@@ -55,7 +56,7 @@ def periods(history: History, findings: Sequence[Finding], end_us: int) -> list[
                 stops_us.append((lead, end.at_us))
             else:
                 lead.to_us = end.at_us
-    gaps = [it for it in _between(leads, history.end_us) if it.kind == "gap"]
+    gaps = [*_first_gap(history, findings, leads), *(it for it in _between(leads, history.end_us) if it.kind == "gap")]
     for lead, stop_us in stops_us:  # The stop of a follower doesn't show that its leader stopped.
         unsure.append(replace(lead, kind="unsure", from_us=stop_us))
         lead.to_us = stop_us
@@ -67,11 +68,54 @@ def periods(history: History, findings: Sequence[Finding], end_us: int) -> list[
             if line and line.at_us < lead.to_us - SECOND:
                 unsure.append(Period("unsure", lead.node, line.at_us, lead.to_us, lead.term))
                 lead.to_us = line.at_us
+    pauses = list(_pauses(history, findings))
+    for lead, later in zip_longest(leads, leads[1:]):
+        for silence, is_alone in _silences(history, pauses, lead):
+            unsure.append(silence)
+            to_us = min(silence.to_us, later.from_us) if later else silence.to_us
+            if is_alone and silence.from_us < to_us:
+                gaps.append(Period("gap", "", silence.from_us, to_us))
+            if silence.to_us == lead.to_us:
+                lead.to_us = silence.from_us
     old = [it for it in _between(leads, history.end_us) if it.kind == "old"]
     # The "old" periods use the shortened "leads" periods. The gaps don't, because the node may still have led.
     between = sorted([*old, *gaps], key=lambda it: it.from_us)
-    stops = *_stops(history, end_us), *_pauses(history, findings)
+    stops = *_stops(history, end_us), *pauses
     return [*leads, *unsure, *between, *cuts, *stops, *_lost(history.signs)]
+
+
+def _first_gap(history: History, findings: Sequence[Finding], leads: list[Period]) -> Iterator[Period]:
+    """Yield the time before the first known leader, if a finding says that elections fail in this time."""
+    to_us = leads[0].from_us if leads else history.end_us
+    from_us = min((it.from_us for it in findings if it.kind in _FAILED_ELECTIONS), default=to_us)
+    if from_us < to_us and not history.simulated:
+        yield Period("gap", "", from_us, to_us)
+
+
+def _silences(history: History, pauses: list[Period], lead: Period) -> Iterator[tuple[Period, bool]]:
+    """Yield the periods in which a leader logs nothing, while other nodes start elections.
+
+    The second value is true if the leader can't have a majority in this period.
+    """
+    if history.simulated or lead.node not in history.files:
+        return
+    to_us = lead.from_us
+    for search in history.all("search", "", lead.from_us + MOMENT, lead.to_us - SECOND):
+        is_paused = any(it.from_us <= search.at_us <= it.to_us for it in pauses)
+        if search.at_us < to_us or is_paused or not search.values["tries"]:
+            continue
+        line = history.first("line", lead.node, search.at_us)
+        is_alone = search.values["tries"] > 2 and history.too_few_follow(search)
+        back = search.marks.get("back")
+        if (is_alone and line.at_us > search.end_us - SECOND) if line else not (back and back.peer == lead.node):
+            to_us = min(lead.to_us, line.at_us if line else lead.to_us)
+            yield Period("unsure", lead.node, search.at_us, to_us, lead.term), is_alone
+
+
+def hidden_losses(times: Sequence[Period], timeline: Timeline) -> set[int]:
+    """Return the trace positions at which a time without a leader begins, although no leader steps down there."""
+    places = ((_first_at(timeline, it.from_us), timeline.index_at(it.from_us)) for it in times if it.kind == "gap")
+    return {last for first, last in places if timeline.state(last).leader() or not timeline.state(first - 1).leader()}
 
 
 def shown_at(step: Step, history: History, timeline: Timeline) -> int:

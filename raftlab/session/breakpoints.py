@@ -32,6 +32,7 @@ if TYPE_CHECKING:
     from raftlab.trace.postings import Alternatives
 
 _NOBODY: Final = frozenset[int]()
+_NO_LEADER: Final = "leader is None"  # not for people
 
 
 class Condition:
@@ -42,18 +43,25 @@ class Condition:
         timeline: the timeline to search.
         nodes: the valid node names.
         broken: the positions of broken invariants that have no event in the trace.
+        losses: the positions at which only the diagnosis finds that the leader is lost. "no leader" stops there, too.
 
     Raises:
         QueryError: the text is not a valid condition.
     """
 
     def __init__(
-        self, text: str, timeline: Timeline, nodes: Iterable[str] = (), broken: Collection[int] = _NOBODY
+        self,
+        text: str,
+        timeline: Timeline,
+        nodes: Iterable[str] = (),
+        broken: Collection[int] = _NOBODY,
+        losses: Collection[int] = _NOBODY,
     ) -> None:
         self.text = text.strip()
         self._timeline, self._broken = timeline, broken
         known = tuple(dict.fromkeys(nodes))
         self._meant = _spelled_out(self.text, known)
+        self._losses = losses if self._meant == _NO_LEADER != self.text else _NOBODY
         criteria, predicate = _parts(self._meant, known)
         self._criteria = parse_criteria(criteria, known) if criteria else None
         self._query = _query(predicate, known) if predicate else None
@@ -62,6 +70,7 @@ class Condition:
             self._criteria is not None or self._query is None or self._query.about_event or not self.needs_state
         )
         self.state_alone = not self._each and self._query is not None and self._query.about_state_alone
+        self.state_alone = self.state_alone and not self._losses
         self.required: Sequence[Alternatives] = [
             *(self._criteria.required(broken_told=not broken) if self._criteria is not None else ()),
             *(self._query.required if self._query is not None and self._each else ()),
@@ -98,7 +107,7 @@ class Condition:
         if self._each:
             return self._holds(cluster, event)
         held, self._held = self._held, self._holds(cluster, event)
-        return self._held and not held
+        return (self._held and not held) or position in self._losses
 
     def _holds(self, cluster: Cluster, event: Event) -> bool:
         query, ask = self._query, self._ask
@@ -135,6 +144,7 @@ class Breakpoints:
         self.all: list[Breakpoint] = []
         self.nodes = tuple(nodes)
         self._broken = broken
+        self._losses: Collection[int] = _NOBODY
         self._last = 0
 
     def condition(self, text: str) -> Condition:
@@ -143,7 +153,7 @@ class Breakpoints:
         Raises:
             QueryError: the text is not a valid condition.
         """
-        return Condition(text, self.tracks.timeline, self.nodes, self._broken)
+        return Condition(text, self.tracks.timeline, self.nodes, self._broken, self._losses)
 
     def add(self, text: str) -> Breakpoint:
         """Add a breakpoint and return it. If a breakpoint has the same condition, enable and return that one.
@@ -170,6 +180,13 @@ class Breakpoints:
         condition = self.condition(text)
         self.tracks.remove(breakpoint.track)
         breakpoint.condition, breakpoint.track = condition, self.tracks.add(condition)
+
+    def set_losses(self, positions: Collection[int]) -> None:
+        """Let "no leader" also stop at these positions, at which only the diagnosis finds that the leader is lost."""
+        self._losses = positions
+        for it in self.all:
+            if _spelled_out(it.condition.text, ()) == _NO_LEADER:
+                self.change(it, it.condition.text)
 
     def remove(self, breakpoint: Breakpoint) -> None:
         self.all.remove(breakpoint)
@@ -200,7 +217,7 @@ class Breakpoints:
 def _spelled_out(text: str, nodes: Collection[str]) -> str:
     """Translate plain words, such as "no leader" or "n2 crashes", into a condition. Return other texts unchanged."""
     if text.lower().split() == ["no", "leader"]:
-        return "leader is None"  # not for people
+        return _NO_LEADER
     found = re.fullmatch(r"(\S+)(?:\.| +| +is +)(?:down|crash(?:e[sd])?|stops|stopped)", text)
     return f"kind NodeCrashed node {found[1]}" if found and found[1] in nodes else text  # not for people
 

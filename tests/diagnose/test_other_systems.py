@@ -70,6 +70,21 @@ def test_a_few_lines_show_the_kind_of_trouble(lines: list[str], kinds: str, tmp_
     ("lines", "true", "false"),
     [
         ([RABBIT + "detected a new leader {q,rabbit@b} in term 4"] * 3, "This happens at 02:14:00.", "is an election"),
+        (
+            [RABBIT + "granting vote for {q,rabbit@b} with last indexterm {7,2} for term 4 previous term was 3"] * 4,
+            "4 Raft groups",
+            "3 Raft",
+        ),
+        (
+            ["nomad-1 2026/03/09 02:14:SS [WARN] raft: Failed to contact quorum of nodes, stepping down"],
+            "nomad operator",
+            "consul operator",
+        ),
+        (
+            [VAULT + "failed to contact quorum of nodes, stepping down", fails("b", "EOF").replace(":1", ":8201")],
+            "vault operator",
+            "consul operator",
+        ),
         ([TIKV + '["something new"] [backtrace="x"]'], "in UTC", "backtrace"),
         ([VAULT + "failed to do something new"], "something new", "UTC"),
         ([fails("b", "remote error: tls: bad certificate")], "certificates", "or the network"),

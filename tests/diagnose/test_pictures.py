@@ -15,7 +15,7 @@ from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.periods import down_ranges, periods, shown_at
 from raftlab.session import open_traces
 from raftlab.trace import Timeline
-from tests.diagnose.test_short_outages import write_logs
+from tests.diagnose.test_short_outages import HUNG, write_logs
 from tests.expected import check_table
 
 
@@ -71,6 +71,25 @@ def test_cut_links_have_two_sides_only_in_a_partition(links: str, names: dict[st
 )
 def test_a_leader_without_a_file_leads_only_while_a_node_follows_it(tmp_path: Path, later: str, expected: str) -> None:
     write_logs(f"0 bc voters 10 11 12; 1 bc follows a 2; {later}; 30 b connects c", tmp_path / "logs")
+    timeline = open_traces([str(tmp_path / "logs")]).timeline
+
+    found = [it for it in periods(history_of(timeline), (), timeline.end_us) if it.kind in ("leads", "unsure", "gap")]
+
+    assert ", ".join(f"{it.kind} {second(it.from_us)}-{second(it.to_us)}" for it in found) == expected
+
+
+@pytest.mark.parametrize(
+    ("later", "expected"),
+    [
+        (HUNG, "leads 1-14, unsure 14-30, gap 14-30"),
+        (f"{HUNG}; 30 a connects b", "leads 1-14, unsure 14-30, gap 14-30"),
+        (f"{HUNG}; 17 a connects b", "leads 1-30"),
+        ("14 b asks 3; 16 b asks 4; 18 b asks 5", "leads 1-14, unsure 14-30"),
+        ("14 b pre-asks 2; 15 b follows a 2", "leads 1-30"),
+    ],
+)
+def test_a_silent_leader_is_unsure_while_others_start_elections(tmp_path: Path, later: str, expected: str) -> None:
+    write_logs(f"healthy; {later}; 30 b warns of something", tmp_path / "logs")
     timeline = open_traces([str(tmp_path / "logs")]).timeline
 
     found = [it for it in periods(history_of(timeline), (), timeline.end_us) if it.kind in ("leads", "unsure", "gap")]

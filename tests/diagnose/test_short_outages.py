@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Sequence
 from pathlib import Path
@@ -16,7 +17,7 @@ from raftlab.core.errors import TraceError
 from raftlab.core.events import ClusterCreated, NodeObserved, VoteGranted
 from raftlab.core.invariants import Broken
 from raftlab.core.model import Role
-from raftlab.diagnose import Finding, diagnose
+from raftlab.diagnose import Finding, as_text, diagnose
 from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.periods import Period, periods
 from raftlab.diagnose.playbook import system_of
@@ -27,6 +28,8 @@ from raftlab.trace import Timeline
 from tests.expected import check_table
 
 HEALTHY = "0 abc voters 10 11 12; 1 a leads 2; 1 bc follows a 2"
+HUNG = "5 a reads-eof c; 14 b asks 3; 16 b asks 4; 18 b asks 5; 29 b asks 6"
+"""The follower c crashes. Later, the leader a logs nothing more."""
 RAFT = "I | raft: {node} "
 FAILS = "W | rafthttp: health check for peer {0} could not connect: "
 LINES = {
@@ -40,6 +43,8 @@ LINES = {
     "refuses": RAFT + "[logterm: 2, index: 9, vote: 0] rejected MsgVote from {0} [logterm: 2, index: 5] at term {1}",
     "gives-up": RAFT + "stepped down to follower since quorum is not active\n" + RAFT + "became follower at term {0}",
     "sees-term": RAFT + "[term: 2] received a MsgAppResp message with higher term from {0} [term: {1}]\n"
+    "I | raft: {node} became follower at term {1}",
+    "is-asked": RAFT + "[term: 2] received a MsgVote message with higher term from {0} [term: {1}]\n"
     "I | raft: {node} became follower at term {1}",
     "follows": "I | raft: raft.node: {node} elected leader {0} at term {1}",
     "loses": "I | raft: raft.node: {node} lost leader {0} at term {1}",
@@ -188,3 +193,29 @@ def test_a_command_has_the_id_of_a_node_that_has_no_name(tmp_path: Path) -> None
     found = diagnose(open_traces([str(tmp_path / "logs")]).timeline).findings[0]
 
     assert found.do_first[0].command.startswith(f"etcdctl member update {peer} ")
+
+
+@pytest.mark.parametrize(
+    ("outage", "true", "false"),
+    [
+        (
+            f"healthy; {HUNG}",
+            "^b could not reach a majority.*a's log file has no important line after 02:00:05",
+            "can still have",
+        ),
+        ("0 b voters 10 11 12; 1 b follows a 2; 20 b is-refused c; 25 b stops", "02:00:25: b gets a signal", "is down"),
+        ("healthy; 20 abc starts 2", "between 02:00:01 and 02:00:20", "or before"),
+        (
+            "0 abc voters 10 11 12; 5 a asks 3; 5 bc is-asked a 3; 5 bc refuses a 3; 7 b leads 4",
+            "^a forced b and c into term 3.*no leader for 2 s.*PreVote",
+            "nodes that are down",
+        ),
+    ],
+)
+def test_the_answer_says_what_an_operator_needs(outage: str, true: str, false: str, tmp_path: Path) -> None:
+    write_logs(outage, tmp_path / "logs")
+
+    said = as_text(diagnose(open_traces([str(tmp_path / "logs")]).timeline), 1000)
+
+    assert re.search(true, said, re.DOTALL)
+    assert false not in said

@@ -137,7 +137,7 @@ def test_a_warning_of_another_group_is_kept(tmp_path: Path) -> None:
     imported = opened(tmp_path, tikv(2, VOTE), tikv(2, VOTE), tikv(9, "leader missing", level="WARN", region=8))
 
     (note,) = of(imported, e.SourceNoted)
-    assert (note.node, note.text[:20]) == ("2", "in another group (8)")
+    assert (note.node, note.text[:34]) == ("2", "in another group (8; raftlab shows")
 
 
 def test_other_lines_of_tikv_do_not_decide_which_region_is_shown(tmp_path: Path) -> None:

@@ -25,9 +25,10 @@ from raftlab.trace import Timeline
 from raftlab.web.elements import tag
 from raftlab.web.page import Browser
 from raftlab.web.pages.debug import files
+from raftlab.web.pages.debug.run import RunView
 from raftlab.web.pages.debug.stepper import Stepper
 from raftlab.web.pages.debug.time_scale import TimeScale
-from tests.diagnose.test_short_outages import write_logs
+from tests.diagnose.test_short_outages import HUNG, write_logs
 from tests.web.reader import Reader
 
 LOGS = sorted(data_path("lessons", "22-a-real-outage", "outage").glob("*.gz"))
@@ -652,7 +653,7 @@ def test_a_voter_that_never_started_is_in_the_picture_the_table_and_the_reasons(
 
     assert new in texts(reader, "picture")[0]
     assert f"the voters also included {new}" in texts(reader, "panel")[0]
-    assert texts(reader, "aside")[0].count("Otherwise:") == 2
+    assert texts(reader, "aside")[0].count("Otherwise:") == 1
     reader.use("Nodes")
     assert new in texts(reader, "tr")[0]
 
@@ -759,3 +760,37 @@ def test_the_line_of_a_node_with_a_new_id_begins_when_it_is_added():
     *old, new = sorted(int(it[1]) for it in lines if it)
     assert len(set(old)) == 1
     assert new > old[0] + 200
+
+
+def test_no_leader_stops_where_a_silent_leader_loses_its_majority(tmp_path):
+    write_logs(f"healthy; {HUNG}", tmp_path / "logs")
+    opened = open_traces([str(tmp_path / "logs")])
+    stepper = RunView(Mock(width=1400, theme=DARK), opened, lambda file, line: "", "").stepper
+
+    added = stepper.breakpoints.add("no leader")
+    while stepper.is_busy:
+        stepper.work()
+
+    times = [opened.timeline.time_of(it) for it in range(len(opened.timeline)) if added.track.has(it)]
+    assert times[-1] % 60_000_000 == 14_000_000
+
+
+def test_the_picture_shows_the_last_entry_that_the_selected_line_names(tmp_path):
+    write_logs("healthy; 20 abc starts 2; 21 b leads 3", tmp_path / "logs")
+
+    reader = dropped(*(tmp_path / "logs").iterdir())
+
+    assert "lastindex: 2" in texts(reader, "raw")[0]
+    assert "Its term is 2. Its last entry is 2" in texts(reader, "stepper")[0]
+    assert "leader (the colour changes with the term)" in texts(reader, "legend")[0]
+
+
+def test_a_node_without_a_name_has_one_name_in_both_pictures(tmp_path):
+    (tmp_path / "a.log").write_text(
+        "2026-03-09T02:14:00Z [WARN] raft: failed to contact quorum of nodes, stepping down\n"
+    )
+
+    reader = dropped(tmp_path / "a.log")
+
+    assert "unnamed-1" in texts(reader, "time-scale")[0]
+    assert "unnamed-1 is the node in a.log." in texts(reader, "stepper")[0]

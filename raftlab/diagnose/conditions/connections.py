@@ -193,6 +193,13 @@ def until_finished(case: Case) -> bool:
 
 
 def in_many_groups(case: Case) -> bool:
-    """Check that the log lines name at least 2 Raft groups."""
-    case.values["groups"] = len({it.values["group"] for it in case.signs})
-    return bool(case.values["groups"] > 1)
+    """Check that the notes name at least 2 Raft groups. Also add the elections of the group that the trace shows."""
+    groups = len({it.values["group"] for it in case.signs})
+    period = case.start_us - 60 * SECOND, case.end_us + 60 * SECOND
+    own = [it for name in ("voted", "leads", "follows") for it in case.history.all(name, case.node, *period)]
+    own = sorted((it for it in own if it.values.get("term") != 1), key=lambda it: it.position)
+    if own:
+        case.marks["own"] = own[-1]
+        case.start_us, case.end_us = min(case.start_us, own[0].at_us), max(case.end_us, own[-1].at_us)
+    case.values["groups"] = groups + bool(own)
+    return groups > 1

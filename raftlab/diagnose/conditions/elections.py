@@ -251,6 +251,17 @@ def name_all_who_search(case: Case) -> bool:
     return True
 
 
+def note_who_is_missing(case: Case) -> bool:
+    """Record a voter whose log file stops before the case, and whether the other voters can have a leader."""
+    history = case.history
+    case.values["others_can_lead"] = not history.too_few_follow(case.first)
+    running = (it for it in case.values.get("silent", ()) if not history.period("down", it, history.end_us))
+    quiet = [line for it in running if (line := history.last("line", it)) and line.at_us < case.start_us]
+    if len(quiet) == 1 and "back" not in case.marks:  # If several files stop, they were probably copied earlier.
+        case.marks["quiet"] = quiet[0]
+    return True
+
+
 def _nobody_leads(case: Case) -> bool:
     """Return whether the case lasts from the step down of the last leader to the election of the next leader."""
     history = case.history
@@ -290,8 +301,20 @@ def refusal_matters(case: Case) -> bool:
         return False  # The log of a new node is always behind.
     failures = case.history.all("unreachable", "", case.start_us - 10 * SECOND, case.end_us)
     unreached = sorted({it.peer for it in failures} - {"", case.node, *case.others})
-    case.values |= {"unreached": unreached, "all_reached": not unreached}
+    case.values |= {"unreached": unreached, "all_reached": not unreached and not new}
     return all(it.node != case.node for it in (leader, new) if it) and (len(case.others) > 1 or not new)
+
+
+def note_the_higher_term(case: Case) -> bool:
+    """Record the nodes that move to the node's higher term before they refuse. PreVote would prevent this."""
+    history, term, new = case.history, case.values.get("term"), case.marks.get("new_leader")
+    signs = history.all("higher-term", "", case.start_us - MOMENT, case.end_us)
+    signs = [it for it in signs if it.peer == case.node and it.values.get("term") == term]
+    if signs and not (new and new.values.get("term") == term):
+        case.marks["raised"], case.values["moved"] = signs[0], sorted({it.node for it in signs})
+        if new and case.is_majority(len(case.values["moved"]) + 1) and new.values.get("term") == (term or 0) + 1:
+            case.values["leaderless_us"] = new.at_us - signs[-1].at_us
+    return True
 
 
 def no_leader_follows(case: Case) -> bool:

@@ -190,8 +190,17 @@ def all_end_together(case: Case) -> bool:
             return False
     case.nodes, case.end_us = case.voters, max(it.end_us for it in downs if it)
     case.marks.pop("stop", None)  # An earlier stop of this node is a separate case.
+    _mark_last_line(case)
     case.mark("leader_again", history.first("new-leader", start_us=back.at_us))
     return True
+
+
+def _mark_last_line(case: Case) -> None:
+    """Mark as "alive" the last log line up to which all nodes of the case surely ran."""
+    lines = [line for it in case.nodes if (line := case.history.last("line", it, end_us=case.start_us - MOMENT))]
+    if lines and len(lines) == len(case.nodes):
+        first = min(lines, key=lambda it: it.at_us)
+        case.mark("alive", first if first.at_us // SECOND < case.start_us // SECOND else None)
 
 
 def too_few_run(case: Case) -> bool:
@@ -302,6 +311,7 @@ def by_signal(case: Case) -> bool:
 
 def without_a_word(case: Case) -> bool:
     """Check that the node ended suddenly, without a log line about a signal or a fatal error."""
+    _mark_last_line(case)
     case.values["begins_later"] = not case.history.first("line", case.node, end_us=case.start_us)
     return bool(case.values["how"] == "sudden")
 

@@ -37,9 +37,11 @@ class Advice(Action, frozen=True):
     """This is an action in a YAML file. If it deletes or replaces the data of the node with the trouble, it `wipes`.
 
     If this node works again later, the diagnosis leaves out such an action and all actions before it.
+    If the files come from one of the system's `programs`, its entry in `commands` replaces `command`.
     """
 
     wipes: bool = False
+    commands: dict[str, str] = {}
 
 
 class Kind(Struct, frozen=True, forbid_unknown_fields=True):
@@ -65,6 +67,8 @@ class System(Struct, frozen=True, forbid_unknown_fields=True):
 
     signs: dict[str, tuple[str, ...]] = {}
     advice: dict[str, tuple[Advice, ...]] = {}
+    programs: dict[str, str] = {}
+    """Several programs can use one Raft library. Each has a pattern that finds it in a node's name or in a note."""
 
 
 @cache
@@ -81,6 +85,7 @@ def system_of(source: str) -> System:
     return System(
         own.signs | {sign: texts for sign, texts in general.signs.items() if sign not in own.signs},
         own.advice if name == "simulator" else general.advice | own.advice,
+        own.programs,
     )
 
 

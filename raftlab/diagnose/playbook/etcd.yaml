@@ -514,10 +514,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?not_back}If {new} doesn't run, start it with `--initial-cluster-state=existing`, at the address that you added."
       is_fallback: true
       reason: Without a majority, you can't remove it or change its address.
-    - text: "{?not_back}Wait up to 5 minutes. If there is a leader then, you are done."
-    - text: "{?not_back}Stop all nodes and copy {node}'s data. Start {node} once with `--force-new-cluster`."
+    - text: "{?not_back}Only if there is still no leader after 5 minutes, stop all nodes and copy {node}'s data. Start {node} once with `--force-new-cluster`."
       wipes: true
-      is_fallback: true
       command: *force
       reason: "Risk: this removes all other nodes. Add them again one by one, each with an empty data directory. Next time, add the node with `--learner`."
   many-elections:

@@ -5,7 +5,7 @@ signs:
     - '^(fatal error|fatal|panic):? {error…}'
     - '^\[FATAL\] \S+ \["(?P<error>.+?)("\]|$)'
     - '(Encountered fatal fault:|thread \S+ panicked) {error…}'
-  many-groups: ['^in another group \((?P<group>.+?)\): (?!.*term:? 1\b)(?P<news>.*(vote|leader).*)']
+  many-groups: ['^in another group \((?P<group>.+?)(?:; raftlab shows (?P<chosen>.+?))?\): (?!.*term:? 1\b)(?P<news>.*(vote|leader).*)']
   error: ['(?P<start>error|fail|DATA RACE)']
 
 advice:
@@ -70,7 +70,7 @@ advice:
     - text: "Find out what paused {node}'s process or machine at {time} or earlier."
       command: journalctl -k
       reason: Look for a migration or a snapshot of the virtual machine, for swapping, and for the signal STOP.
-  silent-leader: [{text: "Check that {node}'s machine and process run.", command: "ps -eo pid,stat,comm", reason: "The state `T` means paused, and `D` usually means waiting for a disk."}]
+  silent-leader: [&hangs {text: "Check that {node}'s machine and process run.", command: "ps -eo pid,stat,comm", reason: "The state `T` means paused, and `D` usually means waiting for a disk."}]
   paused-leader: *paused
   paused-follower: *paused
   paused-together:
@@ -89,7 +89,8 @@ advice:
   broken-link: [*network]
   mute-leader: [*network]
   no-majority:
-    - {text: Check that the other nodes run. Start stopped nodes with their old data., reason: "If the others are a majority without {node}, they can still have a leader."}
+    - {<<: *hangs, text: "Check that {quiet}'s machine and process run."}
+    - {text: Check that the other nodes run. Start stopped nodes with their old data., reason: "{?others_can_lead}If the others are a majority without {node}, they can still have a leader."}
     - *network
   unreachable: &unreachable
     - text: "{?tls}Compare the certificates and the TLS settings of both nodes."
@@ -109,6 +110,7 @@ advice:
     - text: "If there is no leader, start each node that is down. A node could not reach {unreached}, so look there first."
       reason: &keep-data "Don't delete the data of {others}: it can be the only copy of some entries."
     - {text: "{?all_reached}If there is no leader, start the nodes that are down.", reason: *keep-data}
+    - {text: "{?moved}Turn on PreVote, if your system has it.", reason: "Then a node raises the term only if a majority would vote for it. From etcd 3.4 on, the flag is `--pre-vote=true`."}
     - text: "Find out why {node} got no entries."
   votes-refused: [{text: "Add the log files of {others}. They show the reason.", reason: Often the candidate's log is behind.}]
   many-elections: [{text: Check that the election timeouts are random and much longer than a round trip.}]

@@ -20,21 +20,25 @@ signs:
   disk-error: ['failed to (commit logs|persist vote|append to logs)|no space left']
   note: ['failed to get (previous )?log|pre-vote campaign failed']
 
+programs: {nomad: '\bnomad\b|:4647\b', vault: '\bvault\b|storage\.raft|:8201\b', consul: ':8300\b'}
+
 advice:
   returning-node: &is-it-listed
     - text: "Check that {node} belongs to the cluster. If it doesn't, stop its process."
       command: &list consul operator raft list-peers -stale=true
-      reason: &others Nomad and Vault have `operator raft list-peers`, too.
+      commands: &lists {nomad: nomad operator raft list-peers -stale=true, vault: vault operator raft list-peers}
+      reason: &others Consul, Nomad and Vault all have `operator raft list-peers`.
     - text: "If it does, test the connection from the leader to {node}, and read its log file."
   one-way-network: *is-it-listed
   no-majority:
-    - {text: Check which nodes run. Start stopped nodes with their old data., command: *list, reason: *others}
+    - {text: Check which nodes run. Start stopped nodes with their old data., command: *list, commands: *lists, reason: *others}
     - text: "If all nodes run, check {node}'s network, CPU and disk at {time}."
     - text: Only if a majority is lost for ever, stop all nodes and write the same `raft/peers.json` on each.
       reason: "Risk: committed entries can be lost. Copy the data directories first."
   never-joined:
     - text: "Let {node} join the cluster."
       command: consul join ADDRESS
+      commands: {nomad: nomad server join ADDRESS, vault: vault operator raft join ADDRESS}
       reason: "Use the ADDRESS of a node in the cluster. Nomad has `server join`, and Vault has `operator raft join`. Risk: with `bootstrap_expect`, a node that should join can start a second cluster."
   snapshot-fails:
     - text: Read the log file of the node that should get the snapshot.

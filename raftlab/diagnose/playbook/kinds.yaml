@@ -627,7 +627,11 @@ all-ended:
   when: [all_end_together]
   unless: [all-ended, empty-majority]
   headline: "All {size} nodes ended suddenly. Their log files don't say why."
-  effect: ["They ended at {time} or before. At {leader_again.time} the cluster had a leader again.", "They ended at {time} or before."]
+  effect:
+    - "{?unseen}They ended between {alive.time} and {time}. At {leader_again.time} the cluster had a leader again."
+    - "{?unseen}They ended between {alive.time} and {time}."
+    - "They ended at {time} or before. At {leader_again.time} the cluster had a leader again."
+    - "They ended at {time} or before."
   steps:
     first: &seen-to-end "{witness} loses its connection to {node}."
     back: "{node} restarts. Its log file shows no shutdown before this start."
@@ -757,6 +761,8 @@ killed:
     - "{?begins_later}{node} ended suddenly. An older part of its log file can show why."
     - "{node} ended suddenly. Its log file doesn't say why."
   effect: &down
+    - "{?unseen}{node} ended between {alive.time} and {time}. It restarts at {back.time}."
+    - "{?unseen}{node} ended between {alive.time} and {time}."
     - "{?unseen}{node} restarts at {back.time}. The files don't show when it ended."
     - "{?unseen}{node} ended at {time} or before."
     - "From {time} on, {node} was down for {length}.{?back}"
@@ -937,7 +943,7 @@ no-majority:
   symptom: true
   sign: search
   each: sign
-  when: [keeps_asking, few_answer, some_hear_nothing, is_after_the_first_start, name_all_who_search]
+  when: [keeps_asking, few_answer, some_hear_nothing, is_after_the_first_start, name_all_who_search, note_who_is_missing]
   unless: [node, no-majority, majority-lost, all-ended, cut, pause]
   headline:
     - "{?gave_up}Leader {node} lost its majority: {silent} didn't answer."
@@ -950,11 +956,19 @@ log-behind:
   sign: refused-log
   about: peer
   least: 2
-  when: [refusal_matters, is_after_the_first_start]
+  when: [refusal_matters, is_after_the_first_start, note_the_higher_term]
   unless: [any]
-  headline: "{node} could not become the leader: its log was behind."
-  effect: "From {time} on, {others} refused to vote for {node}."
-  steps: {first: "{first} refuses to vote for {node}: its own log is newer.", last: "{last} refuses for the same reason.", new_leader: *leads}
+  headline:
+    - "{node} forced {moved} into term {term}, but it could not win: its log was behind."
+    - "{node} could not become the leader: its log was behind."
+  effect:
+    - "After that, the cluster had no leader for {leaderless}, until {new_leader.time}."
+    - "From {time} on, {others} refused to vote for {node}."
+  steps:
+    first: "{first} refuses to vote for {node}: its own log is newer."
+    raised: "{raised} sees the higher term of {node}, and moves to term {term}."
+    last: "{last} refuses for the same reason."
+    new_leader: *leads
 votes-refused:
   symptom: true
   sign: search
@@ -1170,7 +1184,7 @@ many-groups:
   when: [in_many_groups]
   headline: "{node} saw elections or found a leader in at least {groups} Raft groups."
   effect: "This happens from {time} to {end}. A common cause is likely, such as one node or its network."
-  steps: {first: "In {group}, {node} logs `{news}`.", last: "In {last.group}, {node} logs `{last.news}`."}
+  steps: {first: "In {group}, {node} logs `{news}`.", last: "In {last.group}, {node} logs `{last.news}`.", own: "In {chosen}, {node} sees an election or finds a leader."}
 leader-missing:
   symptom: true
   unless: [any]

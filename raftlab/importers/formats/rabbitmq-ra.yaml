@@ -78,4 +78,4 @@ samples:
   - line:
       - "2024-03-01 10:00:00.123 [notice] <0.9.0> queue 'a' in vhost '/': candidate -> leader in term: 7"
       - "2024-03-01 10:00:00.124 [notice] <0.8.0> queue 'b' in vhost '/': candidate -> leader in term: 2"
-    gives: {event: SourceNoted, text: "in another group (queue 'a' in vhost '/'): candidate -> leader in term: 7"}
+    gives: {event: SourceNoted, text: "in another group (queue 'a' in vhost '/'; raftlab shows queue 'b' in vhost '/'): candidate -> leader in term: 7"}

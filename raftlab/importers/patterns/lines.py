@@ -158,7 +158,10 @@ class Log:
             if not chosen or line.group in (chosen, ""):
                 kept.append(line)
             elif line.trouble or (notable and notable.search(line.text)):
-                line.text = stored("in another group ({group}): {text}", group=line.group, text=line.text)
+                line.text = stored(
+                    "in another group ({group}; raftlab shows {chosen}): {text}",
+                    group=line.group, chosen=chosen, text=line.text,
+                )  # fmt: skip
                 line.node, line.values, line.trouble, line.about_raft = "", {}, True, False
                 kept.append(line)
             else:

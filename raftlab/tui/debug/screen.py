@@ -16,7 +16,7 @@ from raftlab.core.events import Event
 from raftlab.core.origin import LIVE_ETCD
 from raftlab.diagnose import Diagnosis, diagnose
 from raftlab.diagnose.answer import history_of
-from raftlab.diagnose.periods import down_ranges
+from raftlab.diagnose.periods import down_ranges, hidden_losses, periods
 from raftlab.language import tr, tr_as, tr_count
 from raftlab.scene.moment import Moments
 from raftlab.session.clock import short_time
@@ -174,6 +174,9 @@ class DebugScreen(Screen[None]):
         history = history_of(opened.timeline, opened.broken) if opened.files else None
         self._down = down_ranges(history, opened.timeline) if history else []
         self._diagnosis = diagnose(opened.timeline, self._title, opened.broken, history)
+        if history:
+            times = periods(history, self._diagnosis.findings, opened.timeline.end_us)
+            self.workbench.breakpoints.set_losses(hidden_losses(times, opened.timeline))
         if opened.files and show:
             self.front = "diagnosis"
             self.add_class("-picture")

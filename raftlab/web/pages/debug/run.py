@@ -12,8 +12,8 @@ from msgspec.structs import replace
 from raftlab.core.commands import AnyCommand
 from raftlab.diagnose.answer import Finding, Step, diagnose, history_of
 from raftlab.diagnose.ending import state_at_the_end
-from raftlab.diagnose.history import History
-from raftlab.diagnose.periods import down_ranges, periods, shown_at
+from raftlab.diagnose.history import UNNAMED, History
+from raftlab.diagnose.periods import down_ranges, hidden_losses, periods, shown_at
 from raftlab.language import shown, tr
 from raftlab.session import Lane, Opened
 from raftlab.session.clock import short_time
@@ -74,10 +74,19 @@ class RunView:
         self.stepper.down = down_ranges(history, timeline, found.findings)
         times = periods(history, found.findings, timeline.end_us)
         is_unsure = not history.simulated and (self.lacks_files or state_at_the_end(history)["no_leader"])
+        gaps_us = [it.from_us for it in times if it.kind == "gap"]
+        # Before the first known leader, the files can miss one.
+        is_unsure = is_unsure or bool(gaps_us and not history.first("new-leader", end_us=min(gaps_us)))
+        if not history.simulated:
+            self.stepper.breakpoints.set_losses(hidden_losses(times, timeline))
+        lines = (history.first("line", it) for it in history.files if it.startswith(UNNAMED))
+        labels = {it.node: name for it in lines if it and (name := timeline.event(it.position).node)}
+        self.stepper.unnamed = {name: node.removeprefix(UNNAMED) for node, name in labels.items()}
         steps = [step for it in found.findings for step in it.steps]
         self._scale = TimeScale(
-            self._browser, timeline, lanes, times, is_unsure=is_unsure, steps=steps, added_us=history.added_us()
-        )
+            self._browser, timeline, lanes, times, is_unsure=is_unsure, steps=steps, added_us=history.added_us(),
+            labels=labels,
+        )  # fmt: skip
 
     def _as_shown(self, finding: Finding, history: History) -> Finding:
         """Return a copy of the finding, in which each step points to the event that shows the step's effect."""

@@ -20,7 +20,7 @@ from raftlab.scene.moment import Moments
 from raftlab.scene.picture import Picture, snapshot_text
 from raftlab.scene.scene import Scene
 from raftlab.session import Lane, Opened
-from raftlab.session.breakpoints import Breakpoint
+from raftlab.session.breakpoints import Breakpoint, Breakpoints
 from raftlab.session.clock import position_at, row_time, short_time
 from raftlab.session.debug_view import FILTERS, line_of, look, with_ends
 from raftlab.session.hunt import Hunt
@@ -67,6 +67,7 @@ class Stepper:
         self.down: list[tuple[Event, range]] = []
         self.findings: Callable[[], list[Finding]] = list
         self.missing: tuple[str, ...] = ()  # These voters have no lines in the files.
+        self.unnamed: dict[str, str] = {}  # This maps a name such as "unnamed-1" to the node's log file.
         self.proofs: dict[Step, int] = {}
         self.front = "why"
         self.panels: dict[str, tuple[str, Callable[[], Child]]] = {
@@ -76,6 +77,10 @@ class Stepper:
             "breaks": (tr("Breakpoints"), self._breakpoints),
         }
         self.turn_to(lane)
+
+    @property
+    def breakpoints(self) -> Breakpoints:
+        return self._workbench.breakpoints
 
     def turn_to(self, lane: Lane) -> None:
         """Show another run. The breakpoints stay."""
@@ -126,10 +131,23 @@ class Stepper:
         self._is_named_by_step = False
         self._found_line: Child = None
         self._now = look(self.lane, self._scan, self._workbench, self.down, level=self._level)
-        self._now = replace(self._now, cluster=self._with_missing(self._now.cluster))
+        self._now = replace(self._now, cluster=self._with_missing(self._with_whole_line(self._now.cluster)))
         when = short_time(self._now.now_us, timeline.header.unit)
         reason = tr("{when} · event {position:,} of {count:,}", when=when, position=position, count=len(timeline))
         self._scene = self._moments.scene(position, screen_text(self._now.sentence), reason, self._now.cluster)
+
+    def _with_whole_line(self, cluster: Cluster) -> Cluster:
+        """Return the cluster, and add the last entry that the current log line names. A later event records it."""
+        timeline, here = self.lane.timeline, self.lane.position
+        for position in range(here + 1, min(here + 10, len(timeline))):
+            event = timeline.event(position)
+            if not self.place(here) or self.place(position) != self.place(here):
+                break
+            if isinstance(event, NodeObserved) and event.last_index is not UNKNOWN and event.node in cluster.nodes:
+                cluster = cluster.copy()
+                end = NodeObserved(0, event.node, None, None, last_index=event.last_index, last_term=event.last_term)
+                end.evolve(cluster)
+        return cluster
 
     def _with_missing(self, cluster: Cluster) -> Cluster:
         """Return the cluster, and add the voters that have no log file. They count for the majority, too."""
@@ -261,7 +279,8 @@ class Stepper:
                     "{node} means a node with the same name as {name}, but with another ID.", node=node, name=name
                 )
                 return tag("p.muted", screen_text(text))
-        return None
+        text = tr("{node} is the node in {file}. raftlab found no name for it.")
+        return [tag("p.muted", screen_text(text.format(node=node, file=file))) for node, file in self.unnamed.items()]
 
     def _proof(self) -> Child:
         """Return the log line that proves the current step of the diagnosis, unless it is the event's own line."""

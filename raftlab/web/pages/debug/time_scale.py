@@ -44,7 +44,7 @@ class TimeScale:
 
     `is_unsure` means that each node has a file, but some leaders can still be missing.
     The scale covers all `steps`, because a slow write or a pause can begin before the first log line.
-    The line of a node in `added_us` begins at that time.
+    The line of a node in `added_us` begins at that time. `labels` has the names that differ in the trace.
     """
 
     def __init__(
@@ -57,8 +57,10 @@ class TimeScale:
         is_unsure: bool = False,
         steps: Sequence[Step] = (),
         added_us: dict[str, int] | None = None,
+        labels: dict[str, str] | None = None,
     ) -> None:
         self._added_us = added_us or {}
+        self._labels = {it: it for it in list(lanes)[:_MOST_LANES]} | (labels or {})
         self._browser, self._timeline = browser, timeline
         self._lanes = dict(list(lanes.items())[:_MOST_LANES])
         self._left_out = len(lanes) - len(self._lanes)
@@ -83,7 +85,7 @@ class TimeScale:
 
     @property
     def _left(self) -> int:
-        return 28 + _LETTER * min(max(map(len, self._lanes), default=0), 6 if self._browser.is_phone else 18)
+        return 28 + _LETTER * min(max(map(len, self._labels.values()), default=0), 6 if self._browser.is_phone else 18)
 
     @property
     def _width(self) -> int:
@@ -131,6 +133,8 @@ class TimeScale:
             words = words | {"lost": tr("got too few votes (the number is the term)")}
         elif len({it.term for it, _ in circles}) > 1:
             words = words | {"lost": tr("got too few votes (the colour changes with the term)")}
+        if len({it.term for it in shown if it.kind in ("leads", "unsure")}) > 1:
+            words = words | {"leads": tr("leader (the colour changes with the term)")}
         signs = (tag(f"span.is-{it}", words[it], style=fills.get(it)) for it in kinds)
         missing = not all(self._lanes.values()) and tag("span.is-missing", tr("no log file"))
         more = tr_count("{count} more node isn't shown", "{count} more nodes aren't shown", self._left_out)
@@ -160,7 +164,8 @@ class TimeScale:
     def _names(self) -> Iterator[Child]:
         letters = (self._left - 28) // _LETTER
         for name, y in self._y.items():
-            yield tag("text", name if len(name) <= letters else f"…{name[1 - letters :]}", y=y)
+            label = self._labels[name]
+            yield tag("text", label if len(label) <= letters else f"…{label[1 - letters :]}", y=y)
             left = self._x(self._added_us.get(name, self._start_us))
             yield tag("path" if self._lanes[name] else "path.no-file", d=f"M{left} {y}H{self._width - 14}")
 
@@ -206,7 +211,7 @@ class TimeScale:
             case "leads":
                 texts = (
                     (
-                        tr("{node} leads term {term}", node=period.node, term=term),
+                        tr("{node} leads term {term}", node=self._labels[period.node], term=term),
                         tr("term {term}", term=term),
                         str(term),
                     )
