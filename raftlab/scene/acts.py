@@ -428,7 +428,7 @@ class Director:
             replace(bar, blocked=facts["term"], title=title)
             for bar in _bars(self.state(position), node, facts["voters"], old, "old-term")
         )
-        picture = self.show(position, facts["index"], bars=bars)
+        picture = self.show(position, facts["index"], bars=() if facts.get("is_simple") else bars)
         return Act(picture, picture)
 
     def _entry_bars(

@@ -108,6 +108,16 @@ class Show:
         self._landings: dict[int, list[tuple[int, Picture]]] = {}
         self.terms = tuple(self._term(beat) for beat in self.beats)
 
+    def simplify_commits(self) -> None:
+        """Explain entries of older terms without the word "term", for people who don't know the commit rule yet."""
+        for beat in self.beats:
+            if beat.kind == "entry.old":
+                beat.facts["is_simple"] = True
+                beat.sentence = tr("Entry {index} is from before the election, so it must wait.").format(**beat.facts)
+                beat.reason = tr("{node} can commit it only together with a new entry.").format(**beat.facts)
+            elif beat.kind == "entry.commit" and beat.facts.get("with_older"):
+                beat.reason = tr("A majority has a new entry. So this entry and all entries before it are safe.")
+
     def ask_at_end(self, asked: Beat) -> None:
         """Add a last beat with the question of `asked`, which is a beat of another show."""
         last = self.beats[-1]

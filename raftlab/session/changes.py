@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
@@ -81,7 +82,8 @@ def parameter_change(parameters: Parameters, word: str, text: str) -> SetParamet
         CommandError: the parameter can't have this value, or the value conflicts with another parameter.
     """
     if PARAMETERS[word].fields[0].endswith("_us") and text[:1].isdecimal() and text[-1].isdecimal():
-        raise CommandError(tr("a time needs a unit: write {text}ms or {text}s", text=text))
+        with_units = re.sub(r"(\d)(?=\s*-|$)", r"\1ms", text)
+        raise CommandError(tr("a time needs a unit, for example `{text}`", text=with_units))
     try:
         document = Document(f"{word}: {text}", word, ScenarioError)
         values = read_words(document.reader().fields((word,), ()), PARAMETERS)

@@ -12,9 +12,10 @@ from msgspec.structs import replace
 
 from raftlab.core.errors import ScenarioError
 from raftlab.core.events import MessageSent
+from raftlab.core.model import CANDIDATE
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.commands import word_of
-from raftlab.language import tr
+from raftlab.language import sentences, tr
 from raftlab.scene.acts import look_of
 from raftlab.scene.reach import runs
 from raftlab.scene.scene import Flying, Show
@@ -152,10 +153,10 @@ class LessonShow:
         self.paused = False
         self._tell_board(-1 if text.partition(" ")[0] in self.play.boards[-1].looks else seen)
 
-    def _still(self, lane: Lane) -> Player:
+    def _still(self, lane: Lane, reason: str = "") -> Player:
         timeline = lane.timeline
         at_us = timeline.time_of(max(0, lane.position)) - timeline.time_of(0)
-        line = StoryLine(at_us=at_us, say=_two_leaders(lane.state()) or status(lane.state()))
+        line = StoryLine(at_us=at_us, say=_two_leaders(lane.state()) or status(lane.state()), why=reason)
         show = Show(timeline, lines=(line,), only_lines=True)
         if self.play.allowed and lane.state().leader() is not None and show.act(0).end.bars:
             # The caption is about the leader, not about votes. So the bar must count the nodes that the leader reaches.
@@ -321,6 +322,8 @@ class LessonShow:
         for number, (lane, show) in enumerate(zip(lanes, shows, strict=True)):
             if show is None:
                 continue
+            if self.play.lesson.has_simple_commits:
+                show.simplify_commits()
             self.players[number] = Player(lane, show)
             self._queue += [_Turn(show.beats[place].at_us, number, place) for place in self._worth_telling(show)]
         self._queue.sort()
@@ -371,6 +374,8 @@ class LessonShow:
         """End the animation. If the try has no verdict yet, the clusters can run a little longer (see `AFTER_US`)."""
         if self._in_step and self._now is not None and self.play.verdict is None and not self.stands_still:
             self.play.let_pass(AFTER_US)
+            if self.play.verdict is None:
+                self._show_new_terms()
         if self._in_step and self._now is not None and self.play.verdict is not None:
             # The verdict may mention a commit that no beat has shown. So the last picture must show the newest commit.
             still = self._still(self.play.session.lanes[self.front])
@@ -378,6 +383,17 @@ class LessonShow:
                 self.players[self.front] = still
         self._now = None
         self._from = [lane.position for lane in self.play.session.lanes]
+
+    def _show_new_terms(self) -> None:
+        """If terms have risen since the last beat, show the cluster as it is now. The learner acts on this state."""
+        for number, lane in enumerate(self.play.session.lanes):
+            player, nodes = self.players[number], lane.state().nodes
+            rows = player.show.act(player.beat).end.rows
+            if any(row.term is not None and row.term < nodes[row.name].current_term for row in rows):
+                reason = tr("Some time has passed.")
+                if any(it.role is CANDIDATE for it in nodes.values()):
+                    reason = sentences(reason, tr("Each new election raises the term, the node's small number."))
+                self.players[number] = self._still(lane, reason)
 
     # -- time -----------------------------------------------------------------------------------------------------
 
@@ -395,8 +411,10 @@ class LessonShow:
             return
         player, place = self.players[self.front], self._now.beat
         player.at_ms += elapsed_ms
-        # After the last beat, the verdict appears at once.
-        end_ms = player.show.duration_ms(place) if self._queue else player.show.result_ms(place)
+        # After the last beat, the verdict appears at once. But if newer terms will replace the picture, people need
+        # time to read the beat.
+        has_more = self._queue or (self._in_step and player.show.terms[place] < player.show.terms[-1])
+        end_ms = player.show.duration_ms(place) if has_more else player.show.result_ms(place)
         if player.at_ms >= end_ms:
             self._next()
 

@@ -99,6 +99,7 @@ class Lesson(Struct, frozen=True):
     boards: dict[str, Board] = {}
     folder: Path | None = None
     skips_lost_elections: bool = False
+    has_simple_commits: bool = False
 
     @property
     def exam(self) -> tuple[Step, ...]:

@@ -45,14 +45,17 @@ def read_lesson(text: str, name: str, file: str, folder: Path | None = None) -> 
         LessonError: the file has mistakes. The message has file:line:column and advice for each one.
     """
     document = Document(text, file, LessonError)
-    fields = document.reader().fields(("minutes", "clusters", "steps"), ("boards", "skip-lost-elections"))
+    fields = document.reader().fields(
+        ("minutes", "clusters", "steps"), ("boards", "skip-lost-elections", "simple-commits")
+    )
     minutes = fields["minutes"].integer(1, 120) if "minutes" in fields else 1
     clusters = _clusters(fields["clusters"]) if "clusters" in fields else {}
     boards = _boards(fields["boards"], clusters, folder or Path()) if "boards" in fields else {}
     steps = _steps(fields["steps"], clusters, boards) if "steps" in fields and clusters else ()
     skips = "skip-lost-elections" in fields and fields["skip-lost-elections"].boolean()
+    is_simple = "simple-commits" in fields and fields["simple-commits"].boolean()
     document.finish()
-    return Lesson(name, minutes, clusters, steps, file, boards, folder, skips)
+    return Lesson(name, minutes, clusters, steps, file, boards, folder, skips, is_simple)
 
 
 def _check_name(reader: Reader, name: str, problem: str) -> None:

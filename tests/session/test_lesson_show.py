@@ -324,14 +324,32 @@ def test_a_lesson_can_skip_lost_elections() -> None:
     assert set(sentences(True)) < set(sentences(False))
 
 
+def test_an_early_lesson_explains_an_uncommitted_entry_on_a_majority_without_terms() -> None:
+    show = course_step("log-replication", "repair")
+    show.do(Crash("n1"))
+
+    old = next(beat for beat in show.players[0].show.beats if beat.kind == "entry.old")
+    assert old.reason == "n3 can commit it only together with a new entry."
+
+
+def test_when_time_stands_still_the_picture_shows_the_real_terms() -> None:
+    show = course_step("quorum-math", "stop-it")
+    show.do(Partition((("n1", "n2", "n3"), ("n4", "n5"))))
+    told(show)
+
+    assert show.learners_turn
+    real = {it.name: it.current_term for it in show.play.session.state().nodes.values()}
+    assert {row.name: row.term for row in show.players[0].scene().after.rows} == real
+
+
 def test_while_a_task_waits_for_the_learner_the_table_shows_the_moment_of_the_picture() -> None:
     show = course_step("partition-recovery", "vanish")
-    for command in (Crash("n2"), Restart("n5"), Heal(), Restart("n2")):
+    for command in (Crash("n2"), Restart("n5")):
         show.do(command)
         show.finish()
 
-    assert (show.learners_turn, show.players[0].scene().sentence) == (True, "n2 restarts.")
-    assert "n2: none" in show.tables()[-1][-1].text
+    assert (show.learners_turn, show.players[0].scene().sentence) == (True, "n3 becomes the leader of term 7.")
+    assert "n5: none" in show.tables()[-1][-1].text
 
 
 @pytest.mark.parametrize(

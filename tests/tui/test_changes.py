@@ -52,7 +52,7 @@ def test_a_range_needs_its_unit_only_once(text: str) -> None:
 
 
 def test_a_range_without_a_unit_is_not_read_as_microseconds() -> None:
-    with pytest.raises(CommandError, match="write 500-1000ms"):
+    with pytest.raises(CommandError, match="`500ms-1000ms`"):
         parameter_change(Parameters(), "election-timeout", "500-1000")
 
 

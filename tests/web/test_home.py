@@ -25,6 +25,20 @@ def test_after_a_click_on_the_leader_a_new_leader_commits_the_next_command():
     assert told.index("Leader n4 crashes") < told.index("becomes the leader") < told.index("commits x=5")
 
 
+def test_after_an_early_crash_of_the_leader_the_waiting_entry_is_explained_without_terms():
+    reader = Reader("")
+    reader.use("Crash n4")
+
+    scenes = []
+    for _ in range(40):
+        reader.send({"tick": 1000})
+        scenes.append(reader.host.page._player.scene())
+
+    assert any("Entry 4" in it.sentence for it in scenes)
+    assert not any(bar.blocked for it in scenes for bar in it.after.bars)
+    assert all("A term is" in it.reason for it in scenes if "term" in it.sentence + it.reason)
+
+
 def test_without_a_majority_the_cluster_waits_for_a_restart():
     reader = Reader("")
     for name in ("n1", "n2", "n3"):

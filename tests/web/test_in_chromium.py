@@ -311,6 +311,21 @@ def test_on_a_low_screen_a_lesson_keeps_its_steps_in_view_and_the_legend_covers_
     page.wait_for_function("() => document.querySelector('#legend canvas').width < 200")  # An unpainted one has 300.
 
 
+def test_on_a_phone_the_picture_stays_in_view_above_the_explanation_of_an_answer(visit):
+    page = visit("#/learn/log-replication", 390, 844)
+    page.click("#enter")
+    page.wait_for_selector("#go-on")
+    page.keyboard.press("n")
+    page.get_by_role("button", name="Next step").click()
+
+    page.get_by_text("n3 counts how many nodes").click()
+    page.click("#enter")
+    page.wait_for_selector(".verdict")
+
+    assert page.locator(".room").bounding_box()["y"] >= 0
+    assert page.locator(".option:visible").count() == 2
+
+
 def test_on_a_phone_the_buttons_do_not_cover_the_timers(visit):
     page = visit("#/learn/elections", 390, 700)
 

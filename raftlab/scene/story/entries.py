@@ -217,15 +217,15 @@ class Entries:
             because = safe
             known = walk.timeline.state(walk.position - 1).nodes[leader.name].commit_index
             older = () if known is UNKNOWN else leader.log.between(max(known + 1, entry.index - 1), entry.index)
-            with_older = any(it.term != entry.term for it in older)
-            if with_older or not is_own:
+            with_older = not is_own or any(it.term != entry.term for it in older)
+            if with_older:
                 # A leader can't commit an entry of an older term just because a majority has it (5.4.2).
                 because = tr(
                     "{leader} commits an entry of term {current_term}, and all entries before it.",
                     leader=leader.name,
                     current_term=leader.current_term,
                 )
-            walk.note("entry.commit", **facts, because=because)
+            walk.note("entry.commit", **facts, because=because, with_older=with_older)
             self._told_in, self._more = walk.situation, None
         elif self._told_in != walk.situation and is_own:
             because = can_commit

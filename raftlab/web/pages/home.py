@@ -10,7 +10,7 @@ from raftlab.content import data_path
 from raftlab.core.commands import Crash, Propose, Restart
 from raftlab.core.model import UP, Cluster, Scheduled
 from raftlab.core.scenario import Scenario
-from raftlab.language import tr, tr_as
+from raftlab.language import sentences, tr, tr_as
 from raftlab.scene.picture import Row
 from raftlab.scene.scene import AFTER_A_KEY_MS, Show
 from raftlab.session.lane import Lane
@@ -94,7 +94,15 @@ class Home(Page):
             self._is_playing = False
         else:
             self._commands, self._alone = self._commands + 1, self._alone + 1
-            player.act(_command(self._commands))
+            self._give(_command(self._commands))
+
+    def _give(self, command: Crash | Restart | Propose) -> None:
+        """Give a command, and explain its result to a visitor who has done no lesson yet."""
+        self._player.act(command)
+        self._player.show.simplify_commits()
+        for beat in self._player.show.beats:
+            if beat.kind == "elect.win":
+                beat.reason = sentences(beat.reason, tr("A term is the number of an election period."))
 
     def _play_or_pause(self) -> None:
         self._is_playing, self._alone = not self._is_playing, 0
@@ -105,7 +113,7 @@ class Home(Page):
         return tr("Restart {name}", name=row.name), partial(self._act, Restart(row.name))
 
     def _act(self, command: Crash | Restart) -> None:
-        self._player.act(command)
+        self._give(command)
         self._is_playing, self._is_waiting, self._has_clicked, self._alone = True, False, True, 0
 
 

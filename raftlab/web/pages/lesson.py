@@ -266,10 +266,11 @@ class LessonPage(Page):
             for number, name in enumerate(step.show)
         )
         # Two wide pictures fit on a phone's screen. But with long logs, their letters would be too small.
+        pictures = (self._scene(number).after for number in range(len(step.show)))
         are_flat = (
             self._browser.is_phone
             and len(step.show) > 1
-            and all(len(self._scene(number).after.columns) <= 3 for number in range(len(step.show)))
+            and all(len(it.columns) <= 3 or not any(row.log for row in it.rows) for it in pictures)
         )
         for number, name in enumerate(step.show):
             stage, scene = self._stage(name), partial(self._scene, number)
