@@ -343,3 +343,8 @@ class Cluster:
         """Return the leader with the highest term, or None."""
         leaders = self.leaders()
         return leaders[0] if leaders else None
+
+
+def original_name(node: str) -> str:
+    """Return "n1" for "n1", "n1+" and "n1++". A trace adds "+" if a node has an older node's name, but another ID."""
+    return node.rstrip("+")

@@ -9,14 +9,13 @@ from typing import Any, Final
 from msgspec.structs import replace
 
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.history import OLD_NEWS, History
-from raftlab.diagnose.playbook import Advice, System, kinds
-from raftlab.diagnose.signs import Sign
+from raftlab.diagnose.history import History
+from raftlab.diagnose.outcome import Outcome, State, comeback
+from raftlab.diagnose.playbook import Advice, System
 from raftlab.language import tr
 
 _DATA_IS_GONE: Final = ("wiped", "already-bootstrapped", "entries-missing", "files-gone")
 _DATA_IS_DAMAGED: Final = ("damaged-files", "inconsistent-data", "memory-fault", "unknown-peer-removal")
-_REPEATS_OLD_ERRORS: Final = re.compile("prober detected|health check for peer")
 _PLACEHOLDERS: Final = {
     "ALL": tr("ALL lists all nodes, as in `n1=http://10.0.0.1:2380,n2=…`."),
     "BACKUP_DIR": tr("BACKUP_DIR is a new directory for the copy."),
@@ -49,29 +48,15 @@ _PLACEHOLDERS: Final = {
 """The reason of an action must explain each other placeholder in its command."""
 
 
-def mark_repair(case: Case, system: System) -> None:
-    """Record what the files show about a repair, for each kind that has `until` in kinds.yaml.
-
-    The mark "works_again" means that the trouble has ended. The mark "later_start" means that it has perhaps ended.
-    The value "no_end" is true if nothing points to a repair.
-    """
-    until = kinds()[case.kind].until
-    if not until or "works-again" not in system.advice:
-        return
-    if until == "unknown" or not case.mark("works_again", _end_of(case)):
-        is_unsure = case.mark("later_start", _later_start(case))
-        case.values["no_end"] = not (is_unsure or {"back", "corrected"} & case.marks.keys() or _is_removed_later(case))
-
-
-def advice_for(case: Case, system: System, applies: Callable[[Advice], object]) -> list[Advice]:
-    """Return the actions for a case, but only those for which `applies` is true. Call `mark_repair` first."""
+def advice_for(case: Case, outcome: Outcome, system: System, applies: Callable[[Advice], object]) -> list[Advice]:
+    """Return the actions for a case, but only those for which `applies` is true."""
     advice = system.advice.get(case.kind, system.advice["other"])
     last = max((place for place, it in enumerate(advice) if it.wipes), default=len(advice))
-    if "works_again" in case.marks:
+    if outcome.works_again:
         advice = system.advice["works-again"] + advice[last + 1 :]
-    elif _is_removed_later(case):
+    elif outcome.state is State.REMOVED:
         advice = system.advice.get("removed-later", advice)
-    elif {"later_start", "back"} & case.marks.keys() and any(it.wipes and applies(it) for it in advice):
+    elif outcome.state is State.PERHAPS_REPAIRED and any(it.wipes and applies(it) for it in advice):
         advice = system.advice["perhaps-repaired"] + advice
     program = _program(case.history, system) if any(it.commands for it in advice) else ""
     return [replace(it, command=it.commands.get(program, it.command)) for it in advice if applies(it)]
@@ -116,91 +101,4 @@ def _still_without_data(history: History, names: tuple[str, ...]) -> set[str]:
     """Return the nodes that log one of these signs, and don't work again after that."""
     signs = sorted((it for name in names for it in history.all(name)), key=lambda it: it.at_us)
     last_us = {it.node: it.at_us for it in signs}
-    return {node for node, at_us in last_us.items() if not _comeback(history, node, at_us)}
-
-
-def _is_removed_later(case: Case) -> bool:
-    """Return whether the node failed or didn't answer, and somebody then removed it."""
-    history, node = case.history, case.node
-    is_fatal = bool(kinds()[case.kind].until) and "ends" in case.marks
-    removal = history.first("removed", node, case.last.at_us if is_fatal else case.start_us)
-    return (is_fatal or case.kind in ("unreachable", "connection-broke")) and bool(removal) and node in history.gone()
-
-
-def _end_of(case: Case) -> Sign | None:
-    """Return the event in which the last node of the case is back in the cluster, perhaps with a new ID."""
-    history = case.history
-    if case.kind == "forced-new-cluster":
-        heir = _replacement(case)
-        case.values["returned"] = [heir.node if heir else case.node]
-        if heir:
-            case.values["no_later_start"] = False
-        return heir or _reunion(history, case.node, case.last.at_us)
-    nodes = case.values["returned"] = [history.heir(it) for it in ([case.node] if case.node else case.nodes)]
-    # The other nodes can repeat an old error for a few seconds after the repair.
-    late_us = OLD_NEWS if history.end_us > case.last.at_us + OLD_NEWS else 0
-    times = (it.at_us - late_us * bool(_REPEATS_OLD_ERRORS.match(it.values.get("text", ""))) for it in case.signs)
-    after_us = max(_shown_us(case), *times)
-    signs = [sign for node in nodes if (sign := _comeback(history, node, after_us))]
-    return max(signs, key=lambda it: it.at_us) if signs and len(signs) == len(nodes) else None
-
-
-def _shown_us(case: Case) -> int:
-    """Return the time of the last step that belongs to the beginning of the trouble."""
-    names = kinds()[case.kind].steps.keys() - {"last", "back", "corrected"}
-    return max(case.first.at_us, *(it.at_us for name, it in case.marks.items() if name in names))
-
-
-def _later_start(case: Case) -> Sign | None:
-    """Return the last start that can have been a repair. Return None if a node of the case is down at the end."""
-    history = case.history
-    if any((it := history.last("down", history.heir(node))) and "back" not in it.marks for node in case.nodes):
-        return None
-    names = {it.rstrip("+") for it in (*case.voters, *case.nodes, *case.others)}
-    starts = (it for it in history.all("started", "", _shown_us(case) + 1)[::-1] if it.node.rstrip("+") in names)
-    return next((it for it in starts if it not in case.signs and _comeback(history, it.node, it.at_us - 1)), None)
-
-
-def _comeback(history: History, node: str, after_us: int) -> Sign | None:
-    """Return the event in which a node works with other nodes again, if its last start is later and succeeds."""
-    start = history.last("started", node, after_us + 1) if node else None
-    if not start or any(history.first(it, "", start.at_us) for it in ("other-cluster", "stranger", "wrong-id")):
-        return None
-    lines = history.all("line", node, start.at_us)
-    if any(it.values.get("fatal") or it.name in ("removed-still-running", "entries-missing") for it in lines):
-        return None
-    signs = (it for it in history.all("follows", start_us=start.at_us) if it.node != it.peer)
-    leads = history.first("leads", node, start.at_us) if len(history.voters(node)) > 1 else None
-    return next((it for it in signs if node in (it.node, it.peer)), leads)
-
-
-def _replacement(case: Case) -> Sign | None:
-    """Return the event in which a node that forced a new cluster follows an old voter, with a new ID."""
-    history, after_us = case.history, case.last.at_us
-    heir = history.heir(case.node)
-    if heir == case.node or heir in history.gone() or history.first("forced-new-cluster", "", after_us + 1):
-        return None
-    if not case.values.get("only_one") or not _comeback(history, heir, after_us):
-        return None
-    old = set(history.voters(case.node, case.start_us - 1)) - {case.node}
-    return next((it for it in history.all("follows", heir, after_us) if it.peer in old), None)
-
-
-def _reunion(history: History, node: str, forced_us: int) -> Sign | None:
-    """Return the event in which a node that forced a new cluster is in one cluster with an old voter again.
-
-    The node must have joined the old voters without its data, or all old voters with a log file must have joined it.
-    """
-    if history.first("forced-new-cluster", node, forced_us + 1):
-        return None
-    starts = history.all("started", node, forced_us + OLD_NEWS)
-    if starts and not _comeback(history, node, forced_us):
-        return None
-    if empty := next((it for it in starts if it.values.get("term") == 0), None):
-        return next((it for it in history.all("follows", node, empty.at_us) if it.peer != node), None)
-    leads = history.first("leads", node, forced_us)
-    if not leads:
-        return None
-    old = {history.heir(it) for it in history.voters(node, forced_us - 1) if it in history.files and it != node}
-    joins = [it for it in history.all("follows", start_us=leads.at_us) if it.node in old and it.peer == node]
-    return joins[0] if joins and old == {it.node for it in joins} else None
+    return {node for node, at_us in last_us.items() if not comeback(history, node, at_us)}

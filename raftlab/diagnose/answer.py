@@ -10,14 +10,15 @@ from typing import TYPE_CHECKING, Any, Final
 from msgspec import Struct
 from msgspec.structs import replace
 
-from raftlab.core.model import UNKNOWN
+from raftlab.core.model import UNKNOWN, original_name
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.core.times import format_us
-from raftlab.diagnose.advice import advice_for, mark_repair, nodes_with_data, placeholder_notes
+from raftlab.diagnose.advice import advice_for, nodes_with_data, placeholder_notes
 from raftlab.diagnose.chains import find_cases
 from raftlab.diagnose.changes import Change, changes_before, is_correction
 from raftlab.diagnose.ending import LAST_LEADER, SAME_TERM, SENTENCES, has_left, leaders_of_one_term, state_at_the_end
 from raftlab.diagnose.history import MOMENT, UNNAMED, History
+from raftlab.diagnose.outcome import Outcome, State, outcome_of
 from raftlab.diagnose.playbook import Action, Sentences, System, kinds, system_of
 from raftlab.diagnose.signs import SECOND, Sign, read_signs
 from raftlab.language import listed, sentences, shown, tr, tr_as, tr_count
@@ -133,14 +134,15 @@ def diagnose(
     writer = _Writer(timeline, name, history, system_of("simulator" if history.simulated else timeline.header.source))
     repeated: dict[tuple[object, ...], list[Case]] = {}
     for case in find_cases(history):
-        mark_repair(case, writer.system)
+        writer.outcomes[case] = outcome_of(case, writer.system)
         repeated.setdefault((case.kind, *case.nodes, case.values.get(kinds()[case.kind].each)), []).append(case)
         # A node that fails to join never logs the ID that the leader added. So don't report this ID as missing.
         writer.missing = [it for it in writer.missing if it != case.values.get("unused_id")]
     alike: dict[object, list[list[Case]]] = {}
     for key, cases in repeated.items():
         headline = fill(kinds()[cases[-1].kind].together, {**cases[-1].values, "nodes": "…"})
-        ends = "back" in cases[-1].marks, "works_again" in cases[-1].marks, bool(cases[-1].values.get("no_end"))
+        outcome = writer.outcomes[cases[-1]]
+        ends = "back" in cases[-1].marks, outcome.works_again, outcome.state is State.NO_SIGN_OF_AN_END
         alike.setdefault((headline, *ends) if headline else key, []).append(cases)
     findings = tuple(writer.with_changes(writer.joined(groups), groups[0][-1]) for groups in alike.values())
     findings = _with_name_notes(findings, history.files)
@@ -157,7 +159,9 @@ def _with_name_notes(findings: tuple[Finding, ...], nodes: list[str]) -> tuple[F
         for place, it in enumerate(found):
             if any(node in text for text in (it.headline, it.effect, *(step.text for step in it.steps))):
                 note = tr("{node} means a node with the same name as {name}, but with another ID.")
-                found[place] = replace(it, effect=sentences(it.effect, note.format(node=node, name=node.rstrip("+"))))
+                found[place] = replace(
+                    it, effect=sentences(it.effect, note.format(node=node, name=original_name(node)))
+                )
                 break
     return tuple(found)
 
@@ -258,6 +262,7 @@ class _Writer:
         self.voters = set(voters)
         self.missing = [node for node in voters if node not in history.files]
         self.ending = state_at_the_end(history)
+        self.outcomes: dict[Case, Outcome] = {}
         self.repeats: set[int] = set()  # The steps at these positions only say how often a fatal error was logged.
 
     def joined(self, groups: list[list[Case]]) -> Finding:
@@ -286,9 +291,9 @@ class _Writer:
 
         Otherwise prefer a case in which the leader changed, and then the longest case.
         """
-        ended = [it for it in cases if "back" in it.marks or "works_again" in it.marks]
+        ended = [it for it in cases if "back" in it.marks or self.outcomes[it].works_again]
         possible = [cases[-1]] if ended and cases[-1] not in ended else cases
-        if "works_again" in cases[-1].marks:
+        if self.outcomes[cases[-1]].works_again:
             possible = ended
         case = max(possible, key=lambda it: ("new_leader" in it.marks, it.end_us - it.start_us))
         kind, values = kinds()[case.kind], self._values(case)
@@ -314,7 +319,7 @@ class _Writer:
             first_us = min(it.first.at_us if kind.sign == "higher-term" else it.start_us for it in cases)
             effect = sentences(effect, again.format(count=len(cases), time=self._time(first_us)))
         effect = sentences(effect, self._how_it_ended([case]))
-        advice = advice_for(case, self.system, lambda it: fill(it.text, values))
+        advice = advice_for(case, self.outcomes[case], self.system, lambda it: fill(it.text, values))
         actions = _with_endpoints_note([_action(it, values) for it in advice])
         return Finding(
             case.kind, fill(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
@@ -322,20 +327,21 @@ class _Writer:
         )  # fmt: skip
 
     def _how_it_ended(self, cases: list[Case]) -> str:
-        """Return a sentence that says if the trouble has ended. With the mark "back", a step says it."""
-        if all(it.values.get("no_end") for it in cases):
+        """Return a sentence that says if the trouble has ended. `diagnose` joins only cases that ended alike."""
+        outcomes = [self.outcomes[it] for it in cases]
+        last = outcomes[-1]
+        if "back" in cases[-1].marks:
+            return ""  # A step already says it.
+        if last.state is State.NO_SIGN_OF_AN_END:
             return tr("raftlab found no sign that this has ended.")
-        if start := cases[-1].marks.get("later_start"):
+        if last.works_again:
+            time = self._time(max(it.sign.at_us for it in outcomes if it.sign))
+            text = tr("This has ended: at {time}, {nodes} <nodes:works|work> with other nodes again.")
+            return fill(text, {"time": time, "nodes": sorted({node for it in outcomes for node in it.nodes})})
+        if start := last.sign:
             text = tr("{node} starts at {time}. raftlab can't tell if this ended the trouble.")
-            return (
-                "" if "back" in cases[-1].marks else fill(text, {"node": start.node, "time": self._time(start.at_us)})
-            )
-        if any("works_again" not in it.marks or "back" in it.marks for it in cases):
-            return ""
-        time = self._time(max(it.marks["works_again"].at_us for it in cases))
-        nodes = sorted({node for it in cases for node in it.values["returned"]})
-        text = tr("This has ended: at {time}, {nodes} <nodes:works|work> with other nodes again.")
-        return fill(text, {"time": time, "nodes": nodes})
+            return fill(text, {"node": start.node, "time": self._time(start.at_us)})
+        return ""
 
     def _when_shown(self, times_us: list[int]) -> str:
         """Return a sentence with the earliest time. It says "first" if the trouble begins at different times."""
@@ -358,7 +364,7 @@ class _Writer:
             changes = [it for it in changes if not it.is_new_flag or it.sign.node in finding.nodes]
         changes.sort(key=lambda it: it.values.get("node", it.sign.peer) not in finding.nodes)
         steps = [self.step(fill(it.text, it.values), it.sign, it.sign.at_us) for it in changes[:MOST_STEPS]]
-        if "works_again" not in last.marks and (suspected := self._suspects(finding, changes)):
+        if not self.outcomes[last].works_again and (suspected := self._suspects(finding, changes)):
             suspects = [fill(it.text, it.values) for it in suspected]
             text = tr("Ask if this change was a mistake: {change}", change=suspects[0])
             if _TLS_FLAG.search(suspected[0].values.get("flag", "")):
@@ -541,7 +547,11 @@ class _Writer:
         values["one_moment"] = values["time"] == values["end"]
         for key in [key for key in values if key.endswith("_us")]:
             values[key.removesuffix("_us")] = self._span(values[key])
-        for mark, sign in case.marks.items():
+        marks, outcome = dict(case.marks), self.outcomes[case]
+        if outcome.works_again and outcome.sign:
+            marks["works_again"] = outcome.sign
+            values |= {"returned": list(outcome.nodes), "same_id": case.node in outcome.nodes}
+        for mark, sign in marks.items():
             values |= {f"{mark}.{key}": value for key, value in sign.values.items()}
             values |= {mark: sign.node or True, f"{mark}.time": self._time(sign.at_us)}
         return values

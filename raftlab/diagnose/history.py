@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
+from raftlab.core.model import original_name
 from raftlab.core.origin import OWN_RAFT
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.language import stored
@@ -151,7 +152,7 @@ class History:
 
     def heir(self, node: str) -> str:
         """Return the node that later started with the same name and a new ID, such as "n1+". Else return `node`."""
-        same = (it for it in self.files if it.rstrip("+") == node.rstrip("+"))
+        same = (it for it in self.files if original_name(it) == original_name(node))
         later = [it for it in same if self.first("started", it, self.last_us.get(node, EVER))]
         return max(later, key=self.last_us.__getitem__, default=node)
 

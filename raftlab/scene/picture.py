@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core.commands import Partition
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PAUSED, UP, Config
+from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PAUSED, UP, Config, original_name
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr, tr_as
 from raftlab.scene.reach import config_of, members, runs, sides
@@ -364,7 +364,7 @@ def short_name(name: str) -> str:
     if address := re.fullmatch(r"\d+\.\d+\.\d+(\.\d+)(:\d+)?", name):
         return address[1][-3:]
     if len(name) > 3 and name.endswith("+"):
-        return short_name(name.rstrip("+"))[-2:] + "+"
+        return short_name(original_name(name))[-2:] + "+"
     return name if len(name) <= 3 else name[0].upper() + "".join(it for it in name[-2:] if it.isdecimal())
 
 

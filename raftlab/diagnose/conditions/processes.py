@@ -6,6 +6,7 @@ import re
 
 from msgspec.structs import replace
 
+from raftlab.core.model import original_name
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.history import EVER, LOCK_WARNING, MOMENT, OLD_NEWS
 from raftlab.diagnose.signs import SECOND, Sign
@@ -234,9 +235,9 @@ def too_few_run(case: Case) -> bool:
 
 def _start_with_other_voters(case: Case, end_us: int) -> Sign | None:
     """Return a start after which a voter leads without the old majority, as after a restore or a forced start."""
-    history, names = case.history, {it.rstrip("+") for it in case.voters}
+    history, names = case.history, {original_name(it) for it in case.voters}
     for leads in history.all("leads", "", case.start_us, end_us):
-        if leads.node.rstrip("+") in names and history.voters(leads.node, leads.at_us) != case.voters:
+        if original_name(leads.node) in names and history.voters(leads.node, leads.at_us) != case.voters:
             return history.last("started", leads.node, case.start_us, leads.at_us)
     return None
 

@@ -392,7 +392,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "With that data, {node} makes the other nodes stop. Remove {node} from their cluster, and add it again with an empty directory. Risk: changes that only {node} has are lost, even if {node} confirmed them to a client."
     - text: "{?several_forced}Choose the side whose data you keep. Add the other nodes to it with empty directories."
       wipes: true
-    - text: "{?works_again}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
+    - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, each restart removes all other nodes again.
   certificate-expired: &certificates
     - text: Check the certificate, the CA file and the clock of every node.

@@ -13,12 +13,12 @@
 # symptom:  This kind names no cause, so the first advice is to check a recent change (changes.py).
 # minor:    Unless the leader changes, such a case comes last, and explains no serious trouble of other nodes.
 # until:    This trouble goes on until somebody repairs it. `works-again`: it has ended when its nodes restart and work with
-#           other nodes (advice.py). `unknown`: the nodes can work and still have it, so no log line proves its end.
+#           other nodes (outcome.py). `unknown`: the nodes can work and still have it, so no log line proves its end.
 # steps:    Each mark of the case (see case.py) can have a sentence. Put the most important first: at most 4 are shown.
 #
 # In a list of sentences, the first whose {values} are all known is used. {?value} must be known, but isn't shown.
 # {mark} is the node of a mark. <nodes:is|are> depends on the number of `nodes`.
-# was depends on the marks `back` and `works_again`. A headline with such a choice gets `works_again` (advice.py)
+# was depends on the marks `back` and `works_again`. A headline with such a choice gets `works_again` (outcome.py)
 # if its node restarts and is back in the cluster.
 # Nodes log much trouble only after a timeout. So say when the files show it, and don't say that it begins then.
 # A translation needs the same {values}. It can leave out the other brackets.

@@ -11,7 +11,7 @@ from typing import Final
 from msgspec.structs import replace
 
 from raftlab.core.events import ALARM, TURN, CommandGiven, Event, NodeCrashed, NodeObserved, SourceNoted
-from raftlab.core.model import UNKNOWN, Cluster, Status
+from raftlab.core.model import UNKNOWN, Cluster, Status, original_name
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import Finding, Step
 from raftlab.language import tr
@@ -273,7 +273,7 @@ class Stepper:
     def _name_note(self, visible: Element) -> Child:
         """Return a note that explains a node name such as "n1+", if the picture or `visible` has such a name."""
         for node in self.nodes:
-            name = node.rstrip("+")
+            name = original_name(node)
             if self._has_lines and name != node and (node in self._now.cluster.nodes or node in visible.text):
                 text = tr(
                     "{node} means a node with the same name as {name}, but with another ID.", node=node, name=name

@@ -1,0 +1,165 @@
+"""Find out how one case of trouble ended. Nothing in this module changes the case."""
+
+from __future__ import annotations
+
+import re
+from enum import Enum, auto
+from typing import Final
+
+from msgspec import Struct
+
+from raftlab.core.model import original_name
+from raftlab.diagnose.case import Case
+from raftlab.diagnose.history import OLD_NEWS, History
+from raftlab.diagnose.playbook import System, kinds
+from raftlab.diagnose.signs import Sign
+
+_REPEATS_OLD_ERRORS: Final = re.compile("prober detected|health check for peer")
+
+
+class State(Enum):
+    """A case has exactly one state: the first one that fits.
+
+    The mark "back" is a separate fact, which a step of the finding reports. A case with this mark has one of the first
+    three states.
+    """
+
+    WORKS_AGAIN = auto()
+    """The nodes of the case work with other nodes again."""
+    REMOVED = auto()
+    """The node failed or didn't answer, and somebody then removed it."""
+    PERHAPS_REPAIRED = auto()
+    """The case has the mark "back", or a node started later. Neither proves a repair."""
+    NOTHING_TO_SAY = auto()
+    """raftlab looks for no repair of this kind or in this system, or the mark "corrected" already shows the repair."""
+    NO_SIGN_OF_AN_END = auto()
+    """raftlab has looked for a repair, and has found none."""
+
+
+class Outcome(Struct, frozen=True):
+    """An outcome says how a case ended.
+
+    With `WORKS_AGAIN`, `sign` proves the end, and `nodes` are the nodes that work again, perhaps with new IDs.
+    With `REMOVED` and `PERHAPS_REPAIRED`, `sign` is a later start that was perhaps a repair, or None.
+    """
+
+    state: State
+    sign: Sign | None = None
+    nodes: tuple[str, ...] = ()
+
+    @property
+    def works_again(self) -> bool:
+        """Return whether the files prove a repair."""
+        return self.state is State.WORKS_AGAIN
+
+
+def outcome_of(case: Case, system: System) -> Outcome:
+    """Return how a case ended. Look for a repair only if the kind has `until`, and the system has advice for it."""
+    until = kinds()[case.kind].until if "works-again" in system.advice else ""
+    if until == "works-again" and (repair := _repair(case)):
+        return repair
+    is_back = "back" in case.marks
+    start = _later_start(case) if until and not is_back else None
+    if _is_removed_later(case):
+        return Outcome(State.REMOVED, start)
+    if is_back or start:
+        return Outcome(State.PERHAPS_REPAIRED, start)
+    if not until or "corrected" in case.marks:
+        return Outcome(State.NOTHING_TO_SAY)
+    return Outcome(State.NO_SIGN_OF_AN_END)
+
+
+def _repair(case: Case) -> Outcome | None:
+    """Return the outcome `WORKS_AGAIN` if all nodes of the case are in the cluster again. Otherwise return None."""
+    history = case.history
+    if case.kind == "forced-new-cluster":
+        if sign := _replacement(case):
+            return Outcome(State.WORKS_AGAIN, sign, (sign.node,))
+        sign = _reunion(history, case.node, case.last.at_us)
+        return Outcome(State.WORKS_AGAIN, sign, (case.node,)) if sign else None
+    nodes = tuple(history.heir(it) for it in ([case.node] if case.node else case.nodes))
+    after_us = max(_shown_us(case), _last_trouble_us(case))
+    signs = [sign for node in nodes if (sign := comeback(history, node, after_us))]
+    if not signs or len(signs) < len(nodes):
+        return None
+    return Outcome(State.WORKS_AGAIN, max(signs, key=lambda it: it.at_us), nodes)
+
+
+def _last_trouble_us(case: Case) -> int:
+    """Return the last time at which the trouble was surely still there."""
+    files_go_on = case.history.end_us > case.last.at_us + OLD_NEWS
+    times_us = []
+    for sign in case.signs:
+        # The other nodes can repeat an old error for a few seconds after the repair.
+        can_be_old = files_go_on and _REPEATS_OLD_ERRORS.match(sign.values.get("text", ""))
+        times_us.append(sign.at_us - OLD_NEWS if can_be_old else sign.at_us)
+    return max(times_us)
+
+
+def _is_removed_later(case: Case) -> bool:
+    """Return whether the node failed or didn't answer, and somebody then removed it."""
+    history, node = case.history, case.node
+    is_fatal = bool(kinds()[case.kind].until) and "ends" in case.marks
+    removal = history.first("removed", node, case.last.at_us if is_fatal else case.start_us)
+    return (is_fatal or case.kind in ("unreachable", "connection-broke")) and bool(removal) and node in history.gone()
+
+
+def _shown_us(case: Case) -> int:
+    """Return the time of the last step that belongs to the beginning of the trouble."""
+    names = kinds()[case.kind].steps.keys() - {"last", "back", "corrected"}
+    return max(case.first.at_us, *(it.at_us for name, it in case.marks.items() if name in names))
+
+
+def _later_start(case: Case) -> Sign | None:
+    """Return the last start that can have been a repair. Return None if a node of the case is down at the end."""
+    history = case.history
+    if any((it := history.last("down", history.heir(node))) and "back" not in it.marks for node in case.nodes):
+        return None
+    names = {original_name(it) for it in (*case.voters, *case.nodes, *case.others)}
+    starts = (it for it in history.all("started", "", _shown_us(case) + 1)[::-1] if original_name(it.node) in names)
+    return next((it for it in starts if it not in case.signs and comeback(history, it.node, it.at_us - 1)), None)
+
+
+def comeback(history: History, node: str, after_us: int) -> Sign | None:
+    """Return the event in which a node works with other nodes again, if its last start is later and succeeds."""
+    start = history.last("started", node, after_us + 1) if node else None
+    if not start or any(history.first(it, "", start.at_us) for it in ("other-cluster", "stranger", "wrong-id")):
+        return None
+    lines = history.all("line", node, start.at_us)
+    if any(it.values.get("fatal") or it.name in ("removed-still-running", "entries-missing") for it in lines):
+        return None
+    signs = (it for it in history.all("follows", start_us=start.at_us) if it.node != it.peer)
+    leads = history.first("leads", node, start.at_us) if len(history.voters(node)) > 1 else None
+    return next((it for it in signs if node in (it.node, it.peer)), leads)
+
+
+def _replacement(case: Case) -> Sign | None:
+    """Return the event in which a node that forced a new cluster follows an old voter, with a new ID."""
+    history, after_us = case.history, case.last.at_us
+    heir = history.heir(case.node)
+    if heir == case.node or heir in history.gone() or history.first("forced-new-cluster", "", after_us + 1):
+        return None
+    if not case.values.get("only_one") or not comeback(history, heir, after_us):
+        return None
+    old = set(history.voters(case.node, case.start_us - 1)) - {case.node}
+    return next((it for it in history.all("follows", heir, after_us) if it.peer in old), None)
+
+
+def _reunion(history: History, node: str, forced_us: int) -> Sign | None:
+    """Return the event in which a node that forced a new cluster is in one cluster with an old voter again.
+
+    The node must have joined the old voters without its data, or all old voters with a log file must have joined it.
+    """
+    if history.first("forced-new-cluster", node, forced_us + 1):
+        return None
+    starts = history.all("started", node, forced_us + OLD_NEWS)
+    if starts and not comeback(history, node, forced_us):
+        return None
+    if empty := next((it for it in starts if it.values.get("term") == 0), None):
+        return next((it for it in history.all("follows", node, empty.at_us) if it.peer != node), None)
+    leads = history.first("leads", node, forced_us)
+    if not leads:
+        return None
+    old = {history.heir(it) for it in history.voters(node, forced_us - 1) if it in history.files and it != node}
+    joins = [it for it in history.all("follows", start_us=leads.at_us) if it.node in old and it.peer == node]
+    return joins[0] if joins and old == {it.node for it in joins} else None
