@@ -316,7 +316,6 @@ def test_on_a_phone_the_picture_stays_in_view_above_the_explanation_of_an_answer
     page.click("#enter")
     page.wait_for_selector("#go-on")
     page.keyboard.press("n")
-    page.get_by_role("button", name="Next step").click()
 
     page.get_by_text("n3 counts how many nodes").click()
     page.click("#enter")
