@@ -206,12 +206,15 @@ def check_writable(path: str) -> None:
 
 
 @contextmanager
-def whole_file(path: Path | str) -> Iterator[IO[bytes]]:
+def whole_file(path: Path | str, check: Callable[[Path], None] | None = None) -> Iterator[IO[bytes]]:
     """Yield a temporary file to write to. If the `with` block ends without an error, rename the file to `path`.
 
     A replaced file keeps its permissions. Standard output, pipes and devices get the data directly.
+    `check` raises a RaftlabError if the file at `path` must stay. It runs just before the rename, because another
+    program can create the file while raftlab works.
 
     Raises:
+        RaftlabError: `check` refused. The message gives the free name under which the new file is saved.
         OSError: The file can't be written. `strerror` gives the reason.
     """
     if str(path) in STANDARD_OUTPUT:
@@ -234,9 +237,7 @@ def whole_file(path: Path | str) -> Iterator[IO[bytes]]:
             yield file
             file.flush()
             os.fsync(file.fileno())
-        if is_old:
-            part.chmod(target.stat().st_mode & 0o7777)
-        os.replace(part, target)
+        _rename(part, target, check)
     except BaseException as error:
         with suppress(OSError):
             part.unlink()
@@ -245,6 +246,20 @@ def whole_file(path: Path | str) -> Iterator[IO[bytes]]:
             words = tr("the disk is full: free some space, or write to another disk") if is_full else error.strerror
             raise OSError(error.errno, words, str(path)) from None
         raise
+
+
+def _rename(part: Path, target: Path, check: Callable[[Path], None] | None) -> None:
+    """Rename a finished file to `target`. If `check` refuses, use a free name and raise a RaftlabError."""
+    try:
+        if check:
+            check(target)
+    except RaftlabError:
+        saved = part.rename(free_name(target, "other"))
+        text = tr("{path} now has other data, so raftlab saved its output in {saved}", path=target, saved=saved)
+        raise RaftlabError(text) from None
+    with suppress(FileNotFoundError):
+        part.chmod(target.stat().st_mode & 0o7777)
+    os.replace(part, target)
 
 
 def _part_start(target: Path) -> str:
@@ -317,7 +332,7 @@ def refuse_other_kind(path: Path, beginning: str) -> None:
 
     This protects other files from a typing mistake. For example, the shell can turn `-o *.json` into a log file's name.
     """
-    if os.path.isfile(path):
+    if str(path) not in STANDARD_OUTPUT and os.path.isfile(path):
         with path.open(encoding="utf-8", errors="replace") as file:
             old = file.read(2000)
         if old and not re.match(beginning, old):

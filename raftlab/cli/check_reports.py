@@ -13,7 +13,7 @@ from raftlab.cli.check_text import rule_text, step_cells
 from raftlab.cli.output import say, say_styled, styled
 from raftlab.core.screen_text import screen_text
 from raftlab.core.widths import cells, padded
-from raftlab.files import EXPORTED_PAGE, STANDARD_OUTPUT, refuse_other_kind, whole_file
+from raftlab.files import EXPORTED_PAGE, refuse_other_kind, whole_file
 from raftlab.language import sentences, shown, tr, tr_as
 from raftlab.own_raft.folders import on_all_cores
 from raftlab.own_raft.runs import Run, by_test
@@ -95,8 +95,7 @@ def refuse_other_than_results(path: Path) -> None:
 
     Without this check, `--gradescope *.log` would overwrite the first log file.
     """
-    if str(path) not in STANDARD_OUTPUT:
-        refuse_other_kind(path, _RESULTS_START)
+    refuse_other_kind(path, _RESULTS_START)
 
 
 def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "") -> None:
@@ -108,7 +107,7 @@ def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "")
         status, output = "failed" if lost else "passed", "\n\n".join(filter(None, texts))
         tests.append({"name": name, "score": int(not lost), "max_score": 1, "status": status, "output": output})
     results = {"score": sum(it["score"] for it in tests), "output": error, "tests": tests}
-    with whole_file(path) as file:
+    with whole_file(path, refuse_other_than_results) as file:
         file.write(json.dumps(results | {"output_format": "text", "test_output_format": "text"}, indent=1).encode())
 
 
@@ -160,5 +159,5 @@ def _write_page(task: tuple[Path, str, list[Run]]) -> None:
         text = page(Show(timeline, start=max(0, stop - _EVENTS_BEFORE), stop=stop), student, report=text)
     else:
         text = text_page(student, text)
-    with whole_file(path) as file:
+    with whole_file(path, lambda it: refuse_other_kind(it, EXPORTED_PAGE)) as file:
         file.write(text.encode(errors="replace"))

@@ -13,10 +13,11 @@ from raftlab.cli.help import examples
 from raftlab.cli.options import kind_option, traces_argument
 from raftlab.cli.output import json_time, open_to_read, print_json, say
 from raftlab.core.errors import SeveralClustersError, TraceError
-from raftlab.language import tr
+from raftlab.language import listed, tr
 
 if TYPE_CHECKING:
     from raftlab.diagnose import Finding
+    from raftlab.session import Opened
 
 
 @click.command(epilog=examples("raftlab diagnose n1.log n2.log n3.log --format markdown > postmortem.md"))
@@ -46,6 +47,7 @@ def command(traces: tuple[str, ...], kind: str | None, form: str) -> None:
 
     try:
         opened = open_to_read(traces, kind, form)
+        _mention_unread(opened)
         found = diagnose(opened.timeline, traces[0], opened.broken)
     except SeveralClustersError as error:
         try:
@@ -62,6 +64,18 @@ def command(traces: tuple[str, ...], kind: str | None, form: str) -> None:
         say(*(as_markdown(found) if form == "markdown" else as_text(found, width)).split("\n"))
     if found.is_broken:
         sys.exit(1)
+
+
+def _mention_unread(opened: Opened) -> None:
+    """Print a note for each file with lines that can be about Raft, but that raftlab can't read."""
+    from raftlab.importers.imported import skipped_lines
+    from raftlab.importers.text_log import NO_TIME, UNKNOWN_FORM
+
+    for file in opened.files:
+        if unread := [skipped_lines(it, file.skipped[it]) for it in (UNKNOWN_FORM, NO_TIME) if it in file.skipped]:
+            say(
+                tr("note: raftlab can't read a part of {file}: {lines}", file=file.file, lines=listed(unread)), err=True
+            )
 
 
 def _finding(finding: Finding, unit: str, input_copy: str) -> dict[str, Any]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import shlex
 import sys
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -117,7 +118,7 @@ def command(
     if checkpoint and is_stream(checkpoint):
         raise click.UsageError(tr("--checkpoint needs a normal file. Use a name such as saved.search"))
     if graph:
-        refuse_other_kind(Path(graph), r'<svg [^>]* font-family="sans-serif" font-size="14">\n<rect')  # not for people
+        _keep_other_than_graph(Path(graph))
     if trace:
         keep_others(Path(trace))
     failure = work(exploration, question, Means(max_seconds, max_memory, checkpoint, jobs, dask))
@@ -125,7 +126,7 @@ def command(
     written = None
     try:
         if trace and result.timeline is not None:
-            with TraceWriter(trace, result.timeline.header) as writer:
+            with TraceWriter(trace, result.timeline.header, is_checked=True) as writer:
                 for event in result.timeline:
                     writer.append(event)
             written = trace
@@ -140,6 +141,10 @@ def command(
         sys.exit(1)
 
 
+def _keep_other_than_graph(path: Path) -> None:
+    refuse_other_kind(path, r'<svg [^>]* font-family="sans-serif" font-size="14">\n<rect')  # not for people
+
+
 def _draw(runs: AllRuns, path: str) -> None:
     from raftlab.exports.state_graph import MOST_STATES, picture
 
@@ -152,7 +157,7 @@ def _draw(runs: AllRuns, path: str) -> None:
             err=True,
         )
         return
-    with whole_file(path) as file:
+    with whole_file(path, _keep_other_than_graph) as file:
         file.write(picture(runs).encode())
 
 
@@ -191,6 +196,6 @@ def _print_text(result: Result, trace: str | None) -> None:
     elif not result.found:
         say(ABOUT_STATES, result.progress.words())
     if trace:
-        say(tr("To watch the run: raftlab show {trace}", trace=trace))
+        say(tr("To watch the run: raftlab show {trace}", trace=shlex.quote(trace)))
     elif result.found:
         say(tr("To save the run as a trace, add `-o found.trace`."))

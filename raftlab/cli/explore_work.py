@@ -5,6 +5,7 @@ from __future__ import annotations
 import gc
 import os
 import re
+import shlex
 import signal
 import sys
 import time
@@ -139,7 +140,7 @@ def _save(search: SharedSearch, question: Question, path: str) -> None:
             "To continue, run the command again."
         )
     with _if_anyone_listens():
-        say(text.format(checkpoint=path, saved=saved), err=True)
+        say(text.format(checkpoint=path, saved=shlex.quote(saved or "")), err=True)
 
 
 def _advance(exploration: Exploration, search: SharedSearch | None, means: Means, stops: list[int]) -> None:

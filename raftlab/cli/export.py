@@ -89,7 +89,7 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
     timeline = opened.timeline
     warn_of_source(timeline, "json")
     asked = events.asked_range(timeline, first, last)
-    with whole_file(path) as file:
+    with whole_file(path, lambda it: refuse_other_kind(it, _BEGINNINGS[ending])) as file:
         whole_scenario = scenario if (first, last) == (None, None) else None
         for piece in _pieces(ending, opened, asked, whole_scenario):
             file.write(piece.encode())

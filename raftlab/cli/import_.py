@@ -16,7 +16,7 @@ from raftlab.files import refuse_input
 from raftlab.language import shown, tr
 from raftlab.session import open_traces
 from raftlab.trace.writer import TraceWriter
-from raftlab.view.clock_words import clock_sentences
+from raftlab.view.clock_words import clock_sentences, jump_sentences
 
 
 @click.command(name="import", epilog=examples("raftlab import n1.log n2.log n3.log -o cluster.trace"))
@@ -50,7 +50,8 @@ def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> 
         files=reports,
         unparsed=sum(sum(report.skipped.values()) for report in opened.files),
     )
-    clocks = clock_sentences(timeline.header.clocks)
+    header = timeline.header
+    clocks = clock_sentences(header.clocks) + jump_sentences(header.clock_jumps, header.times_contradict)
     with beside_trace(trace):
         print_json(document) if form == "json" else print_summary(document, clocks)
     if summary.broken:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import shlex
+
 import click
 
 from raftlab.cli.help import examples
@@ -65,6 +67,6 @@ def _list() -> None:
             tr(
                 "The next lesson: raftlab learn {course_option}{name}",
                 course_option=course_option(),
-                name=following.name,
+                name=shlex.quote(following.name),
             ),
         )

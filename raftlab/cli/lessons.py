@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from time import perf_counter
 
 import click
@@ -35,7 +36,7 @@ def command(check: bool, new: str | None, names: tuple[str, ...], form: str) -> 
             tr(
                 "To see each change at once: raftlab learn {course_option}{name}",
                 course_option=course_option(),
-                name=new if course_option() else folder,
+                name=shlex.quote(str(new if course_option() else folder)),
             )
         )
         return

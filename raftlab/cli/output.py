@@ -107,7 +107,7 @@ def open_to_read(traces: Sequence[str], kind: str | None, form: str) -> Opened:
     opened = open_traces(traces, kind)
     warn_of_source(opened.timeline, form)
     for file in opened.files:
-        if file.copy_of:
+        if file.copy_of not in ("", file.file):
             note = tr("note: raftlab skips {file}, because it is a copy of {other}", file=file.file, other=file.copy_of)
             say(note, err=True)
     return opened

@@ -22,7 +22,7 @@ from raftlab.diagnose.outcome import Outcome, State, outcome_of
 from raftlab.diagnose.playbook import Action, Sentences, System, kinds, system_of
 from raftlab.diagnose.signs import SECOND, Sign, read_signs
 from raftlab.language import listed, sentences, shown, tr, tr_as, tr_count
-from raftlab.view.clock_words import clock_sentences, span
+from raftlab.view.clock_words import clock_sentences, jump_sentences, span
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -146,6 +146,11 @@ def diagnose(
         alike.setdefault((headline, *ends) if headline else key, []).append(cases)
     findings = tuple(writer.with_changes(writer.joined(groups), groups[0][-1]) for groups in alike.values())
     findings = _with_name_notes(findings, history.files)
+    if findings and timeline.header.times_contradict:
+        findings = tuple(
+            replace(it, effect=tr("This finding can be wrong, because some times are wrong.")) for it in findings
+        )
+        return Diagnosis(False, findings[0].headline, findings, writer.remarks(), writer.surely_missing())
     if findings:
         remarks = writer.last_state(findings), writer.remarks(), writer.owners(), writer.zone(findings)
         return Diagnosis(False, findings[0].headline, findings, sentences(*remarks), writer.surely_missing())
@@ -492,7 +497,9 @@ class _Writer:
     def remarks(self) -> str:
         """Return the sentences about missing files and corrected clocks."""
         missing = fill(tr("raftlab found no log lines from {nodes}."), {"nodes": list(self.surely_missing())})
-        return sentences(missing, *clock_sentences(self.timeline.header.clocks))
+        header = self.timeline.header
+        offsets = [] if header.times_contradict else clock_sentences(header.clocks)
+        return sentences(missing, *offsets, *jump_sentences(header.clock_jumps, header.times_contradict))
 
     def owners(self) -> str:
         """Return sentences that say which file belongs to which node, for the nodes that have only an ID."""

@@ -66,6 +66,11 @@ def find_offsets(delays: Iterable[Delay]) -> dict[str, int]:
     return {clock: offset for clock, offset in offsets.items() if abs(offset) > SLACK_US}
 
 
+def contradiction_us(delays: Iterable[Delay]) -> int:
+    """Return by how much the messages between two clocks contradict each other, whatever the offset is, or 0."""
+    return max([0, *(-edge.width for edge in _edges(_bounds(delays)))])
+
+
 def _friends(clock: str, edges: Iterable[_Edge]) -> int:
     return sum(edge.agree for edge in edges if clock in (edge.a, edge.b))
 

@@ -76,7 +76,7 @@ class Imported(Struct):
     `at_us` counts: microseconds since 1970 ("clock"), microseconds since the start ("us"), or steps ("step"). `clocks`
     says by how many microseconds each corrected clock was ahead. `origins` keep the original time stamps. `cut_short`
     is a warning about incomplete input, or "". If `checked` is true, the events already include the broken rules.
-    `ids` has etcd's ids of all nodes that the files mention.
+    `ids` has etcd's ids of all nodes that the files mention. `TraceHeader` explains the last two fields.
     """
 
     events: list[Event]
@@ -90,6 +90,8 @@ class Imported(Struct):
     checked: bool = False
     group: str = ""
     ids: tuple[str, ...] = ()
+    clock_jumps: dict[str, int] = {}
+    times_contradict: bool = False
 
 
 UNSEEN_AFTER_US: Final = 1_000_000

@@ -40,6 +40,7 @@ _PIECE: Final = 1 << 12
 """We unpack only this many bytes of a zstd file at once. In a malicious file, 4 kB can unpack to 128 MB."""
 
 _ZEROS: Final = bytes(4096)
+_MOST_ZEROS: Final = 1 << 30
 
 _EVERY: Final = 8192
 """The progress function is called after about this many lines."""
@@ -120,10 +121,21 @@ class Source:
             progress(self.size, self.size)
 
 
+def _pieces(file: BinaryIO) -> Iterator[bytes]:
+    """Yield a file's bytes in pieces. Raise TraceError after too many zeros, because a sparse file can be huge."""
+    zeros = 0
+    while piece := file.read1(HEAD_BYTES):  # type: ignore[attr-defined]
+        zeros = zeros + len(piece) if not piece[0] and piece == bytes(len(piece)) else 0
+        if zeros > _MOST_ZEROS:
+            text = tr("this file has more than 1 GB of zero bytes in a row. Remove them, or name another file")
+            raise TraceError(text, file=getattr(file, "name", ""))
+        yield piece
+
+
 def _split_lines(file: BinaryIO) -> Iterator[list[bytes]]:
     """Yield the lines in lists, which is faster than one by one. No line is longer than LINE_BYTES."""
     rest = b""
-    while block := file.read1(HEAD_BYTES):  # type: ignore[attr-defined]
+    for block in _pieces(file):
         lines = io.BytesIO(block).readlines()
         lines[0] = (rest + lines[0])[:LINE_BYTES]
         rest = b"" if block.endswith(b"\n") else lines.pop()
@@ -225,14 +237,16 @@ def _beginning(file: BinaryIO) -> bytes:
     """Return up to HEAD_BYTES from the start of a file. Ignore damage that comes after the first line."""
     head = b""
     try:
-        while len(head) < HEAD_BYTES and (piece := file.read1(HEAD_BYTES - len(head))):  # type: ignore[attr-defined]
+        for piece in _pieces(file):
             # After logrotate's `copytruncate`, a log file can begin with megabytes of zeros.
             if head != _ZEROS or piece != bytes(len(piece)):  # This test is much faster than the pattern.
                 head = re.sub(rb"\A(\0{4096})\0+", rb"\1", head + piece)
+            if len(head) >= HEAD_BYTES:
+                break
     except _DAMAGES:
         if b"\n" not in head:
             raise
-    return head
+    return head[:HEAD_BYTES]
 
 
 _SEGMENT: Final = re.compile(r"[0-9a-f]{16}-[0-9a-f]{16}\.wal(\.gz|\.zst)?")

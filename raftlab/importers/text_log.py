@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final, TypeVar
 import msgspec
 from msgspec import Struct
 
-from raftlab.importers.clocks import Delay, find_offsets
+from raftlab.importers.clock_jumps import Corrections, Link, Log, undo_jumps
 from raftlab.importers.imported import FileReport
 from raftlab.importers.weave import weave
 from raftlab.language import stored
@@ -20,6 +20,7 @@ if TYPE_CHECKING:
 NOT_RAFT: Final = stored("not about raft")
 INCOMPLETE: Final = stored("the end of the line is missing")
 NO_TIME: Final = stored("a line without a readable time")
+UNKNOWN_FORM: Final = stored("raft line of an unknown form")
 NAMES_ONLY: Final = stored("only names a node")
 NOTHING_NEW: Final = stored("repeats what other lines say")
 
@@ -54,26 +55,29 @@ L = TypeVar("L", bound=Line)
 T = TypeVar("T")
 
 
-def correct_clocks(lines: Sequence[Line]) -> dict[str, int]:
-    """If a node's clock is wrong, correct its lines. Return by how many microseconds each such clock was ahead."""
+def correct_clocks(lines: Sequence[Line]) -> Corrections:
+    """If a node's clock is wrong, correct its lines. Return the corrections."""
     shown: dict[object, list[Line]] = {}
+    logs: dict[tuple[int, str], list[Line]] = {}
     for line in lines:
         shown.setdefault(line.shows, []).append(line)
-    offsets = find_offsets(
-        _delay(cause, line)
+        logs.setdefault((line.source, line.node), []).append(line)
+    links = [
+        _link(cause, line)
         for line in lines
         if line.needs or line.awaits
         for cause in (*line.needs, *(shown[it][0] for it in line.awaits if len(shown.get(it, ())) == 1))
         if cause.stamp and line.stamp
-    )
-    for line in lines if offsets else ():
-        line.at_us -= offsets.get(line.node, 0)
-    return offsets
+    ]
+    corrections = undo_jumps([Log(node, its) for (_, node), its in logs.items()], links)
+    for line in lines if corrections.offsets else ():
+        line.at_us -= corrections.offsets.get(line.node, 0)
+    return corrections
 
 
-def _delay(cause: Line, effect: Line) -> Delay:
+def _link(cause: Line, effect: Line) -> Link:
     has_fractions = cause.at_us % 1_000_000 and effect.at_us % 1_000_000
-    return Delay(cause.node, effect.node, effect.at_us - cause.at_us, 1_000 if has_fractions else 1_000_000)
+    return Link(cause.node, effect.node, cause, effect, 1_000 if has_fractions else 1_000_000)
 
 
 def in_order(lines: Sequence[L]) -> Iterator[L]:

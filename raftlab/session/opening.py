@@ -146,6 +146,8 @@ def _open(
         knows=tuple(imported.knows),
         skipped=skipped,
         clocks=imported.clocks,
+        clock_jumps=imported.clock_jumps,
+        times_contradict=imported.times_contradict,
         group=imported.group,
     )
     timeline = Timeline(header)

@@ -65,6 +65,10 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     found: str = ""
     group: str = ""
     """Log files can cover several Raft groups, such as the regions of TiKV. This is the group that the trace shows."""
+    clock_jumps: dict[str, int] = {}
+    """Says by how many microseconds a node's clock jumped forward. raftlab has corrected the later times."""
+    times_contradict: bool = False
+    """The times in the log files contradict each other, and raftlab can't correct them."""
 
 
 class _WithOrigin(Struct, frozen=True):

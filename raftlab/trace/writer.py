@@ -37,7 +37,7 @@ def is_ours(path: str) -> bool:
 
 def keep_others(path: Path) -> None:
     """Raise RaftlabError if this file has content and isn't a trace. A typo must not overwrite a user's log file."""
-    if path.is_file() and path.stat().st_size and not is_ours(str(path)):
+    if str(path) not in STANDARD_OUTPUT and path.is_file() and path.stat().st_size and not is_ours(str(path)):
         raise RaftlabError(
             tr("{path}: this file isn't a trace, so raftlab doesn't replace it. Choose another name", path=path)
         )
@@ -47,18 +47,19 @@ class TraceWriter:
     """This class writes a trace file inside a `with` block. It packs the file with gzip if the name ends in .gz.
 
     If the file exists already, the new trace replaces it when the `with` block ends. After an error, the old file is
-    still there.
+    still there. `is_checked` means that the caller has called `keep_others` before its own long work.
 
     Raises:
         RaftlabError: There is no such directory, or the disk is full.
         OSError: The file can't be written.
     """
 
-    def __init__(self, path: Path | str, header: TraceHeader) -> None:
+    def __init__(self, path: Path | str, header: TraceHeader, *, is_checked: bool = False) -> None:
         self._header = header
         self._can_go_back = str(path) not in STANDARD_OUTPUT
-        keep_others(Path(path))
-        self._whole = whole_file(path)
+        if not is_checked:
+            keep_others(Path(path))
+        self._whole = whole_file(path, keep_others)
         self._raw = self._file = self._whole.__enter__()
         self._packed = Path(path).suffix == ".gz"
         if self._packed:

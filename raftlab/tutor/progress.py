@@ -11,9 +11,10 @@ from collections.abc import Callable, Iterable
 from functools import partial
 from itertools import count
 from pathlib import Path
+from typing import Annotated
 
 import msgspec
-from msgspec import Struct
+from msgspec import Meta, Struct
 from msgspec.structs import replace
 
 from raftlab.core.errors import LessonError
@@ -28,10 +29,10 @@ _VERSION = 1
 class StepRecord(Struct):
     """Records a finished step. `shown` means that the learner asked for the solution. `credit` is 0 to 3 points."""
 
-    tries: int = 0
-    hints: int = 0
+    tries: Annotated[int, Meta(ge=0, le=10**9)] = 0
+    hints: Annotated[int, Meta(ge=0, le=10**9)] = 0
     shown: bool = False
-    credit: int = 0
+    credit: Annotated[int, Meta(ge=0, le=3)] = 0
 
 
 class FirstTry(Struct, frozen=True):

@@ -33,10 +33,14 @@ def write_report(path: Path, progress: Progress, name: str, exams: Sequence[tupl
         LessonError: the course has mistakes.
         RaftlabError: the file exists, and isn't a report.
     """
-    refuse_other_kind(path, r"(?s)<!doctype html>.*print-color-adjust: exact; }\nhtml { --fill")  # not for people
+    _keep_other_than_report(path)
     page = report_page(progress, name, exams)
-    with whole_file(path) as file:
+    with whole_file(path, _keep_other_than_report) as file:
         file.write(page.encode(errors="replace"))
+
+
+def _keep_other_than_report(path: Path) -> None:
+    refuse_other_kind(path, r"(?s)<!doctype html>.*print-color-adjust: exact; }\nhtml { --fill")  # not for people
 
 
 def report_page(progress: Progress, name: str, exams: Sequence[tuple[Lesson, Words]]) -> str:

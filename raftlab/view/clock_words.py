@@ -24,6 +24,25 @@ def clock_sentences(clocks: Mapping[str, int]) -> list[str]:
     return found
 
 
+def jump_sentences(jumps: Mapping[str, int], times_contradict: bool) -> list[str]:
+    """Return a sentence for each clock that jumped, and a warning if the times still contradict each other."""
+    found = []
+    for node, jump_us in jumps.items():
+        if jump_us > 0:
+            sentence = tr("{node}'s clock jumps forward by about {time}. raftlab corrects the times after the jump.")
+        else:
+            sentence = tr("{node}'s clock jumps back by about {time}. raftlab corrects the times after the jump.")
+        found.append(sentence.format(node=node, time=span(round(abs(jump_us), -6))))
+    if times_contradict:
+        found.append(
+            tr(
+                "The times in these files contradict each other, perhaps because a clock jumped. "
+                "So raftlab can't tell how long anything took, and the order of the events can be wrong."
+            )
+        )
+    return found
+
+
 def clock_note(clocks: Mapping[str, int]) -> str:
     """Return the corrections in a few words, for a title, or "" if all clocks agree."""
     told = (f"{node} {'+' if offset > 0 else '−'}{span(abs(offset))}" for node, offset in clocks.items())

@@ -5,19 +5,22 @@ from __future__ import annotations
 import json
 import re
 from datetime import datetime, timedelta
+from itertools import pairwise
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
 
 from raftlab.core.events import MessageReceived
+from raftlab.diagnose import as_text, diagnose
 from raftlab.importers import read
-from raftlab.importers.etcd.clocks import estimate
+from raftlab.importers.etcd.clocks import set_right
 from raftlab.importers.fact import Fact, Stream
+from raftlab.importers.text_log import Line, correct_clocks
+from raftlab.session import open_traces
 from tests.importers.recordings import COPY, logs
 
 if TYPE_CHECKING:
-    from pathlib import Path
-
     from raftlab.importers import Imported
 
 HOUR_US = 3_600_000_000
@@ -113,13 +116,13 @@ def test_messages_one_way_only_give_the_smallest_correction() -> None:
         Stream([asked("a", "b", 2, 1_000_000 - HOUR_US), asked("a", "b", 3, 2_004_000 - HOUR_US)], "b"),
     ]
 
-    assert estimate(streams) == {"b": -HOUR_US}
+    assert set_right(streams).offsets == {"b": -HOUR_US}
 
 
 def test_one_way_only_and_late_may_be_the_network() -> None:
     streams = [Stream([vote("a", "b", 2, 0)], "a"), Stream([asked("a", "b", 2, 5_000_000)], "b")]
 
-    assert estimate(streams) == {}
+    assert set_right(streams).offsets == {}
 
 
 def test_messages_that_occur_twice_say_nothing() -> None:
@@ -128,7 +131,7 @@ def test_messages_that_occur_twice_say_nothing() -> None:
         Stream([asked("a", "b", 2, -HOUR_US)], "b"),
     ]
 
-    assert estimate(streams) == {}
+    assert set_right(streams).offsets == {}
 
 
 def test_whole_seconds_are_no_proof() -> None:
@@ -137,6 +140,61 @@ def test_whole_seconds_are_no_proof() -> None:
         Stream([asked("a", "b", 2, 0)], "b", resolution_us=1_000_000),
     ]
 
-    assert estimate(streams) == {}
+    assert set_right(streams).offsets == {}
     streams[1].resolution_us = 1_000
-    assert estimate(streams) == {"b": -900_000}
+    assert set_right(streams).offsets == {"b": -900_000}
+
+
+OUTAGE = Path(__file__).parents[1] / "data" / "etcd" / "part_leader3-zap"
+
+
+def with_wrong_times(tmp_path: Path, lines: slice, old: str, new: str) -> list[Path]:
+    """Return the log files of an outage of 2.1 s, with changed stamps in some lines of n2."""
+    text = (OUTAGE / "n2.log").read_text().splitlines(keepends=True)
+    text[lines] = [it.replace(old, new, 1) for it in text[lines]]
+    (tmp_path / "n2.log").write_text("".join(text))
+    return [OUTAGE / "n1.log", tmp_path / "n2.log", OUTAGE / "n3.log"]
+
+
+def diagnosis(files: list[Path]) -> str:
+    return " ".join(as_text(diagnose(open_traces(list(map(str, files))).timeline), 120).split())
+
+
+@pytest.mark.parametrize(
+    ("lines", "old", "new", "remark"),
+    [
+        (slice(186, None), "T19:", "T20:", "n2's clock jumps forward by"),
+        (slice(186, None), "T19:", "T18:", "n2's clock jumps back by"),
+        (slice(186, 187), "T19:", "T20:", ""),
+        (slice(186, 187), "T19:", "T18:", ""),
+        (slice(186, 187), "2026-", "9999-", ""),
+    ],
+)
+def test_a_clock_jump_or_one_wrong_stamp_invents_no_outage(
+    lines: slice, old: str, new: str, remark: str, tmp_path: Path
+) -> None:
+    text = diagnosis(with_wrong_times(tmp_path, lines, old, new))
+
+    assert text.startswith("n1 came back and made the leader step down. At 19:50:40")
+    assert "Nobody could write for 2.1 s" in text
+    assert remark in text
+    assert "Also found" not in text
+
+
+def test_times_that_raftlab_cannot_correct_give_no_durations(tmp_path: Path) -> None:
+    text = diagnosis(with_wrong_times(tmp_path, slice(180, 188), "T19:", "T20:"))
+
+    assert "contradict each other" in text
+    assert "could write for" not in text
+
+
+@pytest.mark.parametrize("jump_us", [HOUR_US, -HOUR_US])
+def test_other_log_formats_also_undo_a_jump(jump_us: int) -> None:
+    lines = [Line("stamp", 1_000 * place + 1, "ab"[place % 2], "") for place in range(8)]
+    for before, line in pairwise(lines):
+        line.needs = (before,)
+    for line in lines[4::2]:
+        line.at_us += jump_us
+
+    assert correct_clocks(lines).jumps == {"a": jump_us}
+    assert [it.at_us for it in lines] == [1_000 * place + 1 for place in range(8)]

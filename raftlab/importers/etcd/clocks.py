@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
-from raftlab.importers.clocks import Delay, find_offsets
+from raftlab.importers.clock_jumps import Corrections, Link, Log, undo_jumps
 from raftlab.importers.etcd.pairing import arrived_key, sent_key
 from raftlab.importers.etcd.wire.joining import wire_key
 
@@ -20,26 +21,24 @@ if TYPE_CHECKING:
 _REACHES: Final = frozenset({"became_follower", "became_candidate", "became_leader"})
 
 
-def set_right(streams: Sequence[Stream]) -> dict[str, int]:
-    """Correct the times of all facts. Return by how many microseconds each wrong clock was ahead."""
-    offsets = estimate(streams)
+def set_right(streams: Sequence[Stream]) -> Corrections:
+    """Correct the times of all facts, and return the corrections."""
+    pairs = _surely_paired(streams) if len({stream.clock for stream in streams}) > 1 else ()
+    links = [
+        Link(there.clock, here.clock, sending, arrival, max(there.resolution_us, here.resolution_us))
+        for (sending, there), (arrival, here) in pairs
+        if there.clock is not None and here.clock is not None
+    ]
+    logs = [Log(it.node, it.facts) for it in streams if it.clock == it.node]
+    corrections = undo_jumps(logs, links)
+    for log in logs:
+        for before, line in pairwise(log.lines):
+            line.at_us = max(before.at_us, line.at_us)
     for stream in streams:
-        offset = offsets.get(stream.clock or "", 0)
-        if offset:
+        if offset := corrections.offsets.get(stream.clock or "", 0):
             for fact in stream.facts:
                 fact.at_us -= offset
-    return offsets
-
-
-def estimate(streams: Sequence[Stream]) -> dict[str, int]:
-    """Return how far each wrong clock is ahead, in microseconds. We trust the clock that most others agree with."""
-    if len({stream.clock for stream in streams}) < 2:
-        return {}
-    return find_offsets(
-        Delay(there.clock, here.clock, arrival.at_us - sending.at_us, max(there.resolution_us, here.resolution_us))
-        for (sending, there), (arrival, here) in _surely_paired(streams)
-        if there.clock is not None and here.clock is not None
-    )
+    return corrections
 
 
 def _surely_paired(streams: Sequence[Stream]) -> Iterator[tuple[Placed, Placed]]:

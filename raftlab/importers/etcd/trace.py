@@ -15,8 +15,9 @@ from raftlab.importers.etcd.wal import placing
 from raftlab.importers.etcd.wire import joining
 from raftlab.importers.etcd.wire.events import OF_OBSERVERS, add_observer, wire
 from raftlab.importers.imported import FileReport, Imported
+from raftlab.importers.text_log import UNKNOWN_FORM
 from raftlab.importers.weave import weave
-from raftlab.language import stored, tr
+from raftlab.language import tr
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -44,7 +45,7 @@ HANDLERS: Final[dict[str, Handler | str]] = {
     "settings": roles.settings,
     "note": roles.note,
     "no_state": NO_STATE,
-    "unknown": stored("raft line of an unknown form"),
+    "unknown": UNKNOWN_FORM,
     "vote_sent": votes.vote_sent,
     "vote_cast": votes.vote_cast,
     "vote_rejected": votes.vote_refused,
@@ -79,7 +80,7 @@ HANDLERS: Final[dict[str, Handler | str]] = {
 def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileReport]) -> Imported:
     """Return one trace from the facts of all files. Raise TraceError if no file has anything about Raft."""
     joining.settle_names(streams, names)
-    offsets = set_right(streams)
+    corrections = set_right(streams)
     ordered = [boot_first(stream.facts) for stream in streams if stream.clock is not None]
     wals = placing.wals_of(streams, reports)
     logged = placing.logged(ordered)
@@ -106,7 +107,9 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
         ),
         "clock" if has_clock else "step",
     )
-    imported.clocks = {names.key(clock): offset for clock, offset in offsets.items()}
+    imported.clocks = {names.key(clock): offset for clock, offset in corrections.offsets.items()}
+    imported.clock_jumps = {names.key(clock): jump_us for clock, jump_us in corrections.jumps.items()}
+    imported.times_contradict = corrections.times_contradict
     return imported
 
 

@@ -12,6 +12,7 @@ from raftlab.core.errors import TraceError
 from raftlab.core.log import UNKNOWN
 from raftlab.core.messages import TimeoutNow
 from raftlab.core.model import CANDIDATE, UP
+from raftlab.importers.clock_jumps import Corrections
 from raftlab.importers.imported import FileReport, Imported, TraceBuilder
 from raftlab.importers.known_node import KnownNode
 from raftlab.importers.pasted import clean_lines
@@ -76,7 +77,13 @@ def read_with(format_: Format, sources: Sequence[Source], progress: Progress | N
         "step" if not log.has_times else "us" if 0 <= trace.now_us < _YEAR_US and format_.time in UNITS_US else "clock"
     )
     knows, log.lines = maker.knows(), []  # Free the lines now, so the garbage collector has less to check.
-    return msgspec.structs.replace(trace.imported(reports, knows, lacks, unit), clocks=maker.clocks, group=log.group)
+    return msgspec.structs.replace(
+        trace.imported(reports, knows, lacks, unit),
+        clocks=maker.clocks.offsets,
+        clock_jumps=maker.clocks.jumps,
+        times_contradict=maker.clocks.times_contradict,
+        group=log.group,
+    )
 
 
 def check_samples(format_: Format) -> None:
@@ -112,7 +119,7 @@ class _EventMaker:
         self.plans: dict[LogLine, tuple[dict[str, Any], list[Planned], str]] = {}
         self.seen: dict[str, tuple[Rule, dict[str, str], list[Planned]]] = {}
         self.line_number = 0
-        self.clocks: dict[str, int] = {}
+        self.clocks = Corrections()
 
     def run(self) -> TraceBuilder:
         self.log.finish()
@@ -129,7 +136,7 @@ class _EventMaker:
         lines = [line for line in self.log.lines if line in self.plans]
         messages = [it for _, events, _ in self.plans.values() for it in events if it.step.event in _KNOWS["messages"]]
         pair_votes(messages)
-        if self.log.has_times and len(by_node) > 1:
+        if self.log.has_times:
             self.clocks = correct_clocks(lines)
         pair_by_time(messages)
         for step, line in enumerate(in_order(lines)):

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 from msgspec import Struct
 
 from raftlab.core.etcd_flags import SHARED
+from raftlab.importers.clock_jumps import JUMP_US
 from raftlab.importers.etcd.log.dates import Yearless, years_for
 from raftlab.importers.etcd.log.envelopes import Key
 from raftlab.importers.etcd.rotation import NO_OWNER
@@ -124,7 +125,7 @@ class FileFacts:
             each.fact.at_us = at_us
 
     def _stream(self, node: str, lines: list[FactLine], silent: set[Key]) -> Stream:
-        """Return one node's facts as a stream. Threads can log out of order, so fix times that go back."""
+        """Return one node's facts as a stream. Threads can log out of order, so fix times that go back a little."""
         facts = []
         keys = silent | {each.key for each in lines}
         latest_us, resolution_us = 0, 1_000
@@ -137,7 +138,9 @@ class FileFacts:
             if each.fine is not None:
                 fact.at_us = _narrowed(fact.at_us, [each.fine[key] for key in keys if key in each.fine])
                 resolution_us = SECOND_US
-            latest_us = fact.at_us = max(latest_us, fact.at_us)
+            if latest_us - JUMP_US <= fact.at_us < latest_us:
+                fact.at_us = latest_us
+            latest_us = fact.at_us
             if fact.form in _ONLY_NAMES:
                 self.report.skip(NAMES_ONLY)
             else:

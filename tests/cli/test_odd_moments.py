@@ -1,0 +1,86 @@
+"""Commands stay safe and clear with odd files, odd names and bad timing."""
+
+import json
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from raftlab.cli import explore, main
+from raftlab.core.errors import LessonError, RaftlabError
+from raftlab.trace import Timeline
+from raftlab.trace.writer import TraceWriter, is_ours
+from raftlab.tutor.progress import read_records
+
+LOG = Path(__file__).parents[1] / "data" / "etcd" / "part_leader3-zap" / "n1.log"
+SEARCH = "explore --reach len(leaders)==1"
+
+
+@pytest.fixture(autouse=True)
+def empty_folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+
+def output(line):
+    return CliRunner().invoke(main, line).output
+
+
+def test_a_trace_keeps_a_file_that_appears_during_the_run():
+    with pytest.raises(RaftlabError, match=r"race\.other-1"), TraceWriter("race", Timeline().header):
+        Path("race").write_text("mine")
+    assert (Path("race").read_text(), is_ours("race.other-1")) == ("mine", True)
+
+
+@pytest.mark.parametrize("option", ["-o", "--graph"])
+def test_a_search_keeps_both_its_output_and_a_file_that_appears(option, monkeypatch):
+    work = explore.work
+    monkeypatch.setattr(explore, "work", lambda *it: Path("race.svg").write_text("mine") and work(*it))
+    assert "race.svg.other-1" in output(f"explore --reach n1.term==1 {option} race.svg")
+    assert (Path("race.svg").read_text(), Path("race.svg.other-1").exists()) == ("mine", True)
+
+
+def test_a_printed_command_quotes_its_file():
+    assert "raftlab show 'my run.trace'" in output(f"{SEARCH} -o 'my run.trace'")
+
+
+def test_a_file_named_like_standard_output_is_no_obstacle():
+    Path("-").write_text("mine")
+    assert "raftlab_trace" in output("run healthy-cluster --until 1s -o -")
+
+
+@pytest.mark.parametrize("start", [b"", LOG.read_bytes()], ids=["only zeros", "after a log"])
+def test_reading_stops_in_endless_zeros(start, monkeypatch):
+    monkeypatch.setattr("raftlab.importers.source._MOST_ZEROS", 1 << 20, raising=False)
+    Path("zeros.log").write_bytes(start + bytes(2 << 20))
+    assert "zero bytes" in output("diagnose zeros.log")
+
+
+def test_a_file_that_is_named_twice_is_no_copy_of_itself():
+    assert "copy of" not in output(["diagnose", str(LOG), str(LOG)])
+
+
+def test_diagnose_mentions_raft_lines_that_it_cannot_read():
+    Path("n1.log").write_text(LOG.read_text().replace("became leader at term", "became boss at term"))
+    assert "raft line of an unknown form" in output("diagnose n1.log")
+
+
+@pytest.mark.parametrize("step", [{"credit": 10**30}, {"credit": 4}, {"tries": -1}, {"hints": -1}])
+def test_progress_with_impossible_numbers_is_refused(step):
+    with pytest.raises(LessonError):
+        read_records(json.dumps({"raftlab_progress": 1, "lessons": {"a": {"steps": {"b": step}}}}), "file")
+
+
+def test_ctrl_c_during_the_first_imports_prints_nothing():
+    program = """
+import runpy, sys
+class Interrupt:
+    def find_spec(self, name, *_):
+        if name == "click":
+            raise KeyboardInterrupt
+sys.meta_path.insert(0, Interrupt())
+runpy.run_module("raftlab", run_name="__main__")
+"""
+    done = subprocess.run([sys.executable, "-c", program], capture_output=True, check=False)
+    assert (done.returncode, done.stderr) == (130, b"")
