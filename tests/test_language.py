@@ -272,3 +272,11 @@ def test_a_fast_text_is_filled_in_like_any_other(text: str) -> None:
 def test_a_fast_text_cannot_run_code() -> None:
     with pytest.raises(KeyError):
         fast("{a} {print(1)}")(a=1)
+
+
+def test_a_text_about_votes_does_not_bring_in_the_word_for_voters(catalog):
+    """The first lessons show these texts, long before a lesson explains voters."""
+    about_votes = {key: words for key, words in catalog.items() if "{yes} of {n} votes" in str(key)}
+
+    assert about_votes
+    assert [key for key, words in about_votes.items() if "投票成员" in str(words)] == []

@@ -60,8 +60,8 @@ def command(
 ) -> None:
     """Show a scenario, a trace, real logs, a lesson or a lecture in a large window for a classroom.
 
-    PageDown plays the next step, and PageUp goes back. Press `?` to see the other keys. If you give no name, the
-    window shows a list to choose from.
+    PageDown plays the next step, and PageUp goes back. Press `?` to see the main keys of the current scene.
+    If you give no name, the window shows a list to choose from.
     """
     from raftlab.session import parts
     from raftlab.session.presenter import Presenter

@@ -89,6 +89,8 @@ def parameter_change(parameters: Parameters, word: str, text: str) -> SetParamet
         values = read_words(document.reader().fields((word,), ()), PARAMETERS)
         document.finish()
     except ScenarioError as error:
+        if word == "election-timeout":  # The field's label doesn't show the parameter's name.
+            raise CommandError(tr("the election timeout must be a time or a range, such as 150ms-300ms")) from None
         raise CommandError(error.message) from None
     changed = replace(parameters, **values)
     if word == "election-timeout" and changed.election_timeout_min_us <= changed.heartbeat_interval_us:

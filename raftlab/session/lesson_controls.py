@@ -73,6 +73,12 @@ class LessonControls:
         return play.kind == "act" and play.verdict is not None and not play.verdict.right and not self.show.telling
 
     @property
+    def is_open(self) -> bool:
+        """Return whether the learner still works on the step: it isn't passed, or this is a second try."""
+        play = self.play
+        return not play.passed or (play.kind == "act" and (play.verdict is None or self.has_failed))
+
+    @property
     def is_over(self) -> bool:
         """Return whether the learner has seen the end of the lesson."""
         return self.play.done and self.play.index + 1 == self.play.steps and not self.show.telling

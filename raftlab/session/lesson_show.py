@@ -105,7 +105,10 @@ class LessonShow:
             return ()
         lane, player = self.play.session.lanes[cluster], self.players[cluster]
         timeline, position = lane.timeline, lane.position
-        if self._now is not None or self._in_step:  # The clusters can be ahead of the last beat (see `AFTER_US`).
+        # The clusters can be ahead of the last beat (see `AFTER_US`). One of two clusters can also run on without a
+        # beat, while the other one finishes. Then its timers must stop with the clock of its picture.
+        compares_timers = len(self.players) > 1 and any(it.kind == "timers" for it in tables)
+        if self._now is not None or self._in_step or compares_timers:
             seen = player.beat - (player.at_ms < player.show.result_ms(player.beat))
             timeline = player.show.timeline
             position = player.show.last_of(seen) if seen >= 0 else self._first_positions()[cluster]

@@ -41,6 +41,13 @@ KEYS: Final[tuple[Key, ...]] = (
     ("esc", tr("scenes")),
 )
 """The help (key `?`) lists these keys."""
+_WATCHING_KEYS: Final[tuple[Key, ...]] = (
+    ("PageDown", tr("go on")),
+    ("PageUp", tr_as("key", "back")),
+    ("F5", tr("full screen")),
+    *KEYS[-2:],
+)
+"""The help lists these keys if the teacher can't change the picture."""
 
 
 class Part(Struct):
@@ -421,7 +428,7 @@ class Presenter:
             rule = (("o", tr("rule on")),) if self._with_rule else rule
             keys = tuple(it for it in KEYS if it[0] != "u" or self.player.lane.can_fork)
             if not self.player.can_act:
-                return View(scene, keys=(*KEYS[-2:], *rule))
+                return View(scene, keys=(*_WATCHING_KEYS, *rule))
             hint = tr("Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.")
             return View(scene, keys=(*keys, *rule), message=hint)
         if self._leaving and self.part.is_live and self.part.rule and not self.player.question_waits_for:

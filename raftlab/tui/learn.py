@@ -437,6 +437,8 @@ class LearnScreen(Acting):
             return labels[0] if len(labels) == 1 else ""
         if action == "ask_for('set')":
             return set_label(play.step.parameters)
+        if action == "do('hint')":
+            return "" if self.controls.is_open else None
         if action == "tab":
             return "" if len(self._pictures()) > 1 and self._with_picture and not self.beside else None
         if action.startswith("choice"):

@@ -418,3 +418,13 @@ def test_after_the_verdict_the_table_still_shows_the_moment_of_the_picture() -> 
     assert show.play.passed
     assert show.players[0].scene().sentence == "n4 commits `x=9`."
     assert " ".join(show.tables()[-1][-1].text.split()) == "n1: 1 n2: 1 n3: 1 n4: 9 n5: 1"
+
+
+def test_the_timers_of_two_clusters_stop_with_their_pictures() -> None:
+    show = course_step("split-votes", "narrow-or-wide")
+    show.answer("wide-first")
+    while show.telling:
+        last = show.tables()
+        show.skip()
+
+    assert show.tables() == last

@@ -584,7 +584,7 @@ def test_the_leader_can_crash_before_anybody_has_confirmed_an_entry() -> None:
 def test_a_real_cluster_has_no_keys_that_change_it() -> None:
     it = Presenter([trace_part([str(data_path("tests", "data", "etcd", "part_leader3-zap"))])])
     it.press("?")
-    assert [key for key, _ in it.view().keys] == ["b", "esc"]
+    assert [key for key, _ in it.view().keys] == ["PageDown", "PageUp", "F5", "b", "esc"]
 
     it.press("w")
     assert it.view().message == "This is a recording. You can't change it."

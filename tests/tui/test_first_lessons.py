@@ -62,3 +62,25 @@ async def test_after_a_refused_command_the_picture_shows_the_crash_before_it(mon
         assert "no leader" in screen.controls.said
         assert player.scene().after.rows[0].status == "crashed"
         assert player.at_ms >= player.show.result_ms(player.beat)
+
+
+async def test_the_first_question_fits_below_its_picture_on_a_small_screen() -> None:
+    async with showing(lambda: screen_at("why-logs", 2), size=SMALL) as (app, _):
+        assert "n1 leads" in words_in(app, "#cluster0")
+
+
+async def test_after_the_answer_the_last_line_offers_no_hint() -> None:
+    async with showing(lambda: screen_at("why-logs", 2)) as (app, pilot):
+        assert "h hint" in words_in(app, "#keys")
+
+        await pilot.press("1", "enter")
+
+        assert "h hint" not in words_in(app, "#keys")
+
+
+async def test_the_error_for_a_timeout_uses_the_words_of_its_field() -> None:
+    async with showing(lambda: screen_at("split-votes", 5)) as (app, pilot):
+        await pilot.press("o", *"soon", "enter")
+
+        shown = "".join(row.text for row in app.screen._compositor.render_strips())
+        assert "the election timeout must be a time" in shown

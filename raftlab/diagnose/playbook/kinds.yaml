@@ -877,7 +877,7 @@ one-way-network:
     - "{node} could not hear leader {leader}, but its own messages reached {others}."
     - "{node} heard no leader, but {others} still had one."
   effect:
-    - "From {time} to {end}, peer {node} asked for votes without success. This doesn't prove that the region was down. Region {region} works while its leader reaches a majority of its peers. These lines don't show if requests failed."
+    - "From {time} to {end}, peer {node} asked for votes without success. This doesn't prove that the region was down. Region {region} works while its leader reaches a majority of its peers. These lines don't show if client requests failed."
     - "From {time} to {end}, {node} asked for votes without success."
   steps:
     first: "{first} thinks that the cluster still has a leader, so it ignores {node}'s request."

@@ -11,10 +11,10 @@ signs:
 
 advice:
   one-way-network: &region
-    - text: "Ask PD which node leads region {group}."
+    - text: "Ask PD (TiKV's cluster manager) which node leads region {group}."
       command: "pd-ctl region {group}"
       reason: "{node} is a peer ID: a peer is one copy of the region, on one TiKV store. In the output, `leader` is the last leader that PD knows. If `down_peers` or `pending_peers` lists {node}, check its store (`store_id`) and the network to this store. If `peers` doesn't list {node}, it no longer belongs to the region."
-    - {text: "{?no_group}Ask PD which node leads this region.", command: pd-ctl region GROUP}
+    - {text: "{?no_group}Ask PD (TiKV's cluster manager) which node leads this region.", command: pd-ctl region GROUP}
   leader-missing: *region
   empty-disk: &replace
     - text: Check that each region has a majority without this store. Then remove the store in PD, and add a new, empty store.

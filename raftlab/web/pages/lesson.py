@@ -202,8 +202,8 @@ class LessonPage(Page):
                 data_leaves_reply=play.passed and controls.reply() is not None,
             )  # fmt: skip
         is_stuck = play.tries > 0 or not play.hints_left
-        is_second_try = play.passed and play.kind == "act" and (play.verdict is None or controls.has_failed)
-        needs_help = (is_second_try or not play.passed) and not telling
+        is_second_try = play.passed and controls.is_open
+        needs_help = controls.is_open and not telling
         others = (
             ("space", tr("Pause") if self._show.moving else tr("Play"), controls.space, telling),
             ("h", tr("Hint"), controls.hint, play.hints_left and needs_help),
