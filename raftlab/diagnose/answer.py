@@ -350,6 +350,8 @@ class _Writer:
 
     def _when_shown(self, times_us: list[int]) -> str:
         """Return a sentence with the earliest time. It says "first" if the trouble begins at different times."""
+        if self.timeline.header.unit == "step":
+            return ""
         first, last = self._time(min(times_us)), self._time(max(times_us))
         text = tr("The files show this at {time}.") if first == last else tr("The files show this first at {time}.")
         return fill(text, {"time": first})
@@ -427,20 +429,20 @@ class _Writer:
         searches = history.all("search", start_us=leader.at_us) if leader else []
         healthy = None
         if not leader or any("back" not in it.marks and not history.first("removed", it.node) for it in searches):
-            said = [tr("These files can't tell if the cluster is healthy: they show no leader at the end.")]
+            said = [tr("raftlab can't tell if the cluster is healthy: it found no leader at the end.")]
             if error := history.last("error"):
                 said.append(fill(tr("{node} logs `{text}`."), {"node": error.node, **error.values}))
             if not history.simulated and not self.is_live:
                 said.append(tr("Collect the log files of all nodes, from before the last election until now."))
         elif error := history.last("error", start_us=leader.at_us):
             values = {"node": error.node, **error.values}
-            said = [fill(tr("These files can't tell if the cluster is healthy. {node} logs `{text}`."), values)]
+            said = [fill(tr("raftlab can't tell if the cluster is healthy. {node} logs `{text}`."), values)]
         elif self.timeline.cut_short:
-            said = [tr("These files can't tell if the cluster is healthy: a part of them is missing.")]
+            said = [tr("raftlab can't tell if the cluster is healthy: a part of the files is missing.")]
         else:
             healthy = None if self.missing or (len(history.files) == 1 and not history.voters()) else True
             sure = tr("Nothing went wrong.") if history.simulated else _NO_TROUBLE
-            unsure = tr("These files show no trouble, but they don't show the state of every node.")
+            unsure = tr("raftlab found no trouble, but it doesn't know the state of every node.")
             said = [sure if healthy else unsure]
             said.append(
                 fill((tr("{node} leads term {term}."), tr("{node} leads.")), {**leader.values, "node": leader.node})
@@ -448,7 +450,7 @@ class _Writer:
         removed = sorted({it.node for it in history.all("removed") + history.all("removed-still-running")})
         said.append(fill(tr("Somebody removed {nodes}."), {"nodes": removed}))
         restarted = sorted({it.node for it in history.all("started") if it.values.get("term")})
-        said.append(fill(tr("The files don't show why {nodes} restarted."), {"nodes": restarted}))
+        said.append(fill(tr("raftlab can't tell why {nodes} restarted."), {"nodes": restarted}))
         if broke := history.last("connection-broke"):
             node, peer = _words(broke.node), _words(broke.peer)
             said.append(tr("At the very end, {node} loses its connection to {peer}.", node=node, peer=peer))
@@ -480,7 +482,7 @@ class _Writer:
             return ""
         nodes = sorted({it.node for it in history.signs if it.name == "signal" and it.position >= shutdown.position})
         text = tr(
-            "A shutdown begins at {time}: {nodes} <nodes:gets|get> a signal to stop. The files show no later start."
+            "A shutdown begins at {time}: {nodes} <nodes:gets|get> a signal to stop. raftlab found no later start."
         )
         return fill(text, {"time": self._time(shutdown.at_us), "nodes": nodes})
 
@@ -568,7 +570,9 @@ class _Writer:
         proof = sign.values.get("proof", sign.position)
         origin = None if self.is_live else self.timeline.origin(proof)
         file, line = (origin.file, origin.line) if origin else (self.name, sign.position + 2)
-        return Step(text, proof if origin else sign.position, at_us, self._time(at_us), file, line)
+        # The steps of a finding have their own numbers, so a second "step 8" would confuse the reader.
+        when = "" if self.timeline.header.unit == "step" else self._time(at_us)
+        return Step(text, proof if origin else sign.position, at_us, when, file, line)
 
     def _span(self, time_us: int) -> str:
         if time_us <= 0 or self.timeline.header.unit == "step":

@@ -58,9 +58,14 @@ class Case:
         new = next((it for it in leaders if it.peer == old and not is_handover(history, it)), None)
         # Slow writes can go on for hours. A slow write explains an election only if both happen at the same time.
         slow = [it for it in self.signs if "took" in it.values]
-        if new and slow and not any(it.start_us - SECOND <= new.at_us <= it.end_us + 3 * SECOND for it in slow):
+        near = [it for it in slow if new and it.start_us - SECOND <= new.at_us <= it.end_us + 3 * SECOND]
+        if not new or (slow and not near):
             return
-        if new and new.node != old:
+        at_us = near[0].start_us if near else self.start_us
+        # A node that ends must lead at that moment. In other trouble, it can also become the leader later.
+        if self.first.name != "down" and (won := history.last("leads", old, at_us, new.at_us)):
+            at_us = won.at_us + 1
+        if new.node != old and not history.has_stepped_down(old, at_us):
             self.mark("new_leader", new)
             self.mark("election", history.last("election", new.node, self.start_us, new.at_us))
             self.mark("step_down", history.first("higher-term", old, new.at_us - SECOND, self.end_us + 3 * SECOND))

@@ -70,7 +70,8 @@ class History:
         self._lists: dict[tuple[str, str], list[Sign]] = defaultdict(list)
         wiped = _wiped(signs)
         signs = sorted(_without_removed(signs) + wiped, key=attrgetter("position"))
-        self.signs = signs = _renamed(timeline, signs)
+        signs = _renamed(timeline, signs)
+        self.signs = signs = sorted(signs + _wiped_with_new_id(signs), key=attrgetter("position"))
         self.files = sorted({it.node for it in signs if it.node and it.name not in _NO_PROOF_OF_LIFE})
         self.shutdown = _shutdown(signs)
         self.end_us = self.shutdown.at_us if self.shutdown else timeline.end_us
@@ -126,6 +127,12 @@ class History:
         place = bisect_left(leaders, sign.position, key=attrgetter("position"))
         return leaders[place - 1] if place else None, leaders[place] if place < len(leaders) else None
 
+    def has_stepped_down(self, node: str, at_us: int) -> bool:
+        """Return whether the node's own lines show that it is not the leader just before this time."""
+        won = self.last("leads", node, end_us=at_us - 1)
+        signs = (self.last(it, node, end_us=at_us - 1) for it in ("lost-majority", "follower", "follows", "election"))
+        return any(it and it.peer != node and (not won or it.position > won.position) for it in signs)
+
     def voters(self, node: str = "", at_us: int = EVER) -> list[str]:
         """Return the voters at this time, as the node knows them. The list is empty if the files don't name them."""
         for name in (node, ""):
@@ -157,9 +164,10 @@ class History:
         return max(later, key=self.last_us.__getitem__, default=node)
 
     def added_us(self) -> dict[str, int]:
-        """Return the time at which the cluster first lists each node with a new ID, such as "n1+"."""
+        """Return when the cluster first lists each node such as "n1+", and each removed node without a file."""
         lists = ((it.at_us, (*it.values["voters"], *it.values.get("learners", ()))) for it in self.all("voters")[::-1])
-        return {node: at_us for at_us, nodes in lists for node in nodes if node.endswith("+")}
+        gone = self.gone().difference(self.files)
+        return {node: at_us for at_us, nodes in lists for node in nodes if node.endswith("+") or node in gone}
 
     def never_has_a_leader(self) -> bool:
         """Return whether no node ever leads. Only a simulation can show this, because log files can miss a leader."""
@@ -340,6 +348,16 @@ def _wiped(signs: list[Sign]) -> list[Sign]:
         elif sign.name == "started" and sign.values.get("term") == 0 and sign.node in had_data | ran:
             found.append(replace(sign, name="wiped", values={"had_data": sign.node in had_data}))
     return found
+
+
+def _wiped_with_new_id(signs: list[Sign]) -> list[Sign]:
+    """Return a "wiped" event for each node that starts without data in another cluster, and so has a new ID."""
+    known = {it.position for it in signs if it.name == "wiped"}
+    refused = [it for it in signs if it.name == "other-cluster"]
+    new = (it for it in _wiped(signs) if it.position not in known and it.values["had_data"])
+    return [
+        it for it in new if any(it.node in (no.node, no.peer) and 0 <= no.at_us - it.at_us < OLD_NEWS for no in refused)
+    ]
 
 
 def _without_removed(signs: list[Sign]) -> list[Sign]:

@@ -116,7 +116,8 @@ def _later_start(case: Case) -> Sign | None:
     if any((it := history.last("down", history.heir(node))) and "back" not in it.marks for node in case.nodes):
         return None
     names = {original_name(it) for it in (*case.voters, *case.nodes, *case.others)}
-    starts = (it for it in history.all("started", "", _shown_us(case) + 1)[::-1] if original_name(it.node) in names)
+    after_us = max(_shown_us(case), _last_trouble_us(case) - OLD_NEWS)
+    starts = (it for it in history.all("started", "", after_us + 1)[::-1] if original_name(it.node) in names)
     return next((it for it in starts if it not in case.signs and comeback(history, it.node, it.at_us - 1)), None)
 
 

@@ -40,7 +40,7 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
             continue
         lines.append("")
         for count, (step, place) in enumerate(zip(finding.steps, _places(finding), strict=True), 1):
-            add(f"{step.text}  ({place})", f"  {count}  {step.when}  ")
+            add(f"{step.text}  ({place})", f"  {count}  {step.when}".rstrip() + "  ")
         lines.append("")
         for count, action in enumerate(finding.do_first):
             add(labelled(action, count), "  ")

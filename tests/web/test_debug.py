@@ -735,7 +735,7 @@ def test_if_the_text_does_not_know_the_last_leader_the_legend_does_not_know_it_e
 
     reader = dropped(*sorted((tmp_path / "logs").iterdir()))
 
-    assert "don't show if the cluster has a leader" in reader.view.text
+    assert "can't tell if the cluster has a leader" in reader.view.text
     assert set(texts(reader, "is-gap")) == {"no known leader"}
 
 
@@ -794,3 +794,24 @@ def test_a_node_without_a_name_has_one_name_in_both_pictures(tmp_path):
 
     assert "unnamed-1" in texts(reader, "time-scale")[0]
     assert "unnamed-1 is the node in a.log." in texts(reader, "stepper")[0]
+
+
+def test_a_removed_voter_that_caused_the_outage_is_drawn():
+    reader = dropped(*sorted((OUTAGES / "addlate-35").glob("*.gz")))
+
+    assert "3d58d89fff6995b7" in texts(reader, "time-scale")[0]
+    assert "3d58" in texts(reader, "picture")[0]
+
+
+def test_the_page_says_which_node_has_another_name_in_the_picture():
+    reader = dropped(*sorted((OUTAGES / "token-35").glob("*.gz")))
+
+    assert "n3 is called n3+" in texts(reader, "remarks")[0]
+
+
+def test_files_with_the_same_name_keep_their_folders(tmp_path):
+    for folder, log in zip("abc", LOGS, strict=True):
+        (tmp_path / folder).mkdir()
+        (tmp_path / folder / "etcd.log.gz").write_bytes(log.read_bytes())
+
+    assert re.search(r"\b[abc]/etcd.log.gz:\d", dropped(*sorted(tmp_path.glob("*/*"))).view.text)

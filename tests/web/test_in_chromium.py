@@ -245,6 +245,22 @@ def test_the_debug_page_has_room_for_events_and_their_log_line_and_shows_code_in
     assert page.inner_text("#error code") == "no leader"
 
 
+def test_a_dropped_folder_keeps_its_names_and_a_low_window_has_room_for_events(visit, tmp_path):
+    for name, log in zip("abc", sorted(data_path("lessons", "22-a-real-outage", "outage").glob("*.gz")), strict=True):
+        (tmp_path / name).mkdir()
+        (tmp_path / name / "etcd.log").write_bytes(gzip.decompress(log.read_bytes()))
+    page = visit("#/debug", 1366, 600)
+    mouse = page.context.new_cdp_session(page)
+    data = {"items": [], "files": [str(tmp_path)], "dragOperationsMask": 1}
+
+    for step in ("dragEnter", "dragOver", "drop"):
+        mouse.send("Input.dispatchDragEvent", {"type": step, "x": 300, "y": 300, "data": data})
+    page.click("text=All events")
+
+    assert re.fullmatch(r"[abc]/etcd.log:\d+", page.locator(".proof cite").first.inner_text())
+    assert page.locator("#panel-events .scrolls").bounding_box()["height"] >= 280
+
+
 def test_a_new_hint_is_not_hidden_behind_the_buttons(visit):
     page = visit("#/learn/quorum-math", 1024, 620, reduced_motion="reduce")
     for number, keys in enumerate(["Enter n", "2 Enter n", "ArrowDown Enter n", "h h h"], 1):

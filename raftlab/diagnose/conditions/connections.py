@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 from raftlab.diagnose.case import Case
+from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS
 from raftlab.diagnose.signs import SECOND, Sign
 
@@ -79,11 +80,35 @@ def only_one_link_fails(case: Case) -> bool:
     case.end_us = max(case.end_us, case.marks.get("back", other).at_us)
     leader = history.last("new-leader", end_us=case.end_us)
     case.values["leader"] = name = leader.node if leader else ""
-    return name in set(history.files).difference(case.nodes) and near[0].node == first.node
+    leads = name in history.files and not history.has_stepped_down(name, case.end_us)
+    return leads and name not in case.nodes and near[0].node == first.node
 
 
 def gets_plain_http(case: Case) -> bool:
-    """Check that the node closes connections, and logs at the same time that these connections don't use TLS."""
+    """Check that the node closes connections because they don't use TLS."""
+    if not re.search("EOF|reset by peer", case.values["error"]):
+        return False
+    history = case.history
+    leader = history.last("new-leader")
+    if leader and leader.at_us < case.start_us and leader.node == state_at_the_end(history)["leader"] in history.files:
+        case.values["kept"] = leader.node
+    return _logs_plain_http(case) or _listens_with_https(case)
+
+
+def _listens_with_https(case: Case) -> bool:
+    """Return whether the node listens only at `https` addresses, and another node tries one of them with `http`."""
+    settings = case.history.all("setting", case.node, end_us=case.marks["first"].at_us)
+    urls = [it.values["value"] for it in settings if it.values["flag"] == "listen-peer-urls"]
+    tried = (re.search(r"http://[^/\s]+:(\d+)/version", it.values.get("text", "")) for it in case.signs)
+    found = next(filter(None, tried), None)
+    if not (urls and found) or "http:" in urls[-1] or not re.search(rf"https://\S+:{found[1]}\b", urls[-1]):
+        return False
+    case.values["url"] = found[0].replace("http:", "https:").removesuffix("/version")
+    return True
+
+
+def _logs_plain_http(case: Case) -> bool:
+    """Return whether the node logs that it refuses connections without TLS. If so, limit the case to these lines."""
     history, at_us = case.history, case.marks["first"].at_us
     flags = history.last("flags", case.node, end_us=at_us)
     rejected = history.all("connection-rejected", case.node, flags.at_us if flags else -EVER, case.end_us + OLD_NEWS)
@@ -91,7 +116,7 @@ def gets_plain_http(case: Case) -> bool:
     if sum(abs(it.at_us - at_us) < SECOND for it in plain) < 3 or (flags and flags.values["url"].startswith("http:")):
         return False
     case.marks["plain"], case.start_us, case.end_us = plain[0], plain[0].at_us, plain[-1].at_us
-    return bool(re.search("EOF|reset by peer", case.values["error"]))
+    return True
 
 
 def lookup_fails(case: Case) -> bool:

@@ -114,7 +114,8 @@ def arrive_one_by_one(case: Case) -> bool:
     case.marks |= {"first": signs[0], "last": signs[-1]}
     case.start_us, case.end_us = signs[0].at_us, signs[-1].at_us
     leader = case.history.last("new-leader", end_us=case.end_us)
-    if leader and leader.node != case.node:
+    leads = leader and not case.history.has_stepped_down(leader.node, max(case.start_us, leader.at_us + 1))
+    if leader and leads and leader.node != case.node:
         case.values["leader"] = leader.node
     if search := case.history.period("search", case.node, case.start_us + MOMENT):
         case.marks |= search.marks
@@ -194,6 +195,9 @@ def needs_the_new_voter(case: Case) -> bool:
     if len(new) != 1 or any(it.peer in new for it in history.all("connected", "", added.at_us, case.start_us)):
         return False
     case.values["new_id"] = new[0] if re.fullmatch("[0-9a-f]{12,16}", new[0]) else ""
+    # This error shows the address of the new voter, which can have a typing mistake.
+    errors = history.all("unreachable", case.node, added.at_us, case.end_us)
+    case.mark("failed", next((it for it in errors if it.peer in new and it.values.get("error")), None))
     case.values["also"] = [name for name in silent if name in old]
     downs = (history.period("down", name, case.start_us) for name in case.values["also"])
     if stop := next((it for it in downs if it and it.values["how"] == "signal"), None):

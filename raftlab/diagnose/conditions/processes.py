@@ -38,6 +38,7 @@ def old_leader_sleeps(case: Case) -> bool:
     case.end_us = wakes.at_us
     return (
         bool(history.first("line", case.node, end_us=case.start_us))
+        and not history.has_stepped_down(case.node, case.start_us)
         and not history.period("down", case.node, wakes.at_us, SECOND)
         and not history.first("started", case.node, wakes.at_us, wakes.at_us + SECOND)
         and not history.period("search", case.node, wakes.at_us, SECOND)
@@ -49,6 +50,8 @@ def old_leader_stays_silent(case: Case) -> bool:
     """Check that the old leader logs nothing more, although the files don't show that its process ended."""
     history = case.history
     if not history.is_etcd or history.last_us.get(case.node, EVER) > case.start_us - 2 * SECOND:
+        return False
+    if history.has_stepped_down(case.node, case.start_us):
         return False
     failed = [it for it in history.all("unreachable", "", case.start_us) if it.peer == case.node]
     case.mark("failed", failed[0] if failed else None)
@@ -215,8 +218,10 @@ def too_few_run(case: Case) -> bool:
         needed = replace(needed, end_us=start.at_us, marks={"back": start})
     later = [it for it in history.all("down", "", case.start_us, needed.end_us) if it.node in case.voters]
     case.values["needed"] = len(case.voters) // 2 + 1
-    case.values["failed"] = [name for name in case.voters if _fails_to_start(case, name)]
+    errors = [it for name in case.voters if (it := _last_fatal_error(case, name))]
+    case.values["failed"] = [it.node for it in errors]
     case.marks = {"first": case.first}
+    case.mark("fatal", errors[0] if errors else None)
     case.mark("back", needed.marks.get("back"))
     case.mark("stop", min((it for it in downs if it is not case.first), key=lambda it: it.at_us, default=None))
     # A leader can still vote while it shuts down. So we ignore an election that succeeds in this time.
@@ -291,11 +296,11 @@ def _until_a_majority_runs(case: Case) -> Sign:
         at_us = needed.end_us + 1
 
 
-def _fails_to_start(case: Case, node: str) -> bool:
-    """Return whether the node logs a fatal error and stays down."""
+def _last_fatal_error(case: Case, node: str) -> Sign | None:
+    """Return the node's last fatal error if the node stays down. Otherwise return None."""
     down = case.history.last("down", node)
     lines = case.history.all("line", node, down.at_us) if down and "back" not in down.marks else []
-    return any(it.values.get("fatal") for it in lines)
+    return next((it for it in reversed(lines) if it.values.get("fatal")), None)
 
 
 def until_restarted(case: Case) -> bool:

@@ -368,9 +368,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: Then start them with empty directories.
     - text: "{?defaults}If {node} has only lost its settings, stop `{defaults}`. Start {node} with its old settings and data, and skip the next step."
       reason: With `--config-file`, etcd ignores all other flags and all `ETCD_` variables.
-    - text: Stop the node that is in the wrong cluster, and keep a copy of its data. If the others have a leader, remove this node, and add it again with an empty directory.
+    - text: Keep the side that has the data that you need. Stop each node of the other side, and keep a copy of its data.
       wipes: true
-      reason: Start it with `--initial-cluster-state=existing`.
+      reason: If your side has a leader, remove each stopped node, and add it again with an empty directory. Start it with `--initial-cluster-state=existing`. If your side has no majority, restore all nodes from its data.
   stranger: *two-clusters
   forced-new-cluster:
     - text: "{?several_forced}Stop the clients, and keep the data of all nodes. Remove the flag everywhere."

@@ -49,6 +49,7 @@ advice:
     - text: "{?back}Find out why {ended} stopped."
       command: &killed journalctl -k | grep -i -E 'oom|killed process'
     - text: "{?not_back}Repair what stopped {failed}."
+      reason: "{fatal} logs `{fatal.text}`."
     - text: Start each node that is still down, if its data is good.
       reason: With a majority, the cluster works again by itself. Restore a backup only if the disks are lost for ever.
     - text: "If {learners} should vote, promote <learners:it|them> when the cluster has a leader again."

@@ -243,7 +243,7 @@ cluster-id-mismatch:
   sign: other-cluster
   about: odd-one
   when: [count_both_sides, find_start_with_defaults]
-  unless: [restored-differently, restore-mistake, new-instead-of-join]
+  unless: [empty-majority, restored-differently, restore-mistake, new-instead-of-join]
   headline:
     - "After {node} stopped, etcd started as `{defaults}` without a `--data-dir` setting, and made a cluster of its own."
     - "{?unsure}{first} and {peer} had different cluster IDs. raftlab can't tell which one was wrong."
@@ -253,7 +253,7 @@ cluster-id-mismatch:
   steps: {<<: *mismatch-steps, defaults: "`{defaults}` starts with the default data directory.", start: *restarts}
 stranger:
   until: works-again
-  unless: [restored-differently, restore-mistake, new-instead-of-join, cluster-id-mismatch]
+  unless: [empty-majority, restored-differently, restore-mistake, new-instead-of-join, cluster-id-mismatch]
   headline: "{node} and another node had different cluster IDs."
   together: "{nodes} talked to nodes of another cluster."
   effect: *mismatch
@@ -357,6 +357,7 @@ expects-tls:
   when: [should_answer, gets_plain_http]
   unless: [node]
   headline: "{node} expected TLS, but got connections without TLS. {others} could not connect to it."
+  effect: "{?enough}{kept} stays the leader, so writes can still work. The files show failed connections from {time} to {end}."
   steps:
     plain: "{node} refuses a connection without TLS."
     first: "{first} can't connect to {node}: `{error}`."
@@ -626,7 +627,7 @@ all-ended:
   each: sign
   when: [all_end_together]
   unless: [all-ended, empty-majority]
-  headline: "All {size} nodes ended suddenly. Their log files don't say why."
+  headline: "All {size} nodes ended suddenly. raftlab can't tell why."
   effect:
     - "{?unseen}They ended between {alive.time} and {time}. At {leader_again.time} the cluster had a leader again."
     - "{?unseen}They ended between {alive.time} and {time}."
@@ -709,7 +710,7 @@ paused:
     - "{node} was paused for {took}, so {new_leader} replaced it as the leader."
     - "{node} was paused for {took}. {quiet} logged no election, and <quiet:was|were> perhaps paused, too."
     - "{node} was paused for {took}."
-  effect: "From {time} to {end}, {node} sent no heartbeats. No line shows a restart or measures a slow disk."
+  effect: "From {time} to {end}, {node} sent no heartbeats. raftlab found no sign of a restart or a slow disk."
   steps:
     first_begins: "{node} is paused. Its next heartbeat is {took} late."
     <<: *takeover
@@ -759,16 +760,16 @@ killed:
   headline:
     - "Leader {node} ended suddenly, and {new_leader} replaced it."
     - "{?begins_later}{node} ended suddenly. An older part of its log file can show why."
-    - "{node} ended suddenly. Its log file doesn't say why."
+    - "{node} ended suddenly. raftlab can't tell why."
   effect: &down
     - "{?unseen}{node} ended between {alive.time} and {time}. It restarts at {back.time}."
     - "{?unseen}{node} ended between {alive.time} and {time}."
-    - "{?unseen}{node} restarts at {back.time}. The files don't show when it ended."
+    - "{?unseen}{node} restarts at {back.time}. raftlab can't tell when it ended."
     - "{?unseen}{node} ended at {time} or before."
     - "From {time} on, {node} was down for {length}.{?back}"
     - "{node} restarts at {back.time}."
     - "{?no_reserve}{node} is down from {time} on. If one more node fails, nobody can write."
-    - "The files show no start of {node} after {time}."
+    - "raftlab found no start of {node} after {time}."
   steps:
     first: [*seen-to-end, "{node}'s log file shows no shutdown before this line."]
     new_leader: *leads
@@ -877,7 +878,7 @@ one-way-network:
     - "{node} could not hear leader {leader}, but its own messages reached {others}."
     - "{node} heard no leader, but {others} still had one."
   effect:
-    - "From {time} to {end}, peer {node} asked for votes without success. This doesn't prove that the region was down. Region {region} works while its leader reaches a majority of its peers. These lines don't show if client requests failed."
+    - "From {time} to {end}, peer {node} asked for votes without success. This doesn't prove that the region was down. Region {region} works while its leader reaches a majority of its peers. raftlab can't tell if client requests failed."
     - "From {time} to {end}, {node} asked for votes without success."
   steps:
     first: "{first} thinks that the cluster still has a leader, so it ignores {node}'s request."
@@ -983,7 +984,7 @@ refuses-votes:
   least: 2
   when: [no_leader_follows]
   unless: [any]
-  headline: "{node} refused to vote for {others}, and the files show no leader after that."
+  headline: "{node} refused to vote for {others}, and raftlab found no leader after that."
   effect: "The files show this at {time}. The requests arrive, but raftlab can't tell why {node} refuses."
   steps: {first: "{node} refuses to vote for {peer}.", last: "{node} refuses to vote for {last.peer}."}
 snapshot-fails:
@@ -1054,7 +1055,7 @@ unreachable:
   effect:
     - "{?tls}The files show this at {time}. The error comes from TLS."
     - "{?refused}The files show this at {time}. {node}'s address refused connections. This often means that the process isn't running."
-    - "The files show this at {time}. These lines don't show if the reason is {node} or the network."
+    - "The files show this at {time}. raftlab can't tell if the reason is {node} or the network."
   steps: {first: *no-connection, broke: "{broke} loses its connection to {node}.", new_leader: *leads, back: "{back} is connected to {node} again.", last: "{last} reports another failed connection to {node}."}
 member-change-refused:
   about: cluster
@@ -1072,7 +1073,7 @@ overloaded:
   least: 5
   when: [delay_matters]
   unless: [node, slow-disk]
-  headline: "{node} was overloaded. The log file doesn't show which was slow: the CPU or the disk."
+  headline: "{node} was overloaded. raftlab can't tell which was slow: the CPU or the disk."
   effect: "From {time} to {end}, {node} sent {count} heartbeats late."
   steps: &late-steps {worst: ["{node} sends a heartbeat {took} late.", *logs], first: "{node} sends the first late heartbeat.", new_leader: *leads}
 heartbeat-late:
@@ -1198,7 +1199,7 @@ slow-requests:
   when: [note_waiting_reads]
   headline: ["{?reads_wait}{node} answered slowly.", "{node} answered slowly: it logs {count} slow requests."]
   together: "{nodes} answered slowly."
-  effect: ["{?reads_wait}From {time} to {end}, requests are slow. Reads wait until a majority confirms the leader.", "This lasts from {time} to {end}. The lines don't show the reason."]
+  effect: ["{?reads_wait}From {time} to {end}, requests are slow. Reads wait until a majority confirms the leader.", "This lasts from {time} to {end}. raftlab can't tell why."]
   steps: {worst: "The slowest request takes {took}.", first: "{node} logs the first slow request.", last: "{node} logs the last slow request."}
 clock-difference:
   minor: true

@@ -534,7 +534,7 @@ class DebugScreen(Screen[None]):
         if found is not None:
             self.seek(found)
         elif kind == "commit" and "commits" not in self.session.timeline.header.knows:
-            self.say(tr("These files don't show commits."))
+            self.say(tr("raftlab found no commits in these files."))
         else:
             earlier, later = NOT_FOUND[kind]
             reading = tr("raftlab is still reading the trace, and has found no match yet.")

@@ -45,7 +45,7 @@ def _crashed(event: e.NodeCrashed) -> str:
     if event.never_ran:
         return tr("{node} has not started yet", node=event.node)
     if event.earlier:
-        return tr("{node} has crashed. The recording doesn't show when", node=event.node)
+        return tr("{node} has crashed. raftlab can't tell when", node=event.node)
     if event.stopped:
         return tr("{node} has received a stop signal and has stopped", node=event.node)
     if event.torn and event.last_index == 0:

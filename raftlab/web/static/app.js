@@ -246,9 +246,12 @@ async function filesOf(item) {
   return files.length ? files : [{ name: entry.name, isEmptyFolder: true }]; // Python reports the empty folder to the reader.
 }
 
-// Hidden and empty files in a folder are skipped, as in the terminal.
+// Hidden and empty files in a folder are skipped, as in the terminal. The name of each file includes its folders.
 async function filesIn(entry) {
-  if (entry.isFile) return [await new Promise((...ends) => entry.file(...ends))].filter((it) => it.size);
+  if (entry.isFile) {
+    const file = await new Promise((...ends) => entry.file(...ends));
+    return file.size ? [new File([file], entry.fullPath.slice(1), { lastModified: file.lastModified })] : [];
+  }
   const [reader, entries] = [entry.createReader(), []];
   for (let some; (some = await new Promise((...ends) => reader.readEntries(...ends))).length; ) entries.push(...some);
   const shown = entries.filter((it) => !it.name.startsWith(".")).sort((a, b) => a.name.localeCompare(b.name));

@@ -2,13 +2,13 @@
 # Each headline was compared with what was done to the cluster.
 addrepair-35:
 - Somebody added 72b0ebd01a503979, but it didn't answer. n2 didn't answer either, so leader n3 lost its majority.
-- n2 ended suddenly. Its log file doesn't say why.
+- n2 ended suddenly. raftlab can't tell why.
 addreturn-35:
 - Somebody added 6933d48a1e26e548, but it didn't answer. n3 didn't answer either, so leader n1 lost its majority.
 - n3 was stopped with a signal.
 addrestart-35:
 - Somebody added 32d4bed68e6298d2, but it didn't answer. So leader n1 lost its majority.
-- n1 ended suddenly. Its log file doesn't say why.
+- n1 ended suddenly. raftlab can't tell why.
 addtypo-35:
 - Somebody added e0dc0bde8ac6a8f4, but it didn't answer. So leader n1 lost its majority.
 away-35:
@@ -21,12 +21,12 @@ clone-35:
 - The process at n3's address had the ID of n2.
 corrupt-35:
 - The nodes had different data (CORRUPT).
-- n1 ended suddenly. Its log file doesn't say why.
+- n1 ended suddenly. raftlab can't tell why.
 db-34:
 - 'n3 could not start: one of its data files was damaged or missing.'
 dead-35:
 - n3 was stopped with a signal.
-- n1 ended suddenly. Its log file doesn't say why.
+- n1 ended suddenly. raftlab can't tell why.
 disc-35:
 - n1 could not use the discovery service.
 - n1 could not find `_etcd-server-ssl._tcp.example.invalid` in DNS.
@@ -67,7 +67,7 @@ full-34:
 full-35:
 - The database was full (NOSPACE).
 killall-34:
-- All 3 nodes ended suddenly. Their log files don't say why.
+- All 3 nodes ended suddenly. raftlab can't tell why.
 killeach-34:
 - 4 times in a row, the leader ended suddenly.
 killl-34:
@@ -85,19 +85,19 @@ majority-35:
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.
 newip-34:
 - n2 started with the address 127.83.10.77:2380, but n1 looked for it at 127.83.10.2:2380.
-- "n1 was overloaded. The log file doesn't show which was slow: the CPU or the disk."
+- "n1 was overloaded. raftlab can't tell which was slow: the CPU or the disk."
 newips-35:
 - n1, n2 and n3 started with addresses that the cluster didn't know.
-- All 3 nodes ended suddenly. Their log files don't say why.
+- All 3 nodes ended suddenly. raftlab can't tell why.
 nodial-35:
 - n3 was running, but its address refused connections.
-- n1 ended suddenly. Its log file doesn't say why.
+- n1 ended suddenly. raftlab can't tell why.
 nofile-34:
 - n1 could not open enough files and connections.
 - n1 was too busy to send a heartbeat on time.
 old-34:
 - n2 lost entries that it had confirmed, and could not start.
-- n2 ended suddenly. Its log file doesn't say why.
+- n2 ended suddenly. raftlab can't tell why.
 oneway-35:
 - n2 could not hear leader n1, but its own messages reached n1 and n3.
 pause-34:
@@ -125,15 +125,15 @@ removed-35:
 restore-35:
 - n3 was restored from a snapshot without the others, so they ignored it.
 - n1, n2 and n3 started from a restored snapshot.
-- All 3 nodes ended suddenly. Their log files don't say why.
+- All 3 nodes ended suddenly. raftlab can't tell why.
 rolling-34:
 - n1, n2 and n3 were restarted, one after the other.
 snapdefrag-35:
-- n1 ended suddenly. Its log file doesn't say why.
+- n1 ended suddenly. raftlab can't tell why.
 starved-35:
-- "n1 was overloaded. The log file doesn't show which was slow: the CPU or the disk."
+- "n1 was overloaded. raftlab can't tell which was slow: the CPU or the disk."
 syn-35:
-- n3 ended suddenly. Its log file doesn't say why.
+- n3 ended suddenly. raftlab can't tell why.
 term2-34:
 - n1 and n3 were down, so the cluster of 3 nodes lost its majority.
 tls-35:
@@ -147,7 +147,7 @@ toolarge-35:
 torn-35:
 - 'n2 could not start: one of its data files was damaged or missing.'
 - 'n1 could not start: its data was lost or in another place.'
-- n1 ended suddenly. Its log file doesn't say why.
+- n1 ended suddenly. raftlab can't tell why.
 upgrade-34:
 - 'n3 could not start because of a setting: `flag provided but not defined: -log-package-levels`.'
 - n1 and n2 were restarted, one after the other.
@@ -173,10 +173,10 @@ stopall-34:
 - n1, n2 and n3 were down, so the cluster of 3 nodes lost its majority.
 jwt-35:
 - 'n2 could not start because of a setting: `auth: invalid auth options`.'
-- 'n1 was overloaded. The log file doesn''t show which was slow: the CPU or the disk.'
+- 'n1 was overloaded. raftlab can''t tell which was slow: the CPU or the disk.'
 slowbeat-35:
 - Leader n2 sent a heartbeat only every 5s, and n1 started an election.
-- 'n1 was overloaded. The log file doesn''t show which was slow: the CPU or the disk.'
+- 'n1 was overloaded. raftlab can''t tell which was slow: the CPU or the disk.'
 timeout-34:
 - n3 started with an election timeout of only 25ms, and asked for votes 241 times.
 - n3 had a higher term and made the leader step down.
@@ -241,7 +241,7 @@ password-34:
 - etcd refused clients because of their login or their permissions.
 forceback-35:
 - n3 was started with `--force-new-cluster`, and left the other nodes.
-- n3 ended suddenly. Its log file doesn't say why.
+- n3 ended suddenly. raftlab can't tell why.
 - etcd refused a membership change, to protect its majority.
 addressfixed-35:
 - n2 started with the address 127.0.0.1:24789, but n3 looked for it at 127.0.0.1:24782.
@@ -251,3 +251,21 @@ forcereadd-35:
 - etcd refused a membership change, to protect its majority.
 - n1 lost its role as the leader. raftlab can't tell why.
 - n3 lost its role as the leader. raftlab can't tell why.
+addlate-35:
+- Somebody added 3d58d89fff6995b7, but it didn't answer. n1 didn't answer either, so leader n3 lost its majority.
+- n3 ended suddenly. raftlab can't tell why.
+- n2 ended suddenly. raftlab can't tell why.
+- n1, n2 and n3 could not reach 3d58d89fff6995b7.
+- n1 was stopped with a signal.
+- n3 was too busy to send a heartbeat on time.
+portdown-35:
+- 'A start of n1 failed: another process used 127.0.0.1:28651.'
+- n1 and n3 were down, so the cluster of 3 nodes lost its majority.
+- n2 ended suddenly. raftlab can't tell why.
+tlslisten-35:
+- n1 expected TLS, but got connections without TLS. n2 and n3 could not connect to it.
+- n3 expected TLS, but got connections without TLS. n2 could not connect to it.
+- 'n2 was overloaded. raftlab can''t tell which was slow: the CPU or the disk.'
+token-35:
+- n2 and n3 lost their data and formed a new, empty cluster.
+- n2 and n3 were down, so the cluster of 3 nodes lost its majority.

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import filecmp
+import re
 import shlex
 from collections import Counter
 from collections.abc import Callable, Sequence
@@ -324,10 +325,14 @@ def _is_recording(path: str) -> bool:
 
 
 def _names(paths: Sequence[str]) -> dict[str, str]:
-    """Return a short name for each path. Files with the same name get numbers."""
+    """Return a short name for each path. Files with the same name get their folders, or else numbers."""
+    # worker.js puts each file into a numbered folder, which the reader doesn't know.
+    parts = {path: Path(re.sub(r"^/files/\d+/", "", path)).parts for path in paths}
     names, seen = {}, Counter[str]()
-    for path in paths:
-        seen[name := screen_text(Path(path).name)] += 1
+    for path, own in parts.items():
+        others = [it for it in parts.values() if it != own]
+        size = next((size for size in range(1, len(own)) if all(it[-size:] != own[-size:] for it in others)), len(own))
+        seen[name := screen_text("/".join(own[-size:]))] += 1
         names[path] = name if seen[name] == 1 else f"{name} ({seen[name]})"
     return names
 

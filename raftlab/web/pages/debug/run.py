@@ -14,11 +14,12 @@ from raftlab.diagnose.answer import Finding, Step, diagnose, history_of
 from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.history import UNNAMED, History
 from raftlab.diagnose.periods import down_ranges, hidden_losses, periods, shown_at
-from raftlab.language import shown, tr
+from raftlab.language import sentences, shown, tr
 from raftlab.session import Lane, Opened
 from raftlab.session.clock import short_time
 from raftlab.session.debug_view import words_of
 from raftlab.session.what_if import compared, course, instead, without
+from raftlab.trace import Timeline
 from raftlab.view.clock_words import span
 from raftlab.view.modified import modified_label, variants_of
 from raftlab.web.acting import Acting, switch
@@ -63,11 +64,15 @@ class RunView:
         history = history_of(timeline, self.opened.broken)
         found = diagnose(timeline, history=history)
         self.lacks_files = bool(self.opened.files) and (bool(found.missing) or len(history.files) == 1)
-        lanes = dict.fromkeys(history.files, True) | dict.fromkeys(found.missing, False)
+        # A removed voter needs no log file any more, but it can have caused the trouble.
+        named = (it for it in sorted(history.gone()) if any(it in finding.headline for finding in found.findings))
+        missing = *found.missing, *(it for it in named if it not in history.files)
+        lanes = dict.fromkeys(history.files, True) | dict.fromkeys(missing, False)
+        found = replace(found, remarks=sentences(found.remarks, _name_of_the_leader(history, timeline)))
         if history.simulated:
             lanes = dict.fromkeys(self.stepper.nodes, True)
             found = replace(found, findings=tuple(map(_simulated, found.findings)))
-        self.stepper.proofs, self.stepper.missing = {}, found.missing
+        self.stepper.proofs, self.stepper.missing = {}, missing
         found = replace(found, findings=tuple(self._as_shown(it, history) for it in found.findings))
         self._findings = Findings(found, self._proof, self._go)
         self.stepper.findings = lambda: sorted(found.findings, key=lambda it: it is not self._findings.chosen)
@@ -162,6 +167,17 @@ class RunView:
         lane.move_to(self.stepper.lane.now_us)
         self.stepper.turn_to(lane)
         self._diagnose()
+
+
+def _name_of_the_leader(history: History, timeline: Timeline) -> str:
+    """Return a sentence if the last leader is "n1" in the diagnosis, but "n1+" in the trace."""
+    node = state_at_the_end(history)["leader"]
+    start = history.last("started", node) if node else None
+    name = start and timeline.event(start.position).node
+    if not name or name == node or not name.endswith("+"):
+        return ""
+    text = tr("After its start with a new ID, {node} is called {name} in the picture and in the events.")
+    return text.format(node=node, name=name)
 
 
 def _simulated(finding: Finding) -> Finding:
