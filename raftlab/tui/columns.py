@@ -120,7 +120,7 @@ class MembersScreen(Columns[ChangeMembers]):
 
     BINDINGS: ClassVar[list[BindingType]] = [
         shown("a", "add", tr("add a node")),
-        shown("w", "way", tr("choose how the voters change")),
+        shown("w", "way", tr("choose a method for the change")),
         shown("s", "stay", tr("stay in joint consensus")),
         shown("enter", "ask", tr("send the change")),
     ]

@@ -344,8 +344,8 @@ ELECTIONS: tuple[Rule, ...] = (
             "If a leadership transfer takes longer than an election timeout, the leader gives it up. Then the leader "
             "accepts new commands again. If a membership change removes the next leader from the voters, the leader "
             "gives up at once. The leader also gives up if you ask for a transfer to the leader itself. A late "
-            "`TimeoutNow` can still start an election. So after a transfer has started, the leader uses no read lease "
-            "for the rest of its term."
+            "`TimeoutNow` can still start an election. That election can replace the leader during its read lease. So "
+            "after a transfer has started, the leader uses no read lease for the rest of its term."
         ),
         "Liveness",
     ),

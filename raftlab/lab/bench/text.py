@@ -44,7 +44,7 @@ def tables(rows: Sequence[Row]) -> Iterator[str]:
     yield tr("The predictions use only the measurements with 1 client.")
     limited = [row for row in rows if row.limited_by_generator]
     if limited:
-        yield tr("* In this row, raftlab's load generator was too slow. etcd itself can be faster.")
+        yield tr("* In this row, the load generator was too slow. etcd itself can be faster.")
     for row in limited:
         rate, latency = row.measured.per_second, row.measured.latency_ms
         if (row.generator_cpu or 0) > 0.8:
