@@ -229,7 +229,7 @@ def members_now(cluster: Cluster) -> ChangeMembers:
 
 
 def last_key(cluster: Cluster) -> str:
-    """Return the key that was written last. Return "x" if `written` finds no `Put` command."""
+    """Return the key of the newest `Put` command that `written` finds, or "x" if it finds none."""
     return next((put.key for put in written(cluster)), "x")
 
 

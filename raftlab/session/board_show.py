@@ -17,7 +17,10 @@ if TYPE_CHECKING:
 
 
 class BoardShow:
-    """Shows the states of a board one by one. It skips the first state, which the learner has already seen."""
+    """This class shows the states of a board one by one.
+
+    It skips the first state, which the learner has already seen.
+    """
 
     def __init__(self, states: Sequence[Board], title: str) -> None:
         sheets = [state.sheet() for state in states]

@@ -4,8 +4,8 @@
     n1.role == "leader" and n2.term > 3                                       kind CommitAdvanced if n1.term > 3
     no leader                    n2 crashes
 
-With criteria (see `criteria`) or a predicate about the event, the debugger stops at each matching event. If the
-condition is only about the cluster's state, the debugger stops where it changes from false to true.
+With criteria (see `criteria`) or a predicate about the event, the debugger stops at each matching event. A condition
+about the cluster's state alone stops the debugger when this condition becomes true.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ class Condition:
         timeline: the timeline to search.
         nodes: the valid node names.
         broken: the positions of broken invariants that have no event in the trace.
-        losses: the positions at which only the diagnosis finds that the leader is lost. "no leader" stops there, too.
+        losses: more positions at which "no leader" stops. Only the diagnosis knows that the leader is lost there.
 
     Raises:
         QueryError: the text is not a valid condition.
@@ -78,7 +78,7 @@ class Condition:
         self._ask = self._query.asker() if self._query is not None else None
         self._held = False
         self.problem = ""
-        """This is the last error that a test of the condition raised. The result of such a test is False."""
+        """This is the last error in a test of the condition. A test with an error gives False."""
         if self._query is not None and len(timeline):
             self._try_out(timeline, len(timeline) - 1)
 
@@ -116,7 +116,7 @@ class Condition:
         try:
             return ask(event, cluster)
         except QueryError as error:
-            # The names were checked earlier. So an unknown name belongs to a node that has had no event yet.
+            # `_query` has checked the names. So an unknown name belongs to a node that has had no event yet.
             if not (query.needs_state and query.unknown_names(cluster.nodes)):
                 self.problem = str(error)
         return False
@@ -137,7 +137,10 @@ class Breakpoint:
 
 
 class Breakpoints:
-    """Keeps the breakpoints in the order of their numbers. As in gdb, no number is used twice."""
+    """This class keeps the breakpoints in the order of their numbers.
+
+    As in gdb, a new breakpoint never gets an old number.
+    """
 
     def __init__(self, tracks: Tracks, nodes: Iterable[str] = (), broken: Collection[int] = _NOBODY) -> None:
         self.tracks = tracks
@@ -182,7 +185,7 @@ class Breakpoints:
         breakpoint.condition, breakpoint.track = condition, self.tracks.add(condition)
 
     def set_losses(self, positions: Collection[int]) -> None:
-        """Let "no leader" also stop at these positions, at which only the diagnosis finds that the leader is lost."""
+        """Let "no leader" also stop at these positions. Only the diagnosis knows that the leader is lost there."""
         self._losses = positions
         for it in self.all:
             if _spelled_out(it.condition.text, ()) == _NO_LEADER:
@@ -197,7 +200,10 @@ class Breakpoints:
         return [breakpoint for breakpoint in self.all if breakpoint.enabled]
 
     def at(self, position: int) -> list[Breakpoint]:
-        """Return the enabled breakpoints that match the event at `position`, as far as the search has found them."""
+        """Return the enabled breakpoints that match at `position`.
+
+        Use only the matches that the search has found so far.
+        """
         return [breakpoint for breakpoint in self.enabled if breakpoint.track.has(position)]
 
     def search(self, position: int, way: int) -> Search:

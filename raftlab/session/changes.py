@@ -64,7 +64,7 @@ def link_state(cluster: Cluster, one: str, other: str) -> str:
 
 
 def set_label(words: tuple[str, ...]) -> str:
-    """Return a key's label, such as "set pre-vote", if `words` names exactly one parameter. Otherwise return ""."""
+    """Return a key's label, such as "set pre-vote". Return "" unless `words` has exactly one parameter."""
     if words == ("election-timeout",):
         return tr("set the election timeout")
     return tr("set {parameter}", parameter=words[0]) if len(words) == 1 else ""

@@ -42,8 +42,8 @@ class View(Struct, frozen=True):
 
     The keys of `causes` are the positions of the event and its causes. Each value explains why that event matters.
     `term` is the term of the event's node. `level` is the lowest importance that the event list shows. `listing` has
-    the events that match the user's criteria. `needle` is the text that the user searched for. `node` is the node whose
-    details are shown. `down` has the crashes and pauses that only the diagnosis found.
+    the events that match the user's criteria. `needle` is the text that the user searched for. The debugger shows the
+    details of `node`. `down` has the crashes and pauses that only the diagnosis found.
     """
 
     timeline: Timeline
@@ -151,7 +151,7 @@ def look(lane: Lane, scan: Scan, workbench: Workbench, down: Sequence[tuple[Even
 
 @lru_cache(maxsize=64)
 def line_of(path: str, number: int) -> str:
-    """Return a line of a log file. If the line can't be read, return a sentence that says why."""
+    """Return a line of a log file. If raftlab can't read the line, return a sentence that says why."""
     from raftlab.importers.source import Source  # A raftlab trace needs no importer.
 
     try:
@@ -164,7 +164,7 @@ def line_of(path: str, number: int) -> str:
 
 @lru_cache(maxsize=9)
 def _lines(path: str, size: int, block: int) -> dict[int, bytes]:
-    """Return a block of lines by their numbers. `size` is in the cache key, so a grown file is read again."""
+    """Return a block of lines by their numbers. `size` is in the cache key, so raftlab reads a grown file again."""
     from raftlab.importers.source import Source
 
     first = min(block * _LINES_AT_ONCE, 1 << 30)

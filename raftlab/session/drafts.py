@@ -14,7 +14,7 @@ _WAYS: Final = (None, "joint", "single")
 
 
 class Cut:
-    """Holds the two sides of a planned partition. `places` has the column of each node."""
+    """This class holds the two sides of a planned partition. `places` has the column of each node."""
 
     COLUMNS: Final = (tr("one side"), tr("other side"))
 
@@ -34,7 +34,10 @@ class Cut:
 
 
 class Membership:
-    """Holds the planned voters and learners. If `stays` is true, the cluster will stay in joint consensus."""
+    """This class holds the planned voters and learners.
+
+    If `stays` is true, the cluster will stay in joint consensus.
+    """
 
     COLUMNS: Final = (tr("voter"), tr("learner"), tr("not in the cluster"))
 
@@ -73,7 +76,7 @@ class Membership:
             del self.places[name]  # This node existed only in the plan, so forget it.
 
     def move(self, name: str) -> None:
-        """Move a node one column to the right. Move a learner to the left, because it usually becomes a voter."""
+        """Move a node one column to the right. But move a current learner left: it usually becomes a voter."""
         self.put(name, (self.places[name] + (-1 if name in self._now.learners else 1)) % len(self.COLUMNS))
 
     def add(self) -> bool:

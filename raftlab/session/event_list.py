@@ -1,4 +1,4 @@
-"""Filter the debugger's list of events. The work is done in short pieces, so the screen doesn't freeze."""
+"""Filter the debugger's list of events. The filter works in short pieces, so the screen doesn't freeze."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _SLICE = 512
 
 
 class Listing:
-    """Collects the positions of the events that match `criteria` and have an importance of at least `weight`."""
+    """A listing has the positions of the events that match `criteria` and have an importance of at least `weight`."""
 
     def __init__(self, timeline: Timeline, criteria: Criteria, weight: int = 0) -> None:
         self.timeline, self.criteria, self.weight = timeline, criteria, weight
@@ -24,7 +24,7 @@ class Listing:
 
     @property
     def behind(self) -> bool:
-        """Return whether some events are not checked yet."""
+        """Return whether the filter still has events to check."""
         return self.seen < len(self.timeline)
 
     @property

@@ -1,4 +1,4 @@
-"""An experiment is a scenario with the user's seed and actions, and perhaps a rule that is off. A web link stores it.
+"""Store an experiment in a web link: a scenario, the user's seed and actions, and perhaps a rule that is off.
 
 Anybody can write a link. So raftlab accepts only the commands that the menus offer, and limits the number of events.
 """
@@ -38,7 +38,7 @@ Action = tuple[int, c.AnyCommand | None]
 
 
 class Experiment:
-    """Runs a scenario that comes with raftlab. `options` come from a link: `seed` and `off`.
+    """This class runs a scenario that comes with raftlab. `options` come from a link: `seed` and `off`.
 
     Raises:
         RaftlabError: the name or an option is wrong.
@@ -71,7 +71,10 @@ class Experiment:
 
 
 class Replay:
-    """Repeats a web link's actions one at a time, so the page doesn't freeze. Then it shows the beat in `step`."""
+    """This class repeats a web link's actions one at a time, so the page doesn't freeze.
+
+    Then it shows the beat in `step`.
+    """
 
     def __init__(self, player: Player, options: Mapping[str, str]) -> None:
         self._player, self._beat = player, number_in(options, "step", 1) - 1
@@ -95,7 +98,7 @@ class Replay:
 
 
 def act_within_limits(player: Player, command: c.AnyCommand | None) -> None:
-    """Give a command at the current beat. If it exceeds the limits of a web link, raise CommandError instead."""
+    """Give a command at the current beat. Raise CommandError if a web link can't store or repeat this command."""
     if not player.can_act:
         raise CommandError(tr("You can't change this picture."))
     if len(player.actions) >= MOST_ACTIONS:

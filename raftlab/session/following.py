@@ -1,8 +1,8 @@
 """Read new events from files that are still growing, as `tail -f` does.
 
-For a raftlab trace, only the new part is read. Log files are read again from the start, because a new line of one node
-can change the meaning of another node's lines. So raftlab reads large log files less often.
-Log rotation removes lines from log files, so the module `kept_logs` keeps copies.
+In a raftlab trace, this module reads only the new part. But it reads log files again from the start, because a new line
+of one node can change the meaning of another node's lines. So raftlab reads large log files less often. Log rotation
+removes lines from log files, so the module `kept_logs` keeps copies.
 """
 
 from __future__ import annotations
@@ -27,11 +27,11 @@ if TYPE_CHECKING:
     Sizes = dict[Path, tuple[int, int, int]]
 
 _REST: Final = 4
-"""After reading the log files, raftlab waits. The wait is this many times as long as the reading took."""
+"""After reading the log files, raftlab rests. The rest takes `_REST` times as long as the reading."""
 
 
 class Following:
-    """Reads files again when they grow, and keeps the result.
+    """This class reads files again when they grow, and keeps the result.
 
     Args:
         paths: the files and folders that the user named.
@@ -39,7 +39,7 @@ class Following:
         opened: the current content of the files.
 
     Raises:
-        TraceError: a path is standard input, which can be read only once. Or there is no room for the copies.
+        TraceError: a path is standard input, which raftlab can read only once. Or there is no room for the copies.
     """
 
     def __init__(self, paths: Sequence[str], kind: str | None, opened: Opened) -> None:
@@ -50,7 +50,7 @@ class Following:
         self.paths, self.kind, self.opened = tuple(paths), kind, opened
         self.ours = not opened.files
         header = opened.timeline.header
-        # Only the log files of real systems are rotated. If any other file starts again, a new run has begun.
+        # Only real systems rotate their log files. If another kind of file starts again, a new run has begun.
         self._rotates = not self.ours and header.unit == "clock" and header.source != OWN_RAFT
         self._kept = KeptLogs((Path(it.file) for it in opened.files if self._rotates and it.kind != "unknown"), kind)
         self._catch_up()
@@ -93,7 +93,7 @@ class Following:
         return found
 
     def close(self) -> None:
-        """Delete the copies of the log files now. Otherwise they are deleted when Python ends normally."""
+        """Delete the copies of the log files now. Without this call, Python deletes them at its normal exit."""
         self._kept.close()
 
     def _catch_up(self) -> None:
@@ -118,7 +118,7 @@ class Following:
 
 
 def same_place(position: int, old: Timeline, new: Timeline) -> int:
-    """Find an event from `old` in `new`, and return its position there. Use its file and line, or else its time."""
+    """Return the position in `new` of an event from `old`. Search by file and line first, and then by time."""
     if position < 0 or not len(new):
         return -1
     wanted, kind, at_us = old.origin(position), type(old.event(position)), old.time_of(position)

@@ -33,7 +33,7 @@ def _lines_with(text: str, path: str, place: Callable[[str, int], str]) -> set[i
 
 
 class Hunt:
-    """Looks for the next (`way` 1) or previous (`way` -1) event that matches a text or a predicate.
+    """This class looks for the next (`way` 1) or previous (`way` -1) event that matches a text or a predicate.
 
     A predicate about the state matches the event that makes it true. `found` is the position of the match. `over` means
     that the search has ended. If the trace is still loading, the search waits.
@@ -75,7 +75,7 @@ class Hunt:
 
         Raises:
             QueryError: the predicate uses a name that doesn't exist.
-            TraceError: a part of the trace can't be read.
+            TraceError: raftlab can't read a part of the trace.
         """
         until = perf_counter() + budget_s
         while not self.over:
@@ -112,13 +112,13 @@ class Hunt:
         return before is None or (before.file, before.line) != (origin.file, origin.line)
 
     def _go_on(self) -> Iterator[tuple[int, list[int]]]:
-        """Search the loaded events that aren't searched yet."""
+        """Continue the search through the loaded events."""
         if self.way > 0:
             return sweep(self._timeline, self._matcher, self._at, len(self._timeline), 1)
         return sweep(self._timeline, self._matcher, 0, self._at, -1)
 
     def _waits(self) -> bool:
-        """Return whether some events are not searched yet, or are still loading."""
+        """Return whether the search still has events to check, or the trace is still loading."""
         timeline = self._timeline
         loading = not timeline.complete and timeline.failure is None
         return loading or self._at < len(timeline)

@@ -3,8 +3,8 @@
 After a rotation, the lines of the new log file go to the end of the same copy. So the line numbers continue.
 Rotation can give a file any name. So raftlab compares each file that has no copy with the existing copies.
 If a copy already has the file's first lines, raftlab inserts only the remaining lines after them.
-This could be better, because a WAL and a compressed file have no copy. Also, a file can be rotated before raftlab has
-read any of it. Then raftlab doesn't know where its lines belong.
+This could be better, because a WAL and a compressed file have no copy. Also, a rotation can rename a file before
+raftlab has read from it. Then raftlab doesn't know where the file's lines belong.
 """
 
 from __future__ import annotations
@@ -32,13 +32,17 @@ if TYPE_CHECKING:
 
 _PIECE: Final = 1 << 20
 _SEAL: Final = 4096
-"""raftlab remembers this many of the bytes that it read last. If the file has other bytes there, it was rotated."""
+"""raftlab remembers the last bytes that it has read, up to this many.
+
+If these bytes change, a rotation has happened.
+"""
 
 
 class KeptLogs:
-    """Keeps copies of the text files in `logs`, and of new log files. The copies are deleted with this object.
+    """This class keeps copies of the text files in `logs`, and of new log files.
 
-    `kind` is the format of the log files. With None, raftlab detects the format.
+    The copies exist only as long as this object. `kind` is the format of the log files. With None, raftlab detects the
+    format.
     """
 
     def __init__(self, logs: Iterable[Path], kind: str | None) -> None:
@@ -111,10 +115,10 @@ class KeptLogs:
         for path in self._doubted.difference(present):
             self._growing.pop(path, None)
         others = {path: _state(path) for path in present if path not in self._growing}
-        # A node can add lines to a moved file. So read such files first: then the copies have at least the same lines.
+        # A node can add lines to a moved file. So read moved files before the copies, or a copy could be behind.
         changed = {path: self._log_lines(path) for path, state in others.items() if state != self._judged.get(path)}
         for copy in self._growing.values():
-            copy.read()  # A node can still write to a file that was moved away.
+            copy.read()  # A node can still write to a file after a rotation has moved it.
         for copy in self._growing.values():
             copy.open_new_file(self._growing.values())
         self._left_out &= others.keys() - changed.keys()
@@ -137,7 +141,7 @@ class KeptLogs:
         return []
 
     def _merge(self, lines: list[bytes]) -> bool:
-        """If these lines repeat or continue a copy, add the missing lines to that copy and return True."""
+        """Return whether these lines repeat or continue a copy. If they continue a copy, add the new lines to it."""
         known = self._copied_lines()
         repeated = list(takewhile(lambda it: hash(it) in known, lines))
         if len(repeated) == len(lines):
@@ -145,7 +149,7 @@ class KeptLogs:
         # All nodes can start with the same lines. So one repeated line must be the last known line of a rotated file.
         for number, line in reversed(list(enumerate(repeated, 1))):
             if copy := self._ends.get(line):
-                _insert(copy, line, lines[number:])  # Keep them all: a node can really write the same line twice.
+                _insert(copy, line, lines[number:])  # Keep repeated lines: a node can write a line twice.
                 self._ends[lines[-1]] = copy
                 return True
         return False
@@ -194,7 +198,7 @@ def _is_text(path: Path) -> bool:
 
 
 class _Copy:
-    """Appends the new lines of the file `log` to the file `path`.
+    """This class appends the new lines of the file `log` to the file `path`.
 
     After a rotation, this class calls `mark_end(path)`. `copied_lines` returns the hashes of old lines.
     """
@@ -209,7 +213,7 @@ class _Copy:
         path.touch()
 
     def open_new_file(self, copies: Iterable[_Copy]) -> None:
-        """If a new file has replaced the log file, read the new file. Do nothing if one of `copies` reads it."""
+        """Switch to the new log file after a rotation. Do nothing if one of `copies` already reads that file."""
         try:
             there = self._log.stat()
             is_open = any(os.path.samestat(there, os.fstat(it._file.fileno())) for it in copies)

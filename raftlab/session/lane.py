@@ -3,7 +3,7 @@
 You can fork a recorded simulation: drop the events after any position, and simulate again from there. A simulation step
 is atomic. So if you fork in the middle of a step, the simulation first finishes that step.
 
-The simulation and the checker are imported only when they are needed, so that a recording opens quickly.
+This module imports the simulation and the checker late, so that a recording opens quickly.
 """
 
 from __future__ import annotations
@@ -31,7 +31,10 @@ if TYPE_CHECKING:
 
 @contextmanager
 def continuing(timeline: Timeline) -> Iterator[None]:
-    """If the trace comes from a file, turn a failure of the simulator into a CommandError. The file may be damaged."""
+    """Turn a failure of the simulator into a CommandError.
+
+    Do this only for a trace from a file, because the file may be damaged.
+    """
     try:
         yield
     except MISFITS as error:
@@ -41,7 +44,7 @@ def continuing(timeline: Timeline) -> Iterator[None]:
 
 
 class Simulated:
-    """Wraps a `Simulation`, so that it has the interface `core.live.Live`."""
+    """This class wraps a `Simulation`, so that it has the interface `core.live.Live`."""
 
     def __init__(self, simulation: Simulation) -> None:
         self._simulation = simulation
@@ -151,7 +154,7 @@ class Lane:
         return True
 
     def do(self, command: AnyCommand, at_us: int) -> None:
-        """Run a command at the current position. The later events are dropped and simulated again.
+        """Run a command at the current position. Drop the later events, and continue the simulation from here.
 
         Raises:
             CommandError: the command isn't possible, or the timeline is imported. The run stays as it was.

@@ -30,10 +30,10 @@ def preview(name: str, at: str | None) -> LessonShow:
 
 
 class LessonControls:
-    """Holds a lesson, its picture, and the answer that the learner is preparing.
+    """This class holds a lesson, its picture, and the answer that the learner is preparing.
 
     `typed` has the digits that the learner has typed. `choice` is the index of the marked option, or -1. `said` is the
-    reply to the learner's last action. `on_step` is called when a step begins. `on_end` is called when the learner
+    reply to the learner's last action. This class calls `on_step` when a step begins, and `on_end` when the learner
     leaves the last step.
     """
 
@@ -134,7 +134,7 @@ class LessonControls:
         return verdict.right, title, verdict.words, where
 
     def options(self) -> Iterator[tuple[str, bool, bool]]:
-        """Yield for each option: its label, whether the learner has chosen it, and whether it is shown as right."""
+        """Yield (label, is chosen, is marked as right) for each option."""
         play, telling = self.play, self.show.telling
         over = play.verdict is not None and not telling
         is_given = play.chosen is not None and (over or telling)
@@ -172,7 +172,7 @@ class LessonControls:
             self.said = self._wanted()
 
     def next(self) -> None:
-        """Skip the animation. Then go to the next step, if the learner is allowed to."""
+        """Skip the animation. Then go to the next step, if the learner can go on."""
         self.show.finish()
         if self.play.passed or self.play.index < self.play.reached:
             self.said = ""

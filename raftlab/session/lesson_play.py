@@ -44,8 +44,11 @@ class Choice(Struct, frozen=True):
 
 
 class LessonPlay:
-    """Plays a lesson. It begins at the step with the id `at`. Without `at`, it continues where the learner stopped,
-    or starts a finished lesson again."""
+    """This class plays a lesson.
+
+    Play begins at the step with the id `at`. Without `at`, play continues where the learner stopped, or starts a
+    finished lesson again.
+    """
 
     def __init__(self, lesson: Lesson, words: Words, progress: Progress, at: str | None = None) -> None:
         self.lesson = lesson
@@ -112,14 +115,14 @@ class LessonPlay:
         return bool(self.step.answer) and not self.step.options
 
     def form(self, typed: str) -> list[str]:
-        """Return the Markdown lines that show a typed answer. If nothing is typed, they show the last answer."""
+        """Return the Markdown lines that show a typed answer. If `typed` is empty, show the last answer."""
         if self.chosen and (self.passed or not typed):
             return self.step.form(self.chosen, self._words.options, "")
         return self.step.form(typed, self._words.options, "`▏`")
 
     @property
     def label(self) -> str:
-        """Return a warning such as "modified Raft" if a cluster of this step has a rule switched off, or else ""."""
+        """Return a warning such as "modified Raft". Return "" if the step's clusters follow all rules."""
         passed = {played.step.id for played in self._played if played.passed}
         secret = {name for step in self.lesson.exam if step.id not in passed for name in step.show}
         labels = [
@@ -176,7 +179,10 @@ class LessonPlay:
 
     @property
     def allowed(self) -> frozenset[str]:
-        """Return the names of the commands that the step allows, such as "crash". Only an `act` step allows any."""
+        """Return the names of the commands that the step allows, such as "crash".
+
+        Only an `act` step allows commands.
+        """
         return frozenset(self.step.allow)
 
     @property
@@ -339,7 +345,10 @@ class LessonPlay:
 
     @property
     def already_met(self) -> bool:
-        """Return whether the step's goal is met. If it is met before any action, the lesson has a mistake."""
+        """Return whether the step's goal is met.
+
+        A goal that is met before the first action is a mistake in the lesson.
+        """
         return self._current.judge.already_met
 
     # -- inside ----------------------------------------------------------------------------------------------
@@ -385,7 +394,7 @@ class LessonPlay:
             self.progress.move_to(self.lesson.name, step.id)
 
     def _resume(self, wanted: str | None) -> None:
-        """Go to the step `wanted`, or else to where the learner stopped. Solve the earlier steps without a picture."""
+        """Go to the step `wanted`, or else to the learner's last step. Solve the earlier steps without a picture."""
         record = self.progress.lesson(self.lesson.name)
         ids = [step.id for step in self.lesson.steps]
         last = len(ids) - 1

@@ -39,7 +39,10 @@ LEAST_AHEAD_US: Final = 1_500_000
 AFTER_US: Final = 1_500_000
 """The clusters run this long after the last beat, because some goals must stay true for a while."""
 _REQUESTS: Final = frozenset({"propose", "read", "members", "transfer"})
-"""These commands can't save a failing try. If a step allows only these, the animation doesn't pause before it fails."""
+"""These commands can't stop a try from failing.
+
+So in a step with no other commands, the animation doesn't pause before a failure.
+"""
 
 
 class _Turn(NamedTuple):
@@ -49,9 +52,9 @@ class _Turn(NamedTuple):
 
 
 class LessonShow:
-    """Controls the picture beside a lesson's text. It has a player for each cluster, and animates the board.
+    """This class controls the picture beside a lesson's text. It has a player for each cluster, and animates the board.
 
-    If a run lacks the beats that the step asks for, `missed` has an error message about it. `stands_still` means that
+    `missed` has an error message for each run that lacks the step's beats. `stands_still` means that
     the animation stops before the try fails, so that the learner can still act.
     """
 
@@ -63,7 +66,7 @@ class LessonShow:
         self.paused = False
         self.stands_still = False
         self._queue: list[_Turn] = []
-        self._later: list[_Turn] = []  # These beats are held back while the picture pauses before a failure.
+        self._later: list[_Turn] = []  # These beats wait while the picture pauses before a failure.
         self._now: _Turn | None = None
         self._in_step = False
         self._from: list[int] = []
@@ -195,7 +198,7 @@ class LessonShow:
         self._tell(0)
 
     def solve(self) -> None:
-        """Show how the step is solved."""
+        """Show the step's solution."""
         if self.play.allowed:  # Remove the learner's own try from the picture.
             self.play.reset()
             self.rest()
@@ -248,7 +251,7 @@ class LessonShow:
     # -- the story ------------------------------------------------------------------------------------------------
 
     def _tell(self, seen: int) -> None:
-        """Animate the events that are not shown yet, and the board's states after state number `seen`."""
+        """Animate the new events, and the board's states after state number `seen`."""
         self._tell_board(seen)
         lanes = self.play.session.lanes
         self._in_step = False
@@ -270,7 +273,7 @@ class LessonShow:
             return Show(lane.timeline, lines=lines, start=start, stop=stop)
         except ScenarioError as error:
             self.missed.append(str(error))
-            # The step's beats are not in this run. Perhaps they are for the other cluster, or the learner has changed
+            # The step's beats are not in this run. Perhaps they fit the other cluster, or the learner has changed
             # the run. So let `Show` choose the beats.
             return Show(lane.timeline, start=start, stop=stop)
 
@@ -388,7 +391,10 @@ class LessonShow:
         self._from = [lane.position for lane in self.play.session.lanes]
 
     def _show_new_terms(self) -> None:
-        """If terms have risen since the last beat, show the cluster as it is now. The learner acts on this state."""
+        """Update the picture if a term has risen since the last beat.
+
+        The learner must see the state that a command will act on.
+        """
         for number, lane in enumerate(self.play.session.lanes):
             player, nodes = self.players[number], lane.state().nodes
             rows = player.show.act(player.beat).end.rows

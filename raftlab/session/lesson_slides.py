@@ -32,7 +32,7 @@ _ABOUT_A_KEY: Final = re.compile(
     r"|The key `e` makes|`r` restarts|`/` cuts|`x` repairs|`p` writes|[^.?]*: `g` opens"
     r"|`e` starts an election|`m` hands|`c` crashes|`l` can cut|`p` sends a)[^.]*\."
 )
-"""This matches a sentence about keyboard keys. It needs a verb, because `c` can also be a key in the store."""
+"""This matches a sentence about keyboard keys. A letter alone isn't enough: `c` can also be a key in the store."""
 _CHINESE_KEYS: Final = re.compile(
     rf"（(?:按 )?{_KEY}[^）]*）|按 (?:`↑`|\d).*| ?▸ ?|用 ← 和 → "
     r"|(?:^|(?<=[。？]))(?:按键：|在弹出的窗口里|按 `[el]` (?:可以|发起)|按 `m` 把领导权"

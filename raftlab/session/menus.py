@@ -29,7 +29,10 @@ class Option(Struct, frozen=True):
 
 
 class Choice(Struct, frozen=True):
-    """Asks the user to choose an option. The callback `then` gets the option's value. The cursor starts at `place`."""
+    """This class asks the user to choose an option.
+
+    The callback `then` gets the option's value. The cursor starts at `place`.
+    """
 
     title: str
     options: Sequence[Option]
@@ -38,7 +41,10 @@ class Choice(Struct, frozen=True):
 
 
 class Field(Struct):
-    """Asks for a text. `check` raises a RaftlabError if the text is not valid. The callback `then` gets the text."""
+    """This class asks for a text.
+
+    `check` raises a RaftlabError if the text is not valid. The callback `then` gets the text.
+    """
 
     label: str
     value: str
@@ -48,7 +54,10 @@ class Field(Struct):
 
 
 class Writing(Struct):
-    """Asks for a client's command, and for the node that gets it. If `node` is None, the leader gets the command."""
+    """This class asks for a client's command, and for the node that gets it.
+
+    If `node` is None, the leader gets the command.
+    """
 
     value: str
     then: Callable[[Propose], None]
@@ -59,10 +68,10 @@ Question = Choice | Field | Writing | Cut | Membership
 
 
 class Display(Protocol):
-    """Shows a cluster, and asks questions about it."""
+    """This class shows a cluster, and asks questions about it."""
 
     def cluster(self) -> Cluster:
-        """Return the cluster as it is shown."""
+        """Return the cluster that the display shows."""
 
     def ask(self, question: Question) -> None:
         """Show a question."""
@@ -95,7 +104,7 @@ def node_label(cluster: Cluster, name: str) -> str:
 
 
 class Menus:
-    """Asks one series of questions. The series can end in a command for the display."""
+    """This class asks one series of questions. The series can end in a command for the display."""
 
     def __init__(self, display: Display, *, with_delays: bool = False) -> None:
         self._with_delays = with_delays
@@ -192,7 +201,10 @@ class Menus:
             self._display.give(command)
 
     def _ask_node(self, name: str) -> None:
-        """Ask for a node, and say why some nodes can't be chosen. A read or a watch can also go to "the leader"."""
+        """Ask for a node, and say why the user can't choose some nodes.
+
+        A read or a watch can also go to "the leader".
+        """
         cluster, place = self._cluster, 0
         if ACTIONS[name].word in ("read", "watch"):
             options = [*node_options(cluster, lambda node: True), Option("", "  " + tr("whichever node is the leader"))]
@@ -204,7 +216,7 @@ class Menus:
         self._display.ask(Choice(ACTIONS[name].question, options, place, then=lambda node: self._ask_text(name, node)))
 
     def _ask_text(self, name: str, node: str) -> None:
-        """Ask for the text that the command needs, if any. Then give the command."""
+        """If the command needs a text, ask for it. Then give the command."""
         make, field = ACTIONS[name].command, ACTIONS[name].field
         assert make is not None
         if field is None:
@@ -273,7 +285,7 @@ class Menus:
             self._display.ask(Choice(tr("Which parameter should change?"), options, then=self._ask_value))
 
     def _ask_value(self, word: str) -> None:
-        """Ask for the new value of a parameter. If it is only on or off, switch it without asking."""
+        """Ask for the new value of a parameter. Switch an on/off parameter without asking."""
         change = partial(parameter_change, self._cluster.parameters, word)
         value = parameter_text(self._cluster.parameters, word)
         if value in ("true", "false"):

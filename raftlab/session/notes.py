@@ -1,15 +1,15 @@
 """Keep bookmarks and notes on the events of a trace in a small YAML file.
 
-The file is TRACE.notes.yaml, beside the trace's first file. If raftlab can't write there, it uses the user's data
-directory. If both files have a note for an event, the newer file wins. If the file beside the trace is read-only and
-older, raftlab uses only the user's file. So deleted notes stay deleted.
+The file is TRACE.notes.yaml, beside the trace's first file. If raftlab can't write in that folder, it uses the user's
+data directory. If both files have a note for an event, the newer file wins. raftlab ignores the file beside the trace
+if this file is read-only and older. So deleted notes stay deleted.
 
 No note gets lost. raftlab writes a file completely or not at all, and keeps the notes of other raftlab processes. It
 renames a damaged file, and never overwrites it.
 
-Positions count from 0. They can change, for example when the user opens more log files. So a note also stores the time
-and the kind of its event, and raftlab uses them to find the event again. In a file, notes for two different events can
-have the same position. In memory, each position has at most one note.
+Positions count from 0. An event's position can change, for example when the user opens more log files. So a note also
+stores the time and the kind of its event, and raftlab uses them to find the event again. In a file, notes for two
+different events can have the same position. In memory, each position has at most one note.
 """
 
 from __future__ import annotations
@@ -62,13 +62,13 @@ class Note(Struct, frozen=True):
 
 
 class Notes:
-    """Keeps the notes of a trace, by position.
+    """This class keeps the notes of a trace, by position.
 
     Args:
         trace: the trace's first file. With None, the notes are lost when the user leaves the debugger.
 
-    `problem` says why a file of notes couldn't be read. raftlab never overwrites such a file. New notes go into the
-    file `where`.
+    `problem` says why raftlab couldn't read a file of notes. raftlab never overwrites such a file. New notes go into
+    the file `where`.
     """
 
     def __init__(self, trace: Path | None) -> None:
@@ -152,7 +152,7 @@ class Notes:
         """Add a note, or replace the note of the same event. Return a message for the user, or "".
 
         Raises:
-            TraceError: no file can be written. The note stays in memory.
+            TraceError: raftlab can't write either file. The note stays in memory.
         """
         note = Note(position, at_us, _plain(text), what, _plain(stamp))
         self._make_room(note)
@@ -163,7 +163,7 @@ class Notes:
         """Delete a note, unless somebody else has changed it in the file. Return a message for the user, or "".
 
         Raises:
-            TraceError: the file can't be written.
+            TraceError: raftlab can't write the file.
         """
         if old := self._all.get(position):
             self._take_away(old)
@@ -184,11 +184,11 @@ class Notes:
     def _take_away(self, note: Note) -> None:
         del self._all[note.position]
         self._new.pop(note.position, None)
-        # Delete only the version that was last read. If somebody has saved a newer text, it stays in the file.
+        # Delete only the version that we read last. A newer text from somebody else stays in the file.
         self._gone.add(self._seen.pop(note.position, note))
 
     def _make_room(self, note: Note) -> None:
-        """If the position of `note` has a note for another event, move that other note to a free position."""
+        """Free the position of `note`: if a note for another event is there, move that other note away."""
         at, other = note.position, self._all.get(note.position)
         if other is not None and not other.is_about_same_event(note):
             place = _free(at, self._all)
@@ -207,12 +207,12 @@ class Notes:
             self._all[at], self._seen[at] = replace(note, position=at), note
 
     def _forget(self, deleted: Container[Note]) -> None:
-        """If another debugger has deleted a note, forget it here, too. But keep a note that has unsaved changes."""
+        """Forget the notes that another debugger has deleted. But keep a note that has unsaved changes."""
         for at in [at for at, note in self._seen.items() if note in deleted and at not in self._new]:
             del self._all[at], self._seen[at]
 
     def _notice_moves(self, found: list[Note]) -> None:
-        """Notice if another debugger has saved one of our notes with a new position."""
+        """Find our notes that another debugger has moved, and remember their new positions in the file."""
         known = {*self._seen.values(), *self._gone}
         moved = {replace(it, position=0): it for it in found if it.what and it not in known}
         now = {it: moved.pop(replace(it, position=0), it) for it in known.difference(found)}
@@ -240,7 +240,7 @@ class Notes:
         return told
 
     def _follow(self, file: Path) -> None:
-        """Load the new and changed notes from a read-only file. Otherwise our newer file would hide them."""
+        """Load the new and changed notes from a read-only file. Without this, our newer file would hide these notes."""
         with suppress(TraceError):
             found, had = _read(file), self._had.get(file, [])
             self._adopt([it for it in found if it not in had])
@@ -316,7 +316,7 @@ class Notes:
 
 
 def what_of(event: Event) -> str:
-    """Return a text such as "BecameLeader n3". This text identifies the event if several have the same time."""
+    """Return a text such as "BecameLeader n3". This text helps to choose between events with the same time."""
     return f"{type(event).__name__} {event.node or ''}".strip()
 
 
@@ -327,7 +327,7 @@ def note_for(timeline: Timeline, position: int) -> Note:
 
 
 def fits(note: Note, timeline: Timeline, position: int) -> bool:
-    """Return whether the event at a position can be the event that a note was written for."""
+    """Return whether a note can belong to the event at this position."""
     if not note.what:
         return True
     if note.what != what_of(timeline.event(position)):
@@ -388,7 +388,7 @@ def _read(file: Path) -> list[Note]:
     """Return the notes of a file.
 
     Raises:
-        TraceError: the file can't be read, or has a mistake. The message says where.
+        TraceError: raftlab can't read the file, or the file has a mistake. The message says where.
     """
     from raftlab.documents.yaml_reader import Document
 
@@ -402,7 +402,7 @@ def _read(file: Path) -> list[Note]:
     found = [_note(reader) for reader in listed.items()] if listed is not None and not listed.is_null else []
     document.finish()
     notes: dict[tuple[int, int, str], Note] = {}
-    for note in found:  # A file that was merged by hand can have two notes for one event.
+    for note in found:  # After a merge by hand, a file can have two notes for one event.
         key = (note.position, note.at_us, note.what)
         texts = dict.fromkeys(it for it in (notes.get(key, note).text, note.text) if it)
         notes[key] = replace(note, text=" / ".join(texts))

@@ -36,7 +36,10 @@ MOST_INPUT_BYTES: Final = 4 << 30
 
 
 class Opened(Struct):
-    """Holds a timeline and facts about its files. `broken` has the broken invariants that an import found."""
+    """This class holds a timeline and facts about its files.
+
+    `broken` has the broken invariants that an import found.
+    """
 
     timeline: Timeline
     files: list[FileReport]
@@ -64,7 +67,7 @@ class Opened(Struct):
         return {it for it in names if isinstance(it, str) and re.search(r"[0-9a-f]{8}|.:\d|.@.", it)}
 
     def broken_until(self, position: int) -> list[Broken]:
-        """Return the invariants that were broken at or before `position`, according to the trace or the import."""
+        """Return the invariants that broke at or before `position`, according to the trace or the import."""
         from raftlab.core.events import InvariantBroken
         from raftlab.core.invariants.broken import Broken
 
@@ -93,7 +96,7 @@ def open_traces(
         copies: the files to read instead of some log files.
 
     Raises:
-        TraceError: a file isn't there, can't be read, or can't be understood.
+        TraceError: a file is missing, or raftlab can't read or understand it.
     """
     paths = [path for path in paths if not is_notes(path)] or paths  # `logs/*` also matches a file of notes.
     try:
@@ -209,7 +212,7 @@ def refuse_scenario(name: str) -> None:
 def has_events(name: str) -> bool:
     """Return whether `name` is a trace, a log file or a folder with log files.
 
-    If a built-in scenario or lesson has the same name, raftlab prefers the file only in this case.
+    Only such a file or folder wins over a built-in scenario or lesson with the same name.
     """
     if not os.path.isfile(name) and not os.path.isdir(name):
         return False

@@ -66,7 +66,7 @@ def trace_part(paths: list[str], kind: str | None = None, first: str | None = No
     """Return a scene that plays a raftlab trace, or the log files of a real cluster.
 
     Raises:
-        TraceError: a file isn't there, or can't be understood.
+        TraceError: a file is missing, or raftlab doesn't understand it.
     """
     timeline = open_traces(paths, kind, whole=False).timeline
     name = Path(paths[0]).name

@@ -23,14 +23,14 @@ if TYPE_CHECKING:
 
 
 class PlayedStep:
-    """Holds one step and its clusters.
+    """This class holds one step and its clusters.
 
     - `clusters` has the state of each cluster after the last event that the judge has seen.
     - `boards` has the states that the step's board has had in this try.
     - `passed` means that the learner can go on from here.
     - `begun` means that the step's setup has run.
     - `showing` means that the learner only watches, while the clusters run until there is a verdict.
-    - `kept` means that the result is saved in the learner's progress.
+    - `kept` means that `LessonPlay` doesn't need to save the step's result any more.
     """
 
     def __init__(self, step: Step, words: StepWords, lanes: dict[str, Lane], now_us: int, board: Board | None) -> None:

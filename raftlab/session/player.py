@@ -45,7 +45,7 @@ def _others_work(show: Show) -> bool:
 
 
 def _why_repeated(cluster: Cluster) -> str:
-    """If the last 5 entries of a log have the same request twice, return a sentence that says why. Else return ""."""
+    """Explain why a request appears twice in the last 5 entries of a log. Return "" if no request appears twice."""
     for node in cluster.nodes.values():
         for one, other in combinations(node.log.tail(5), 2):
             if one.client and (one.client, one.sequence) == (other.client, other.sequence):
@@ -54,7 +54,7 @@ def _why_repeated(cluster: Cluster) -> str:
 
 
 class Player:
-    """Plays the beats of one cluster.
+    """This class plays the beats of one cluster.
 
     `beat` is the number of the current beat, and `at_ms` is the time within this beat. If `playing` is true, the beats
     play automatically. Otherwise the player stops at the result of each beat.
@@ -140,7 +140,7 @@ class Player:
     @property
     def can_act(self) -> bool:
         """Return whether the user can give a command at this beat. A run from log files can't change."""
-        if "members" in self.show.hidden:  # If membership changes are hidden, an action's result may be, too.
+        if "members" in self.show.hidden:  # Hidden membership changes could hide an action's result.
             return False
         return self.show.moment(self.beat) is not None and self.lane.can_fork
 
@@ -157,7 +157,7 @@ class Player:
         return self.show.scene(self.beat, self.at_ms, by_key=self._by_key, lit=lit, is_revealed=self._presses > count)
 
     def state(self) -> Cluster:
-        """Return the cluster after the beat that is shown."""
+        """Return the cluster after the current beat."""
         timeline, position = self._moment()
         return timeline.state(position)
 

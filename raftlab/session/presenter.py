@@ -74,7 +74,10 @@ class Part(Struct):
 
 
 class Presenter:
-    """Presents a lecture, or a few scenes to choose from. `act` passes the teacher's commands to a `Player`."""
+    """This class presents a lecture, or a few scenes to choose from.
+
+    `act` passes the teacher's commands to a `Player`.
+    """
 
     def __init__(
         self,
@@ -115,7 +118,10 @@ class Presenter:
 
     @property
     def _with_rule(self) -> Part | None:
-        """If the teacher has switched this scene's rule off, return the scene with the rule on. Else return None."""
+        """Return the version of this scene with the rule on.
+
+        Return None unless the teacher has switched the rule off.
+        """
         return next((part for part in self.parts if part.without is self.part), None)
 
     @property
@@ -150,7 +156,7 @@ class Presenter:
     def _play(self, key: str) -> None:
         player = self.player
         if self._last and key not in (*NEXT, *BACK, "home", "escape"):
-            return  # The last picture lists all rules. Only the keys above work there.
+            return  # The last picture lists all rules. Only the keys above work in this picture.
         if key in NEXT:
             self._next()
         elif key in BACK:
@@ -254,7 +260,7 @@ class Presenter:
         elif key in ("left", "up"):
             self._chosen = max(0, self._chosen - 1)
         elif key in ("enter", "pagedown", "pageup") or (key == "space" and not self._typed):
-            self._open(found, self._chosen)  # A remote control has no other key to leave the list.
+            self._open(found, self._chosen)  # A remote control can leave the list only in this way.
         elif digits in numbers or key in numbers:
             self._open(found, int(digits if digits in numbers else key) - 1)
         elif any(it.startswith(digits) for it in numbers):

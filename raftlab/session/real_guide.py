@@ -27,14 +27,14 @@ _LISTED: Final = (
 
 
 class RealGuide:
-    """Follows a timeline that grows. Call `catch_up` before you read `history` or call `next_try`."""
+    """This class follows a timeline that grows. Call `catch_up` before you read `history` or call `next_try`."""
 
     def __init__(self, timeline: Timeline) -> None:
         self.history: list[tuple[int, str]] = []
         """Each item has a time in microseconds since the start, and a sentence."""
         self._timeline, self._seen = timeline, 0
         self._commands: dict[int, str] = {}  # The key is the number of a request.
-        self._hopeless: Counter[str | None] = Counter()  # For each node: its elections without a majority in reach.
+        self._hopeless: Counter[str | None] = Counter()  # These are elections that a node can't win.
         self._step_downs: dict[tuple[str | None, int], str] = {}  # The key is a leader and its term as a follower.
         self._has_cut = self._has_written = self._has_crashed = False
 

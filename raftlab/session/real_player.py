@@ -24,7 +24,7 @@ LOOK_MS: Final = 200
 SETTLE_MS: Final = 400
 """After new events, the player waits this long before it makes beats. A beat also depends on the next events."""
 LONGEST: Final = 10_000
-"""If the picture is more than this many events behind, it leaves out the oldest events."""
+"""The picture can be at most this many events behind. The player leaves out older events."""
 _NEWS: Final = (
     "CommandGiven", "NodeCrashed", "NodeRestarted", "NodeRemoved", "BecameFollower", "BecameCandidate", "BecameLeader",
     "EntryAppended", "EntriesAppended", "CommitAdvanced", "ConfigChanged", "ReadAnswered", "SnapshotInstalled",
@@ -40,7 +40,10 @@ def _show(timeline: Timeline, start: int) -> Show:
 
 
 class RealPlayer(Player):
-    """Plays the events from `_start` to `_stop`. After an action or the last beat, it goes on with newer events."""
+    """This class plays the events from `_start` to `_stop`.
+
+    After an action or the last beat, it goes on with newer events.
+    """
 
     def __init__(self, live: LiveEtcd) -> None:
         super().__init__(Lane(live.timeline, title=tr("real etcd")), _show(live.timeline, 0))
@@ -69,7 +72,7 @@ class RealPlayer(Player):
         if not self.shows_now:
             return super().scene()
         scene = self.show.scene(self.beat, self.show.duration_ms(self.beat))
-        # The clock shows only whole seconds, so that the screen needn't be drawn again for each frame.
+        # The clock shows only whole seconds, so that the display doesn't have to draw each frame.
         return replace(scene, at_us=max(scene.at_us, int(self._clock_ms // 1000) * 1_000_000))
 
     def state(self) -> Cluster:
@@ -95,7 +98,8 @@ class RealPlayer(Player):
             self._look_ms = 0
         self._news_ms = self._news_ms + elapsed_ms if self._has_news() else 0
         if self._news_ms >= SETTLE_MS and (self._action or self.shows_now):
-            # Without PreVote, a node that is cut off starts elections for ever. Don't animate only such elections.
+            # Without PreVote, a node that is cut off starts elections for ever.
+            # If nothing else is new, play no animation.
             is_story = self._has_news(but="BecameCandidate")
             self.skip_to_now()
             if is_story:

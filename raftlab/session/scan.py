@@ -35,7 +35,7 @@ _JUMPS: Final[dict[str, Matcher]] = {
 
 
 class Scan:
-    """Keeps the results for the events that are scanned so far.
+    """A scan keeps its results for the events that it has read so far.
 
     `overview` has the terms and their leaders. `listed(level)` returns the positions that pass a filter. `jump` finds
     elections, commits and faults.
@@ -48,16 +48,16 @@ class Scan:
 
     @property
     def seen(self) -> int:
-        """Return how many events are scanned."""
+        """Return how many events the scan has read."""
         return self.overview.length
 
     @property
     def behind(self) -> bool:
-        """Return whether some events are not scanned yet."""
+        """Return whether the scan still has events to read."""
         return self.seen < len(self.timeline)
 
     def catch_up(self, budget_s: float = 0.004) -> bool:
-        """Scan more events for about `budget_s` seconds. Return False if all events were already scanned."""
+        """Scan more events for about `budget_s` seconds. Return False if there was nothing to scan."""
         if not self.behind:
             return False
         until = perf_counter() + budget_s

@@ -1,8 +1,8 @@
 """Find the positions in a timeline where a breakpoint matches or a watched value changes.
 
-Such a position is a hit. A `Looker` decides which events are hits, and its `Track` stores them. Each event is checked
-once. The events are grouped in blocks, which can be checked in any order. The states of a block are computed once for
-all tracks. The debugger's jumps and marks all use the stored hits.
+Such a position is a hit. A `Looker` decides which events are hits, and its `Track` stores them. The search checks
+blocks of events, in any order. All tracks share the computed states of a block. A track checks each full block only
+once. The debugger's jumps and marks all use the stored hits.
 
 Positions count from 0.
 """
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 class Looker(Protocol):
-    """Decides which events are hits.
+    """This class decides which events are hits.
 
     If `needs_state` is false, `sees` gets an empty cluster. If `state_alone` is true, the search can skip events that
     don't change the state. `required` has groups of index keys (see `trace.postings`). A hit has one key of each group.
@@ -45,7 +45,7 @@ class Looker(Protocol):
 
 
 class Track:
-    """Stores the hits (matching events) that a `Looker` has found so far.
+    """This class stores the hits (matching events) that a `Looker` has found so far.
 
     `blocks[number]` has the positions of the hits in one block, and `times[number]` has their times. `count` is the
     number of hits, and `looked_at` is the number of checked events.
@@ -60,7 +60,7 @@ class Track:
         self.seen: dict[int, int] = {}  # This is the number of checked events in each block.
 
     def knows(self, number: int, length: int) -> bool:
-        """Return whether all `length` events of a block are checked for this track."""
+        """Return whether this track has checked all `length` events of a block."""
         return self.seen.get(number) == length
 
     def put(self, number: int, length: int, found: list[tuple[int, int]]) -> None:
@@ -90,12 +90,12 @@ class Track:
 
 
 class Tracks:
-    """Holds the `Track` of each breakpoint and watch. `catch_up` checks the events that are not checked yet."""
+    """This class holds the `Track` of each breakpoint and watch. `catch_up` checks the remaining events."""
 
     def __init__(self, timeline: Timeline) -> None:
         self.timeline = timeline
         self.tracks: list[Track] = []
-        self.version = 0  # The version rises when a block is checked, or a track is added or removed.
+        self.version = 0  # The version rises with each checked block, and with each new or removed track.
         self.version_of_tracks = 0
         # `catch_up` last ran with these values: the centre block, the number of events, and `version_of_tracks`.
         self._around = (0, 0, 0)
@@ -115,7 +115,7 @@ class Tracks:
 
     @property
     def behind(self) -> bool:
-        """Return whether any breakpoint or watch still has events to check."""
+        """Return whether at least one breakpoint or watch still has events to check."""
         return not all(self.whole(track) for track in self.tracks)
 
     def progress(self) -> float:
@@ -124,7 +124,7 @@ class Tracks:
         return sum(track.looked_at for track in self.tracks) / whole if whole else 1.0
 
     def whole(self, track: Track) -> bool:
-        """Return whether all events of the timeline are checked for this track."""
+        """Return whether this track has checked all events of the timeline."""
         return track.looked_at >= len(self.timeline)
 
     def catch_up(self, budget_s: float, near: int = 0) -> None:
@@ -254,7 +254,7 @@ def _look_at_states(
 
 
 class Search:
-    """Looks for the nearest hit of the `wanted` tracks after (`way` 1) or before (`way` -1) the position `start`.
+    """A search finds the nearest hit of the `wanted` tracks after (`way` 1) or before (`way` -1) the position `start`.
 
     Each call of `step` works for a short time. `found` is the position of the hit. `over` means that the search has
     ended. If the trace is still loading, the search waits.

@@ -23,7 +23,7 @@ SPEEDS = (1 / 64, 1 / 32, 1 / 16, 1 / 8, 1 / 4, 1 / 2, 1.0, 2.0, 4.0, 8.0, 16.0)
 
 
 class Session:
-    """Holds the runs on the screen.
+    """This class holds the runs on the screen.
 
     `now_us` is the simulated time that the user sees. Steps and commands go to `lanes[focus]`. While `playing` is true,
     `advance` moves the time forward at `speed`.
@@ -74,7 +74,7 @@ class Session:
                 self.playing = False
 
     def move_to(self, time_us: int) -> None:
-        """Move all runs to a time, but not past `end_us`. A live cluster is simulated up to this time."""
+        """Move all runs to a time, but not past `end_us`. Simulate each live cluster up to this time."""
         if self.end_us is not None:
             time_us = min(time_us, self.end_us)
         for lane in self.lanes:

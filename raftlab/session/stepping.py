@@ -1,8 +1,8 @@
 """Skip the direct effects of an event ("step over"), or go to its cause ("step into").
 
 A simulated step is atomic: a message arrives or a timer fires, and all effects happen at that instant. An imported
-trace doesn't mark its steps. There, a step is an event with its effects and reports of the state, all on one node and
-at one time.
+trace doesn't mark its steps. In such a trace, a step has an event, its effects, and reports of the state. They all have
+the same node and the same time.
 
 Positions count from 0; -1 is before the first event.
 """
@@ -97,7 +97,7 @@ def _is_ours(timeline: Timeline) -> bool:
 
 
 def _together(timeline: Timeline, position: int) -> set[int]:
-    """Return the positions of an event and of those causes that have the event's node and time."""
+    """Return the positions of an event and its causes. Stop before a cause with another node or time."""
     found = {position}
     at = position
     while (cause := into(timeline, at)) is not None and _same_place(timeline, cause, at):

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 
 class Course(Struct, frozen=True):
-    """Sums up a run: its elections, each term's leader, the time without a leader, and the highest commit index."""
+    """A summary has a run's elections, each term's leader, the time without a leader, and the highest commit index."""
 
     elections: int
     leaders: tuple[tuple[int, str], ...]

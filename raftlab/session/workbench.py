@@ -1,6 +1,6 @@
 """Keep the user's settings in the debugger: breakpoints, watches, notes, a mark and the list's filter.
 
-Breakpoints, watches, notes and the filter are kept when the debugger changes to another timeline, such as a fork.
+The debugger keeps breakpoints, watches, notes and the filter when it changes to another timeline, such as a fork.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ _MOST_MARKS = 2000
 
 
 class Workbench:
-    """Holds the settings for a timeline.
+    """This class holds the settings for a timeline.
 
     `mark` is a position to compare with. `criteria` filters the list of events. With None, there is no such filter.
     """
@@ -49,7 +49,10 @@ class Workbench:
         self.watches = Watches(self.tracks, nodes)
 
     def move_to(self, timeline: Timeline, nodes: Iterable[str], broken: Collection[int] | None = None) -> None:
-        """Move the settings to another timeline, and clear the mark. Pass `broken` if these positions have changed."""
+        """Move the settings to another timeline, and clear the mark.
+
+        Pass `broken` if the broken invariants have new positions.
+        """
         if broken is not None:
             self._broken = frozenset(broken)
         breakpoints, watches = self.breakpoints.all, self.watches.all

@@ -40,7 +40,7 @@ NO_LEADER = tr("no leader among")
 NO_COMMIT = tr("committed nothing after the faults")
 RAN_AWAY = tr("too many events")
 LINEARIZABILITY = "Linearizability"
-"""A run can fail in these four ways without breaking an invariant."""
+"""The four texts above name the ways in which a run can fail without breaking an invariant."""
 
 
 class Calm(Struct, frozen=True):
@@ -135,7 +135,7 @@ def highest_commit(cluster: Cluster) -> int:
 
 
 def dead(cluster: Cluster, calm: Calm, commit_before: int) -> list[str]:
-    """Return a list with one message if `calm.majority` has no leader or commits nothing new. Otherwise return []."""
+    """Check that `calm.majority` has a leader and commits something new. Return a list with the problem, or []."""
     leaders = leaders_in(cluster, calm)
     if not leaders:
         return [

@@ -21,9 +21,9 @@ _MOST_HINTS = 3
 
 
 def propose(simulation: Simulation, name: str, due_us: int, now_us: int) -> int:
-    """Send the next request of a client's workload, unless its session waits for an answer.
+    """Send a client's next request. Skip this request if the client has a session and still waits for an answer.
 
-    Return the time of the following request.
+    Return the time at which the client's next request is due.
     """
     client = simulation.cluster.clients[name]
     load = client.workload
@@ -70,7 +70,7 @@ def retry(simulation: Simulation, client: str, now_us: int, cause: int) -> None:
 
 
 def _another(cluster: Cluster, request: Request) -> str | None:
-    """Return the next running node after the client's last choice, or None if no node runs."""
+    """Choose the running node that comes after the one that the client asked last. Return None if no node runs."""
     running = sorted(node.name for node in cluster.nodes.values() if node.status is UP)
     if not running:
         return None

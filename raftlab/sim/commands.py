@@ -103,7 +103,7 @@ _WRONG_STATUS = {
     },
     TakeSnapshot: _NOT_RUNNING,
 }
-"""For each command, this table has the error for each status in which a node can't run the command."""
+"""This table has the errors for commands that don't fit a node's status, such as a Crash for a crashed node."""
 
 
 def resolve(cluster: Cluster, command: AnyCommand) -> AnyCommand:

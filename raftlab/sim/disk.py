@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 def fsync_due_us(cluster: Cluster, node: Node, now_us: int, chance: Chance) -> int:
-    """Return the time at which a node's unsaved data will be on disk, if its fsync starts now."""
+    """Return the time at which an fsync ends if the node starts it now."""
     model, held = cluster.disk_model(node) or DiskModel(), node.disk
     assert held is not None
     writes = max(1, node.log.last_index - held.index)
@@ -38,11 +38,11 @@ def crash(cluster: Cluster, node: Node, now_us: int, cause: int, chance: Chance,
         # A node writes a snapshot before it deletes entries. So the snapshot's entries and term are on the disk.
         sure = held.index if node.snapshot is None else max(held.index, node.snapshot.index)
         if lose:
-            last = min(last, sure)  # All unsaved entries are lost, and `lose` saved entries too.
+            last = min(last, sure)  # The node loses all unsaved entries, and also `lose` saved entries.
         elif last > sure:
             last = chance.between(sure, last, "torn tail", node.name, node.crashes)  # not for people
             while last > sure and (log.term_at(last) or 0) > held.term:
-                # A node saves a term before the entries of this term. This term was lost, so the entry is lost too.
+                # A node saves a term before the entries of this term. If the term isn't on disk, neither is the entry.
                 last -= 1
         saved = (held.term, held.vote)
         if node.snapshot is not None and node.snapshot.term > held.term:

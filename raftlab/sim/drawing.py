@@ -146,7 +146,7 @@ class Drawing:
         )
 
     def workloads(self) -> tuple[Workload, ...]:
-        """Return clients that share a few keys. One client has no session, some have sessions, and some read."""
+        """Return the clients: one writer without a session, up to 2 writers with sessions, and up to 2 readers."""
         dice = self.dice
         pace_us = self.pace()
         wait_us = 2 * self.parameters.election_timeout_max_us
@@ -233,7 +233,7 @@ class Drawing:
             learners = tuple(name for name in everybody if name not in voters and dice.one_in(3))
             mode = dice.pick(("joint", "single"))
             if mode == "single":
-                # The mode "single" allows only one voter to change. A random set of voters would often change more.
+                # The mode "single" allows only one voter to change. A random set would often change several voters.
                 voters = [name for name in self.nodes if name != other] or [other]
                 voters = [*self.nodes, *self.spares[:1]] if dice.one_in(2) else voters
                 learners = tuple(name for name in learners if name not in voters)

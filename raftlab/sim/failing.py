@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from raftlab.sim.campaign import Campaign
 
 ASSERTION: Final = tr("a rule's own assertion")
-"""In this kind of failure, an `assert` in the engine fails. A broken rule can cause that."""
+"""This name is for runs in which an `assert` in the engine fails. A broken rule can cause such a failure."""
 
 _RUN_AWAY_COSTS: Final = 20
 """A run that reaches MOST_EVENTS takes as long as this many normal runs.
@@ -41,11 +41,11 @@ So the shrinker's budget is smaller for such runs.
 
 
 def shrink_campaign(what: Campaign, *, budget: int, rules: Rules | None = None) -> Shrunk | None:
-    """Return the shortest scenario found that fails like the campaign, or None if no failure is found.
+    """Search for a short scenario that fails like the campaign. Return None if the checks here find no failure.
 
     If the campaign breaks an invariant and also stops working, the shorter scenario must break that invariant. A broken
-    invariant says more about the bug. `budget` limits how many scenarios the shrinker tries. A few more runs are needed
-    to find the kind of failure.
+    invariant says more about the bug. `budget` limits how many scenarios the shrinker tries. This function needs a few
+    more runs to find the kind of failure.
     """
     safety = Safety(rules)
     unsafe = safety(what.scenario)
@@ -151,7 +151,10 @@ class Life:
         return Failure(what, problems[0], calm.to_us)
 
     def _whole_majority(self, cluster: Cluster, link: LinkModel) -> tuple[str, ...]:
-        """Return a healthy, well-connected majority that is cut off from all other running nodes, or ()."""
+        """Find a majority with good links, clocks and disks, and no link to other running nodes.
+
+        Return () if there is none.
+        """
         running = [name for name, node in cluster.nodes.items() if node.status is UP]
 
         def joined(a: str, b: str) -> bool:
@@ -190,7 +193,7 @@ def _in_the_end(scenario: Scenario) -> Parameters:
 
 
 def _is_no_worse(link: LinkModel, origin: LinkModel) -> bool:
-    """Return whether each setting of `link` comes from `origin` or PLAIN_LINK, and the latency hasn't grown."""
+    """Return whether `link` has only settings from `origin` or PLAIN_LINK, and no higher latency than `origin`."""
     if link.latency_us > origin.latency_us:
         return False
     return all(

@@ -34,7 +34,7 @@ class LateWrites:
         self._done: set[tuple[str, int]] = set()
 
     def observe(self, event: Event) -> None:
-        """Record the event if a client sends a command in the last third, or if the cluster confirms a command."""
+        """Record each command that a client sends in the last third, and each confirmation."""
         if isinstance(event, ClientAsked):
             if event.reads is None and event.at_us >= self._since_us:
                 self._asked.add((event.client, event.sequence))
@@ -58,7 +58,7 @@ class LateWrites:
 
     @property
     def lives(self) -> bool:
-        """Return whether the cluster has confirmed enough commands. This is also true if the clients sent none."""
+        """Return whether the cluster has confirmed enough commands. Return True if `asked` is 0."""
         part = self.part_done
         return part is None or part >= FAIR_SHARE
 

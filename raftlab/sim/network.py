@@ -59,7 +59,7 @@ class Network:
         self._drawers: dict[str, dict[str, Drawer]] = {}
 
     def drawer(self, sender: str, to: str) -> Drawer:
-        """Return the function that decides when a link's messages arrive. It is valid only until a link changes."""
+        """Return the function that decides when a link's messages arrive. Call `drawer` again after a link changes."""
         if self._cluster.links is not self._links:
             # Each change of a link creates a new `cluster.links`. So the cached functions are out of date.
             self._links = self._cluster.links
@@ -81,7 +81,7 @@ def _drawer(link: Link, stream: str, chance: Chance) -> Drawer:
     uniform, keeps_order = model.distribution == "uniform", not model.reorder
     normally = "cut" if link.cut else "deliver"
     # The random numbers have 20 bits, so convert each probability from parts per million to a limit out of 2**20.
-    # A number below the limit means that the message is lost or copied.
+    # If a number is below the limit, the link loses or copies the message.
     lost_below = 0 if link.cut else -(-(model.loss_ppm << 20) // _MILLION)
     doubled_below = 0 if link.cut else -(-(model.duplicate_ppm << 20) // _MILLION)
     draws = chance.stream("link", stream)
@@ -112,7 +112,7 @@ def _drawer(link: Link, stream: str, chance: Chance) -> Drawer:
 
 
 def _sure(link: Link) -> Drawer:
-    """Return the function that delays messages on a link with no jitter, loss or copies. It needs no random numbers."""
+    """Return a Drawer that needs no random numbers, for a link without jitter, loss or copies."""
     model = link.model
     fate = "cut" if link.cut else "deliver"
 

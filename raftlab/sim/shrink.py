@@ -7,8 +7,8 @@ repeats all this until nothing changes. The caller's function decides whether a 
 The result is not always the smallest possible scenario, because the search doesn't try every subset. The search is
 deterministic: the same scenario and the same function give the same result.
 
-Commands are removed in chunks of decreasing size. This idea is from Zeller and Hildebrandt, "Simplifying and Isolating
-Failure-Inducing Input" (2002).
+The search removes large chunks of commands first, and then smaller chunks. This idea is from Zeller and Hildebrandt,
+"Simplifying and Isolating Failure-Inducing Input" (2002).
 """
 
 from __future__ import annotations
@@ -54,7 +54,7 @@ PLAIN_LINK: Final = LinkModel(jitter_us=0)
 
 
 def shrink(scenario: Scenario, fails: Fails, *, budget: int) -> Shrunk:
-    """Return the shortest scenario found that has the same kind of failure as `scenario`.
+    """Search for scenarios with the same kind of failure as `scenario`, and return the shortest one.
 
     Args:
         scenario: This scenario must fail.
@@ -73,8 +73,8 @@ def shrink(scenario: Scenario, fails: Fails, *, budget: int) -> Shrunk:
 def without_strangers(scenario: Scenario) -> Scenario:
     """Return the scenario without the commands for nodes that don't exist yet. Such commands do nothing.
 
-    A scenario file can't contain them. A new node exists from the membership change that adds it. The returned script
-    is sorted by time.
+    A scenario file can't contain such commands. A new node exists only after a membership change adds it. The returned
+    script is sorted by time.
     """
     known = set(scenario.nodes)
     script: list[Scheduled] = []
@@ -87,7 +87,7 @@ def without_strangers(scenario: Scenario) -> Scenario:
 
 
 class _Search:
-    """The smallest failing scenario so far, and the scenarios that were already tried."""
+    """The smallest failing scenario so far, and the scenarios that the search has already tried."""
 
     def __init__(self, scenario: Scenario, fails: Fails, budget: int) -> None:
         self.tried = 1
@@ -119,7 +119,7 @@ class _Search:
     def keep_command(self, place: int, command: AnyCommand) -> bool:
         """Replace the command at `place`, if the scenario still fails in the same way.
 
-        Return whether it was replaced.
+        Return True if the search keeps the new command.
         """
         return self.keep(
             _with_script(self.best, place, place + 1, (replace(self.best.script[place], command=command),))
@@ -127,12 +127,12 @@ class _Search:
 
 
 def _up_to(scenario: Scenario, end_us: int) -> Scenario:
-    """Return the scenario that ends at `end_us`, without its later commands."""
+    """Return a copy of the scenario that ends at `end_us` and has no later commands."""
     return replace(scenario, end_us=end_us, script=tuple(it for it in scenario.script if it.at_us <= end_us))
 
 
 def _with_script(scenario: Scenario, start: int, stop: int, instead: tuple[Scheduled, ...] = ()) -> Scenario:
-    """Return the scenario with the commands from `start` to `stop - 1` replaced by `instead`."""
+    """Return a copy of the scenario in which `instead` replaces the commands from `start` to `stop - 1`."""
     return replace(scenario, script=scenario.script[:start] + instead + scenario.script[stop:])
 
 
@@ -147,7 +147,7 @@ def _fewer_nodes(search: _Search) -> None:
 
 
 def _without(scenario: Scenario, gone: str) -> Scenario:
-    """Return the scenario without the node `gone` and its commands. Names such as n1, n2, n3 are renumbered."""
+    """Return the scenario without the node `gone` and its commands. Renumber names such as n1, n2, n3."""
     left = tuple(name for name in scenario.nodes if name != gone)
     new = dict(zip(left, left, strict=True))
     if scenario.nodes == _numbered(len(scenario.nodes)):
@@ -363,4 +363,4 @@ _PASSES: tuple[Callable[[_Search], None], ...] = (
     _fewer_nodes, _fewer_commands, _fewer_requests, _fewer_exceptions, _plainer_settings, _fewer_nodes,
     _plainer_commands, _less_waiting, _rounder_times,
 )  # fmt: skip
-"""The simplifications run in this order. The first ones remove the most, which makes the later ones faster."""
+"""The simplifications run in this order. The first ones remove the most, so the later ones run faster."""

@@ -4,7 +4,7 @@ The Cluster itself stores everything that will happen: messages, timers, workloa
 cache of these items. It is sorted by due time, and then by the position of the event that scheduled the item. So a
 simulation can continue from any saved Cluster, and the same events follow.
 
-Most election timers are restarted many times and never run out. So a restart usually leaves the timer's item in the
+Most election timers restart many times and never run out. So a restart usually leaves the timer's item in the
 heap as it is. The item moves to the later time only when it reaches the top of the heap.
 """
 
@@ -49,7 +49,7 @@ if TYPE_CHECKING:
 _FLIGHT, _TIMER, _FSYNC, _SCRIPT, _WORKLOAD, _RETRY = range(6)
 
 # Heap items normally have the position of the event that scheduled them.
-# Workloads and retries have no such event, so they use these made-up positions.
+# Workloads and retries have no such event, so they use the negative positions below.
 _RETRIES, _WORKLOADS = -2_000_000, -1_000_000
 _MILLION = 1_000_000
 MOST_EVENTS = 1_000_000
@@ -139,7 +139,7 @@ class Simulation:
             if type(first) is ClusterCreated:
                 simulation._create(first)
             elif type(first) is CommandGiven and not first.scripted:
-                simulation.run(first.at_us - 1)  # In the earlier run, the command came before other items of its time.
+                simulation.run(first.at_us - 1)  # The command came before other items with the same time.
                 simulation._carry_out(first.command, first.at_us, scripted=False)
             elif type(first) is CommandGiven and not scripted:  # Without the script, this command isn't in the heap.
                 simulation._carry_out(first.command, first.at_us, scripted=True)
@@ -154,7 +154,7 @@ class Simulation:
     def _emitter(self, sink: Callable[[Event], object]) -> Callable[[Event], int]:
         """Return the function `emit`, which updates the cluster with an event and returns the event's position.
 
-        `emit` runs for every event. It uses local names, because looking up attributes would take half of its time.
+        `emit` runs for every event. So it uses local names: with attributes, it would take twice as long.
         """
         cluster, checker = self.cluster, self.checker
         if checker is None:
@@ -199,7 +199,7 @@ class Simulation:
             sent = MessageSent(now_us, name, step.cause, rule, to, message, due_us, outcome, free_us)  # type: ignore[arg-type]
             position = emit(sent)
             heappush(heap, (due_us, position, _FLIGHT, sent))
-            # If a Proposal has no session, don't copy it, because the leader would append its command twice.
+            # Don't copy a Proposal without a session: the leader would append its command twice.
             if copy_due_us is not None and (type(message) is not Proposal or message.session):
                 self.duplicate(position, sent, now_us, copy_due_us, position)
 
@@ -253,7 +253,10 @@ class Simulation:
         self._next_check, self._checked_us = self.cluster.position, self.cluster.now_us - _LEAST_PROGRESS_US
 
     def _check_growth(self) -> int:
-        """Raise ScenarioError if the run is too long or its time hardly moves. Return the next check's position."""
+        """Raise ScenarioError if the run has too many events, in total or in a short time.
+
+        Return the position of the next check.
+        """
         position, now_us = self.cluster.position, self.cluster.now_us
         if position > self._last_position:
             text = tr(
@@ -348,8 +351,8 @@ class Simulation:
                 heappush(heap, (node.disk.pending.due_us, node.disk.pending.position, _FSYNC, name))
         for number in range(cluster.script_done, len(cluster.script) if self._scripted else 0):
             scheduled = cluster.script[number]
-            # Negative positions keep the commands in order.
-            # They also put a command before messages and timers that are due at the same time.
+            # The positions of the commands grow, so the commands keep their order.
+            # These positions are negative, so a command comes before messages and timers with the same due time.
             heappush(heap, (scheduled.at_us, number - len(cluster.script), _SCRIPT, scheduled.command))
         for number, (name, client) in enumerate(cluster.clients.items()):
             if client.next_due_us is not None:

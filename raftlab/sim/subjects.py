@@ -48,15 +48,12 @@ class Sequences(Drawing):
     # -- parts of a sequence ------------------------------------------------------------------------------------
 
     def wait(self, now_us: int, low: int, high: int) -> int:
-        """Return `now_us` plus a random wait from `low` to `high`.
-
-        Their unit is a quarter of an election timeout.
-        """
+        """Return `now_us` plus a random wait of `low` to `high` quarters of the shortest election timeout."""
         quarter = self.shortest // 4
         return now_us + self.dice.between(low * quarter, high * quarter)
 
     def whole(self, now_us: int) -> int:
-        """Restart and connect all nodes. Return a later time, by which they have probably elected a leader."""
+        """Restart and connect all nodes. Return a later time, so that the nodes have time to elect a leader."""
         self.give(now_us, Heal(), *[Restart(name) for name in self.nodes])
         return self.wait(now_us, 8, 16)
 
@@ -143,7 +140,7 @@ class Members(Sequences):
         now_us = self.wait(now_us, 4, 5)
         self.give(now_us, SetTimer(second, 0))
         now_us += self.dice.between(2 * self.link.latency_us, self.shortest // 4)
-        # `third` has voted for the second leader. Connect it to the first leader before it gets a new entry.
+        # `third` has voted for the second leader. Connect `third` to the first leader before new entries arrive.
         self.part(now_us, [*joined, third])
         self.give(now_us, ChangeMembers(tuple(name for name in self.nodes if name != first), (), "single"))
         now_us = self.wait(now_us, 4, 6)
@@ -161,7 +158,8 @@ class Members(Sequences):
 class Leaving(Sequences):
     """A campaign in which a leader stops being a voter. The others may never learn that this change is committed.
 
-    With `config_on: apply`, they still need the old leader's vote. But it refuses if their logs are behind.
+    With `config_on: apply`, the other nodes can still need the old leader's vote. But the old leader refuses to vote
+    for a node whose log is behind.
     """
 
     def size(self) -> int:
@@ -184,7 +182,7 @@ class Leaving(Sequences):
         joint = dice.one_in(4)
         learners = () if dice.one_in(3) else (first,)
         self.give(now_us, ChangeMembers(tuple(others), learners, "joint" if joint else "single"))
-        # Cut the links from the leader at about the time when the last entry of the change has arrived.
+        # Wait until the last entry of the change has probably arrived. Then cut the links from the leader.
         trip_us = self.link.latency_us + self.link.jitter_us // 2
         now_us += self.parameters.batch_delay_us + dice.between(trip_us, (5 if joint else 2) * trip_us)
         self.give(now_us, *[SetLink(first, name, cut=True) for name in others], Propose("last=1", first))
@@ -270,7 +268,7 @@ class Leases(Reads):
         return (Workload(self.dice.between(4, 12) * self.shortest, "a=w{n}"), *readers)
 
     def sequence(self, now_us: int) -> int:
-        """Delay the messages from node `late` to node `lone`. Before they arrive, cut `lone` off from a new leader."""
+        """Delay the messages from node `late` to node `lone`. Cut `lone` off from a new leader while they travel."""
         dice, slow = self.dice, self.slow
         late, lone = [name for name in self.shuffled() if name != slow]
         now_us = self.whole(now_us)

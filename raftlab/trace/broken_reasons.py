@@ -26,7 +26,10 @@ _STORING: Final = (e.EntryAppended, e.EntriesAppended, e.CommitAdvanced, e.Entry
 
 
 def broken(past: Past, event: e.InvariantBroken) -> list[Reason]:
-    """Find the events that explain a broken invariant. Use the checker's proof, or else the nodes in its sentence."""
+    """Find the events that explain a broken invariant.
+
+    Use the checker's proof. Without a proof, use the nodes that the checker's sentence names.
+    """
     if event.proofs:
         return [Reason(at, tr("this is part of the proof"), True) for at, _ in event.proofs if at != event.cause]
     named = [name for name in past.timeline.header.nodes if re.search(rf"(?<!\w){re.escape(name)}(?!\w)", event.text)]

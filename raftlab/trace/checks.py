@@ -47,7 +47,7 @@ def checked_fold(before: Cluster, events: Sequence[e.Event], file: str, *, names
 
 
 def _refuse_unknown_nodes(state: Cluster, events: Sequence[e.Event], file: str) -> None:
-    """Raise TraceError if an event names an unknown node. A node is known from the start, or after it has joined."""
+    """Raise TraceError if an event names an unknown node. Only ClusterCreated and NodeJoined can add nodes."""
     for place, event in enumerate(events, state.position):
         known = set(state.nodes)
         state.fold([event])

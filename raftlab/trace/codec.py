@@ -4,8 +4,7 @@
     {"kind":"ClusterCreated","at_us":0,"node":null,...}
 
 The line of an imported event also has "origin", the event's place in its source. The header has no date and no path, so
-the same seed gives the same bytes. This module encodes many lines at once, which is twice as fast as one line at a
-time.
+the same seed gives the same bytes. This module encodes many lines at once, because that is twice as fast.
 """
 
 from __future__ import annotations
@@ -45,9 +44,9 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     events). `modified` lists the rules that the run breaks on purpose. `clocks` says how many microseconds each real
     node's clock was ahead. raftlab has corrected the times by this much.
 
-    `events` is the number of events in the trace, so that a reader can notice a missing end. It is None for a gzip file
-    and for a pipe. If this trace was made from an incomplete file, `cut_short` says what is missing. If a search for
-    bugs made this trace, `found` names the invariant that the run breaks.
+    `events` is the number of events in the trace, so that a reader can notice a missing end. `events` is None for a
+    gzip file and for a pipe. If this trace comes from an incomplete file, `cut_short` says what is missing. If a search
+    for bugs made this trace, `found` names the invariant that the run breaks.
     """
 
     raftlab_trace: int
@@ -66,9 +65,9 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     group: str = ""
     """Log files can cover several Raft groups, such as the regions of TiKV. This is the group that the trace shows."""
     clock_jumps: dict[str, int] = {}
-    """Says by how many microseconds a node's clock jumped forward. raftlab has corrected the later times."""
+    """This field says by how many microseconds a node's clock jumped forward. raftlab has corrected the later times."""
     times_contradict: bool = False
-    """The times in the log files contradict each other, and raftlab can't correct them."""
+    """This is True if the times in the log files contradict each other, and raftlab can't correct them."""
 
 
 class _WithOrigin(Struct, frozen=True):
@@ -85,7 +84,7 @@ _origin = msgspec.json.Decoder(_WithOrigin)
 
 @cache
 def _event_decoder() -> msgspec.json.Decoder[Event]:
-    """Return the decoder for events. Making it at import time would delay the start of the web site by 60 ms."""
+    """Return the decoder for events. Build it at the first call, so that the web site starts 60 ms earlier."""
     return msgspec.json.Decoder(reduce(or_, KINDS))
 
 
@@ -155,6 +154,6 @@ def decode_event(line: bytes) -> Event:
 
 
 def decode_origin(line: bytes) -> Origin | None:
-    """Return the origin in an event's line, if any."""
+    """Return the origin in an event's line, or None if the line has no origin."""
     origin = _origin.decode(line).origin
     return origin if isinstance(origin, Origin) else None

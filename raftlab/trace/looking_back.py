@@ -45,7 +45,7 @@ class Past:
         since: int = 0,
         where: Callable[[Any], bool] | None = None,
     ) -> int | None:
-        """Return the position of the newest event from `back` for which `where` is true, or None."""
+        """Search like `back`, and return the position of the newest event that passes the test `where`, or None."""
         for position, event in self.back(*kinds, node=node, since=since):
             if where is None or where(event):
                 return position

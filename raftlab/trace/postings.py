@@ -63,9 +63,9 @@ class Postings:
         return iter(list(self._lists))
 
     def extend(self, start: int, events: Sequence[Event]) -> None:
-        """Add events to the lists, and skip those that were added before.
+        """Add events to the lists, and skip the events that the index already has.
 
-        `start` is the position of the first event. It must not be higher than `length`.
+        `start` is the position of the first event. `start` must not be higher than `length`.
         """
         with self._lock:
             if start < self.length:
@@ -152,7 +152,7 @@ class Postings:
         """Return the next position in `range(start, stop)` that could match, or None if nothing can match.
 
         `way` is 1 for a forward search and -1 for a backward search. The search can jump to the returned position,
-        because the events on the way can't match.
+        because the skipped events can't match.
         """
         at = start if way > 0 else stop - 1
         for alternatives in required:

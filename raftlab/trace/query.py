@@ -88,7 +88,7 @@ class Query:
 
     Args:
         text: This is the condition, in Python's syntax.
-        describe: This function returns an event's sentence. Without it, the name `text` in a query is "".
+        describe: This function returns an event's sentence. Without `describe`, the name `text` in a query is "".
         nodes: These nodes can join later. A query that needs such a node is false until the node joins.
 
     Raises:
@@ -153,7 +153,7 @@ class Query:
         return [it for it in quoted_nodes(self._tree) if it not in nodes]
 
     def unknown_fields(self) -> list[str]:
-        """Return the unknown node fields in the query, such as `trem` in `n1.trem`. Fields of events aren't checked."""
+        """Return the unknown node fields in the query, such as `trem` in `n1.trem`. Ignore the fields of events."""
         parts = list(ast.walk(self._tree))
         loops = [it for it in parts if isinstance(it, ast.comprehension) and ast.unparse(it.iter).startswith("event.")]
         free = {"event", *(ast.unparse(it.target) for it in loops)}
@@ -175,7 +175,7 @@ class Query:
         return self.asker()(event, cluster)
 
     def has_answer(self, cluster: Cluster) -> bool:
-        """Return whether the query can be calculated in this state. For example, `leader.up` needs a leader."""
+        """Return whether the query has a value in this state. For example, `leader.up` needs a leader."""
         scope = Scope(self._describe)
         scope.cluster = cluster
         try:
@@ -194,7 +194,7 @@ class Query:
             raise self._failed(error) from None
 
     def asker(self) -> Callable[[Event | None, Cluster | None], bool]:
-        """Return a function that tests an event and the state after it. For many events, it is faster than `holds`.
+        """Return a function that tests an event and the state after it. It tests a long run faster than `holds`.
 
         The state can be None if `needs_state` is False. The function raises the same errors as `holds`.
         """
@@ -220,9 +220,10 @@ class Query:
 
 
 def _with_nodes_for_names(text: str) -> ast.Expression:
-    """Parse a query. `leader` is only a name, so add a look-up of the node to expressions such as `leader.term`.
+    """Parse a query, and add a look-up of the node to expressions such as `leader.term`.
 
-    `n1.term`, `event.term` and loops over `nodes` need no look-up, so they stay fast.
+    The value of `leader` is only a node's name. `n1.term`, `event.term` and loops over `nodes` need no look-up, so they
+    stay fast.
     """
     tree = ast.parse(text, mode="eval")
     parts = list(ast.walk(tree))

@@ -1,7 +1,7 @@
 """Find the index keys that a query needs, so that a search can skip events that can't match.
 
 For `kind == "BecameLeader"`, the search reads only the events of this kind. If this module doesn't understand a part of
-a query, the search reads more events. It never misses a match.
+a query, the search reads more events. But the search never misses a match.
 """
 
 from __future__ import annotations
@@ -17,11 +17,11 @@ if TYPE_CHECKING:
     from raftlab.trace.postings import Alternatives
 
 _MOST = 16
-"""An `or` gives at most this many groups of keys. If it would give more, each branch keeps only its first group."""
+"""An `or` gives at most this many groups of keys. Above this limit, each branch keeps only its first group."""
 
 
 def required_keys(tree: ast.expr) -> list[Alternatives]:
-    """Return groups of index keys. A match needs one key from each group. Return [] if any event can match.
+    """Return groups of index keys. A match needs one key from each group. Return [] if the query needs no key.
 
     The keys come from tests such as `kind == "..."`, `node == "..."`, `message == "..."`, `3 in event_terms`,
     `event.term == 3` and `kind in (...)`. `and` and `or` can join these tests.
@@ -50,7 +50,7 @@ def required_keys(tree: ast.expr) -> list[Alternatives]:
 
 def _either(parts: list[list[Alternatives]]) -> list[Alternatives]:
     """Combine the required keys of the branches of an `or`: (A and B) or C gives (A or C) and (B or C)."""
-    count = prod(map(len, parts))  # The count is 0 if one branch can match any event. In that case, no key is required.
+    count = prod(map(len, parts))  # If one branch needs no key, the count is 0, and the whole `or` needs no key.
     chosen = product(*parts) if count <= _MOST else [tuple(part[0] for part in parts)]
     return [tuple(dict.fromkeys(key for alternatives in each for key in alternatives)) for each in chosen]
 
@@ -60,7 +60,7 @@ def _equal(what: ast.expr, value: ast.expr) -> Alternatives:
 
 
 def _keys(values: list[ast.expr], key_of: Callable[[object], str | None] | None) -> Alternatives:
-    """Return the index key for each value, or () if any value isn't a constant with such a key."""
+    """Return the index key for each value. Return () unless all values are constants that have a key."""
     if key_of is None:
         return ()
     keys = [key_of(value.value) if isinstance(value, ast.Constant) else None for value in values]
@@ -68,7 +68,7 @@ def _keys(values: list[ast.expr], key_of: Callable[[object], str | None] | None)
 
 
 def _key_of(what: ast.expr) -> Callable[[object], str | None] | None:
-    """Return a function that turns a value into an index key. If `what` is `node`, it turns "n1" into "node:n1".
+    """Return a function that turns a value into an index key. For `node`, the value "n1" gives "node:n1".
 
     Return None if the index has no lists for `what`.
     """

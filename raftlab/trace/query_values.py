@@ -1,4 +1,4 @@
-"""Check the constants in a query. A wrong one, as in `n1.role == "Leader"`, would silently make the query false."""
+"""Check the constants in a query. Without this check, `n1.role == "Leader"` would always be false, with no warning."""
 
 from __future__ import annotations
 
@@ -86,7 +86,10 @@ def _constant(part: ast.expr) -> object:
 
 
 def _field(part: ast.expr) -> str:
-    """Return the field or method that an expression reads. Return "" if it reads none, or a field of `event`."""
+    """Return the field or method that an expression reads.
+
+    Return "" for fields of `event`, and for other expressions.
+    """
     part = part.func if isinstance(part, ast.Call) else part
     if isinstance(part, ast.Name):
         return part.id if part.id in _NAMES else ""

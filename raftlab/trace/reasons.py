@@ -61,7 +61,7 @@ def _cause(timeline: Timeline, event: e.Event) -> int | None:
 
 
 def _tried_again(timeline: Timeline, event: e.Event) -> bool:
-    """Return whether this is an election timeout whose timer was started by the previous timeout."""
+    """Return whether `event` is an election timeout, and the previous timeout started its timer."""
     if not isinstance(event, e.TimerFired) or event.timer != "election" or event.cause is None:
         return False
     at_us, cause = timeline.event(event.cause).at_us, event.cause
@@ -80,12 +80,12 @@ def _timer(past: Past, event: e.TimerFired) -> list[Reason]:
 
 
 def _election(past: Past, event: Any) -> list[Reason]:
-    """If the trace names no cause for an election, find out what stopped the leader's heartbeats."""
+    """Find out what stopped the leader's heartbeats. Do this only for an election without a `cause`."""
     return heard_nobody(past, event.node) if event.cause is None else []
 
 
 def _term(past: Past, event: e.TermAdvanced) -> list[Reason]:
-    """If a node learned a term from a message, find the election that began this term."""
+    """Find the election that began the node's new term. Do this only if the term came in a message."""
     cause = None if event.cause is None else past.timeline.event(event.cause)
     if isinstance(cause, e.MessageReceived):
         return _term_begun(past, event.term, str(event.node), cause.sender)
@@ -122,7 +122,7 @@ def _sent(past: Past, event: e.MessageSent) -> list[Reason]:
 
 
 def _received(past: Past, event: e.MessageReceived) -> list[Reason]:
-    """If a leader's message arrives and the trace has no event that sent it, find this leader's election."""
+    """Find the election that the sender won. Do this only for a leader's message without a `cause`."""
     if event.cause is not None or not from_leader(event):
         return []
     elected = past.last(e.BecameLeader, node=event.sender)
@@ -146,7 +146,7 @@ def _leader(past: Past, event: e.BecameLeader) -> list[Reason]:
 
 
 def _counted(past: Past, event: e.VoteCounted) -> list[Reason]:
-    """If the trace lacks the message with a voter's answer, find the event in which the voter decided."""
+    """Find the event in which the voter decided. Do this only if the trace lacks the message with the answer."""
     if event.cause is not None:
         return []
     granted = past.last(

@@ -47,7 +47,7 @@ UNASKED_KINDS: Final = frozenset(
 )  # fmt: skip
 """These events change only timers and messages, which a query can't read.
 
-So such an event can't change a query's answer, unless it adds its node to the cluster.
+So such an event can change a query's answer only by adding a new node to the cluster.
 """
 
 
@@ -135,7 +135,10 @@ def _of_cluster(name: str, cluster: Cluster) -> Any:
 
 
 def _voters(cluster: Cluster) -> Collection[str]:
-    """Return the voters in the leader's configuration, or else in any known configuration, or else all nodes."""
+    """Return the voters.
+
+    Try the leader's configuration first, then those of the other nodes. If the trace shows no voters, return all nodes.
+    """
     leader = cluster.leader()
     for node in ([] if leader is None else [leader]) + list(cluster.nodes.values()):
         if node.config is not UNKNOWN and node.config.voters:
@@ -165,7 +168,7 @@ class StoreView:
 
 @total_ordering
 class NodeView:
-    """A query sees a node through this class. The fields are plain texts and numbers, and can't be changed.
+    """A query sees a node through this class. A query can read the fields, but can't change them.
 
     A node is equal to its name. So `leader == n1` and `n1.match_index(n2)` work without quotes.
     """
@@ -222,7 +225,7 @@ class NodeView:
         return found
 
     def after(self, index: int, *commands: str) -> StoreView | None:
-        """Return a new store with the log applied up to `index`, followed by `commands`.
+        """Apply the log up to `index` to a new store, and then apply `commands`. Return this store.
 
         Return None if a snapshot has replaced the start of the log.
         """
@@ -260,7 +263,7 @@ class NodeView:
     def progress(self, peer: str) -> str | None:
         """Return how this leader sends to `peer`: "probe", "replicate" or "snapshot".
 
-        Return None if that is unknown.
+        Return None if this node doesn't track the progress of `peer`, or the trace doesn't show it.
         """
         progress = self._node.progress.get(peer)
         return None if progress is None else progress.state

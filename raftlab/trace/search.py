@@ -27,7 +27,10 @@ class Matcher(Protocol):
 
     @property
     def required(self) -> Sequence[Alternatives]:
-        """Return groups of index keys. A match needs one key from each group. With no groups, any event can match."""
+        """Return groups of index keys.
+
+        A match needs one key from each group. Return [] to let the search check every event.
+        """
 
     def among(self, timeline: Timeline, positions: Sequence[int]) -> list[int]:
         """Return the positions that match. The given positions must be sorted, and must be in the same block."""
@@ -104,7 +107,7 @@ class QueryMatcher:
         for at in positions:
             place = at - base
             event = block[place]
-            # Two thirds of all events can't change the query's answer. Don't test the query again after them.
+            # Two thirds of all events can't change the query's answer. After such an event, reuse the last answer.
             if not (alone and folded and type(event) in UNASKED_KINDS and event.node in cluster.nodes):
                 cluster.fold(block[folded : place + 1])
                 folded = place + 1

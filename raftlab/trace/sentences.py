@@ -34,7 +34,7 @@ class Sentences:
         Args:
             needle: This is the text to find. It must be in lower case.
             number: This is the number of the block.
-            block: This function returns the events of a block. It is called only if the cache can't answer.
+            block: This function returns the events of a block. `places` calls it only if the cache isn't enough.
         """
         packed = self._packed.get(number)
         if packed is None:
@@ -50,7 +50,7 @@ class Sentences:
         return [place for place, line in enumerate(lines) if needle in line]
 
     def _make(self, number: int, events: Sequence[Event]) -> tuple[str, int]:
-        """Return the sentences of a block as one text, and their number. Keep a full block if the cache has room."""
+        """Return the sentences of a block as one text, and their count. Cache a full block if there is room."""
         lines = list(map(self._describe, events))
         text = "\n".join(lines).lower()
         if len(lines) == BLOCK and self._bytes < _MOST_BYTES:

@@ -69,7 +69,7 @@ def _kept_away(past: Past, leader: str, name: str | None, learned: int, heard: i
 def _down(past: Past, name: str, since: int, heard: int) -> list[Reason]:
     """Find a node's last crash, pause or removal.
 
-    Ignore this event if the node ran again later, and one of its messages arrived.
+    Ignore this event if the node later ran again, and one of its messages arrived after the event.
     """
     down = past.last(e.NodeCrashed, e.NodePaused, e.NodeRemoved, node=name, since=since)
     back = past.last(e.NodeRestarted, e.NodeResumed, node=name, since=down or 0)
@@ -126,7 +126,7 @@ def _cut(past: Past, source: str, target: str | None) -> int | None:
 
 
 def quorum_lost(past: Past, event: e.Event) -> list[Reason]:
-    """Find out, for each other voter, why the leader doesn't hear it."""
+    """Find out why the leader doesn't hear the other voters."""
     name = str(event.node)
     nodes = past.timeline.state(past.position - 1).nodes
     changed, config = next(((at, it.config) for at, it in past.back(e.ConfigChanged, node=name)), (0, None))

@@ -1,8 +1,8 @@
 """Keep the events of a timeline in memory, or read them from a file piece by piece.
 
-Each store returns blocks of 512 events. A file store decodes a block when it is needed, and keeps the last 64 blocks.
-If the end of a file is missing, the store reads all whole lines and sets `cut_short`. If a file grows, the store can
-read the new lines.
+Each store returns blocks of 512 events. A file store decodes a block only when a caller asks for it, and keeps the last
+64 blocks. If the end of a file is missing, the store reads all whole lines and sets `cut_short`. If a file grows, the
+store can read the new lines.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ _MOST_AHEAD = 1 << 26
 _LONGEST_LINE = 1 << 26
 _FEW = 1 << 12
 _MOST_EMPTY = 10_000
-"""A block can have this many empty lines. A small gzip file can have a billion, which would take minutes to count."""
+"""A block can have this many empty lines. A small gzip file could have a billion, and counting them takes minutes."""
 
 
 class Store(Protocol):
@@ -98,7 +98,7 @@ class ForkStore(MemoryStore):
 
 
 class FileStore:
-    """This store reads a trace file. Call `index_some` until it returns False, to find all blocks.
+    """This store reads a trace file. To find all blocks, call `index_some` until it returns False.
 
     After that, `grow` checks the file again, and `index_some` adds the new lines.
 
@@ -126,11 +126,11 @@ class FileStore:
         self._whole_length = header.events or 0
         self.header: TraceHeader = replace(header, events=None)
         self._end = line_end + 1 if line_end >= 0 else self._file.size
-        """This offset is the end of the last whole line that was read."""
+        """The store has read all whole lines up to this offset."""
         self._offsets: list[int] = []  # Each block begins at one of these offsets.
         self._length = 0
         self._seal = self._file.seal(self._end)
-        self._unread = True  # This stays True until the whole file is indexed without an error.
+        self._unread = True  # This stays True until the store has indexed the whole file without an error.
         self._blocks: OrderedDict[int, list[Event]] = OrderedDict()
 
     def __len__(self) -> int:
@@ -147,7 +147,7 @@ class FileStore:
         """Find the next blocks, or the new lines of the last block. Return False at the end of the file.
 
         Raises:
-            TraceError: A new line of the last block isn't an event. The new lines are left out.
+            TraceError: A new line of the last block isn't an event. The store leaves out the new lines.
         """
         for _ in range(blocks):
             wanted = BLOCK - self._length % BLOCK
@@ -184,7 +184,7 @@ class FileStore:
     def _lines_ahead(self, wanted: int, end: int) -> tuple[int, int]:
         """Count up to `wanted` whole lines from the offset `end`. Return their number, and the offset after them.
 
-        Empty lines don't count. They appear if somebody edited the file, or if a line break was written late.
+        Empty lines don't count. They appear if somebody edited the file, or if the writer added a line break late.
         """
         lines = empty = 0
         while lines < wanted:

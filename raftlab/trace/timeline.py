@@ -1,7 +1,7 @@
 """A timeline has the events of a trace, and quickly returns the cluster's state at any position.
 
 To fold events means to apply them to a state, in order. A keyframe is a copy of the state. The timeline keeps a
-keyframe before every block of 512 events. So it folds at most one block to get any state. If the new position is
+keyframe before every block of 512 events. So it folds at most one block to get a state. If the new position is
 shortly after the previous one, it folds only the events between the two.
 
 A posting list has the positions of similar events, such as all elections. So a binary search finds the next one. The
@@ -138,7 +138,7 @@ class Timeline:
         return more
 
     def _fold_new(self, store: FileStore) -> None:
-        """Add the store's new events. If one of them is bad, add all events before it, and raise TraceError."""
+        """Add the store's new events. Stop before the first bad event, and raise TraceError."""
         try:
             while self._length < len(store):
                 self._fold_block(store)
@@ -199,8 +199,8 @@ class Timeline:
     def refresh(self) -> int:
         """Check whether a fully loaded file has grown. Return the number of new events.
 
-        If nothing is new, this costs two system calls. A half-written line waits until it is complete. Until then,
-        `cut_short` is set.
+        If nothing is new, this costs two system calls. If the last line is incomplete, the timeline leaves it out and
+        sets `cut_short`.
 
         Raises:
             TraceError: The file was replaced or got shorter, or a new line isn't an event. Loaded events stay.
@@ -323,7 +323,7 @@ class Timeline:
         return number * BLOCK + bisect_right(block, time_us, key=_at_us) - 1
 
     def step_start(self, position: int) -> int:
-        """Return the last position at or before `position` where an event has `starts_step`. Return 0 if none has."""
+        """Go back from `position` to the first event of its step, and return this event's position. Stop at 0."""
         while position > 0 and not self.event(position).starts_step:
             position -= 1
         return max(position, 0)
@@ -358,7 +358,10 @@ class Timeline:
     # -- forking ---------------------------------------------------------------------------------------------
 
     def fork(self, position: int) -> Timeline:
-        """Return a new timeline that shares the events up to `position`. You can append other events to it."""
+        """Return a new timeline that shares the events up to `position`.
+
+        You can append other events to the new timeline.
+        """
         length = position + 1
         twin = Timeline(self.header, ForkStore(self.store, length))
         twin._length = length

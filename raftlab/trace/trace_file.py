@@ -26,11 +26,11 @@ _SEAL = 64
 class TraceFile:
     """This class reads an open trace file. It recognizes gzip by the file's first bytes, not by its name.
 
-    `size` is the number of bytes that can be read. For gzip, it counts only the bytes that are already unpacked.
+    `size` is the number of readable bytes. For gzip, `size` counts only the bytes that are already unpacked.
     `damage` describes an error in a gzip file.
 
     Raises:
-        TraceError: There is no such file, or it can't be read.
+        TraceError: There is no such file, or raftlab can't read it.
     """
 
     def __init__(self, path: Path) -> None:
@@ -41,7 +41,7 @@ class TraceFile:
         self.packed = self._raw.read(2) == _PACKED
         self._raw.seek(0)
         self._whole = os.fstat(self._raw.fileno()).st_size
-        self._unpacked = 0  # This counts the packed bytes that were read.
+        self._unpacked = 0  # The reader has unpacked this many bytes of the gzip file.
         self._stream: IO[bytes] | None = None
         if self.packed:
             import tempfile  # Import late: the web site starts faster without this module.

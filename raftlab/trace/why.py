@@ -2,8 +2,7 @@
 
 The search follows each event's `cause`. There are two exceptions:
 
-- Each heartbeat timer of a leader is caused by the previous one, which makes a long chain. So the search jumps from
-  this timer to the leader's election.
+- Each heartbeat timer of a leader starts the next one. The search skips this long chain, and jumps to the election.
 - Some events, such as a refused vote or a commit, depend on a node's state. `reasons` finds the events that led to this
 state.
 
@@ -27,8 +26,8 @@ MOST: Final = 60
 class Reason(Struct, frozen=True, gc=False):
     """A reason is an event that led to another event.
 
-    `words` says how the two events are related. It is empty if this event is simply the `cause` of the other. If `ends`
-    is True, the search doesn't look for earlier reasons.
+    `words` says how the two events are related. `words` is empty if this event is simply the `cause` of the other. If
+    `ends` is True, the search doesn't look for earlier reasons.
     """
 
     position: int
@@ -56,7 +55,7 @@ def explain(timeline: Timeline, position: int) -> list[Reason]:
 
 
 def _command(timeline: Timeline, position: int) -> list[Reason]:
-    """Return the command that caused an event, if any. Even a reason with `ends` gets this command."""
+    """Return the command that caused an event, or []. The search adds this command even if a reason has `ends`."""
     cause = timeline.event(position).cause
     if cause is None or type(timeline.event(cause)).__name__ != "CommandGiven":
         return []

@@ -51,7 +51,7 @@ class TraceWriter:
 
     Raises:
         RaftlabError: There is no such directory, or the disk is full.
-        OSError: The file can't be written.
+        OSError: raftlab can't write the file.
     """
 
     def __init__(self, path: Path | str, header: TraceHeader, *, is_checked: bool = False) -> None:

@@ -28,7 +28,7 @@ MARKS: Final[dict[Mark, str]] = {
 
 
 class Question(Struct, frozen=True):
-    """Holds one question and the learner's first `answer`. `number` counts from 1."""
+    """One question of an exam, with the learner's first `answer`. `number` counts from 1."""
 
     number: int
     step: Step

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class WatchedGoal:
-    """Checks one goal, beginning at `now_us`.
+    """This class checks one goal, beginning at `now_us`.
 
     Args:
         goal: the goal to check.

@@ -3,9 +3,9 @@
 A judge only watches. The caller reports every event, the time and the learner's answers. The judge never acts on a
 cluster. Its verdict stays until `begin` starts a new try.
 
-A step that is solved at the first try earns 3 points of credit. Each wrong try and each hint costs 1 point, but the
-last point always remains. A wrong prediction earns 1 point. If the learner asks for the solution, the step earns no
-points.
+The learner earns 3 points of credit for solving a step at the first try. Each wrong try and each hint costs 1 point,
+but the last point always remains. A wrong prediction earns 1 point. If the learner asks for the solution, the step
+earns no points.
 """
 
 from __future__ import annotations
@@ -33,7 +33,10 @@ FULL_CREDIT = 3
 
 
 class Verdict(Struct, frozen=True):
-    """Says whether a try was right. `name` identifies the mistake or the failure. The learner sees the `words`."""
+    """A verdict says whether a try was right.
+
+    `name` identifies the mistake or the failure. The learner sees the `words`.
+    """
 
     right: bool
     words: str
@@ -41,11 +44,11 @@ class Verdict(Struct, frozen=True):
 
 
 class Judge:
-    """Judges one step.
+    """A judge decides whether the learner has solved one step.
 
     `tries` counts the wrong tries, and `hints_shown` counts the hints. `solution_shown` means that the learner asked
-    for the solution before the step was done. `chosen` is the last answer. `verdict` is None until something is
-    decided. `open` means that the judge is checking the goal, so the next event or a deadline can bring a verdict.
+    for the solution before the step was done. `chosen` is the last answer. `verdict` is None until the judge decides.
+    `open` means that the judge is checking the goal, so the next event or a deadline can bring a verdict.
     """
 
     def __init__(self, step: Step, words: StepWords) -> None:
@@ -88,7 +91,7 @@ class Judge:
 
     @property
     def already_met(self) -> bool:
-        """Return whether the goal is met. If it is met at the start of a step, the lesson has a mistake."""
+        """Return whether the goal is met. A goal that is met at the start of its step is a mistake in the lesson."""
         return self._goal is not None and self._goal.met
 
     # -- what happens ----------------------------------------------------------------------------------------
@@ -137,7 +140,7 @@ class Judge:
         right = failure == GENERAL
         if self.chosen is not None:
             right = self.chosen == self.step.answer
-            # Don't clear `failure` after a right answer. It can be LATE, and `lessons --check` must report that.
+            # Don't clear `failure` after a right answer. `lessons --check` must still report a LATE failure.
             failure = failure if right else self.step.mistake(self.chosen)
         self.tries += not right
         self.verdict = Verdict(right, self.words.right if right else wrong_words(self.words, failure), failure)

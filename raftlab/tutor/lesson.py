@@ -1,8 +1,8 @@
 """A lesson has clusters, and steps that the learner goes through. This module has only the data, without the text.
 
 The text is in a separate file (see `text_file`), so a translation is one file. A step waits for a goal, never for real
-time. A goal has queries on the state of the clusters. It can require that they stay true for a while, and it can have a
-deadline. Times are in simulated microseconds.
+time. A goal has queries on the state of the clusters. A goal can require that its queries stay true for a while. A goal
+can also have a deadline. Times are in simulated microseconds.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from raftlab.tutor.steps import Step
 
 GENERAL = ""
-"""If a wrong try has no text of its own, the learner sees the text with this name."""
+"""This is the name of the default text for a wrong try."""
 
 LATE = "late"
 NOT_YET = "not-yet"

@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 NAME = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
 _COMMON = ("show", "focus", "do", "tables", "beats", "on-the-way", "real-etcd")
 _DEFAULT_WITHIN_US = 30_000_000
-_NOTHING = Query("False")  # This replaces a query that has a mistake, so that the rest of the file is still checked.
+_NOTHING = Query("False")  # This replaces a wrong query, so that the check of the file can continue.
 
 
 def read_lesson(text: str, name: str, file: str, folder: Path | None = None) -> Lesson:
@@ -112,7 +112,7 @@ def _grown(cluster: Scenario, commands: list[AnyCommand]) -> Scenario:
 
 def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Board]) -> tuple[Step, ...]:
     """Return the steps. Report each mistake, and leave out a step that lacks its kind or a required key."""
-    # These copies only track which node names a step can use. If a node joins in a step, it is added to the copy.
+    # These copies only track which node names a step can use. A step that adds a node also adds it to the copy.
     clusters = {name: _grown(it, [line.command for line in it.script]) for name, it in clusters.items()}
     steps: list[Step] = []
     show: tuple[str, ...] = (next(iter(clusters)),)
@@ -149,7 +149,7 @@ def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Boar
 
 
 class StepFields:
-    """Reads the values of one step. Each kind of step calls the methods that it needs.
+    """This class reads the values of one step. Each kind of step calls the methods that it needs.
 
     `show` names the clusters and the board of this step, and `focus` names the cluster or board that gets the commands.
     Both default to the values of the previous step.
@@ -178,7 +178,7 @@ class StepFields:
             self.focus = fields["focus"].choice(self.show)
         self.clusters = tuple(name for name in self.show if name in clusters)
         self.board = next((name for name in self.show if name in boards), "")
-        # The actions are read first, because a goal can name a node that they add.
+        # Read the actions first: an action can add a node, and a goal can name this node.
         self._scripts: dict[str, tuple[Action, ...]] = {
             name: self._actions(fields[name]) for name in ("do", "then", "solution") if name in fields
         }

@@ -109,7 +109,7 @@ def lesson_names() -> list[str]:
 
 
 def open_lesson(name: str, language: str = LANGUAGE) -> tuple[Lesson, Words]:
-    """Load a lesson by its name or folder. If it has no text in `language`, use English, or else another language.
+    """Load a lesson by its name or folder. Prefer the text in `language`, then English, then another language.
 
     Raises:
         LessonError: there is no such lesson, or its files have mistakes.

@@ -27,7 +27,10 @@ _VERSION = 1
 
 
 class StepRecord(Struct):
-    """Records a finished step. `shown` means that the learner asked for the solution. `credit` is 0 to 3 points."""
+    """This class records a finished step.
+
+    `shown` means that the learner asked for the solution. `credit` is 0 to 3 points.
+    """
 
     tries: Annotated[int, Meta(ge=0, le=10**9)] = 0
     hints: Annotated[int, Meta(ge=0, le=10**9)] = 0
@@ -36,14 +39,17 @@ class StepRecord(Struct):
 
 
 class FirstTry(Struct, frozen=True):
-    """Records the first answer to a question of an exam. `answer` is "" if the learner asked for the solution."""
+    """This class records the first answer to a question of an exam.
+
+    `answer` is "" if the learner asked for the solution.
+    """
 
     answer: str
     right: bool
 
 
 class LessonRecord(Struct):
-    """Records one lesson. `steps` has the finished steps by id, and `at` is the id of the learner's last step.
+    """This class records one lesson. `steps` has the finished steps by id. `at` is the id of the learner's last step.
 
     An exam also has `first_tries`. `hinted` has the questions for which the learner took a hint before the first try.
     `was_reset` means that a reset has deleted first tries or hints.
@@ -62,8 +68,10 @@ class LessonRecord(Struct):
         return sum(step.credit for step in self.steps.values())
 
     def add(self, other: LessonRecord) -> None:
-        """Merge `other` into this record. For each step, keep the better result. For an exam question, keep the
-        worse of the two first tries."""
+        """Merge `other` into this record.
+
+        Keep the better result of each step, but the worse first try of each exam question.
+        """
         for name, first in other.first_tries.items():
             self.first_tries[name] = min(self.first_tries.get(name, first), first, key=lambda it: it.right)
         self.hinted |= other.hinted
@@ -75,7 +83,7 @@ class LessonRecord(Struct):
             self.steps[name] = max(self.steps.get(name, step), step, key=lambda it: it.credit)
 
     def loses_by(self, other: LessonRecord) -> bool:
-        """Return whether a right first try would be lost in `add(other)`, because `other` has a mistake or a hint."""
+        """Return whether `add(other)` would add a hint to a right first try, or replace it with a wrong one."""
         wrong = {name for name, first in other.first_tries.items() if not first.right}
         return any(
             self.first_tries[name].right for name in (wrong | (other.hinted - self.hinted)) & self.first_tries.keys()
@@ -93,24 +101,25 @@ Change = Callable[[LessonRecord], object]
 
 
 class _Version(Struct):
-    """Holds only the file's version number. Every version of the file has this field."""
+    """This class holds only the file's version number. Every version of the file has this field."""
 
     raftlab_progress: int
 
 
 class _Kept(_Version):
-    """Holds the content of a progress file."""
+    """This class holds the content of a progress file."""
 
     lessons: dict[str, LessonRecord] = {}
 
 
 class Progress:
-    """Keeps the records of all lessons.
+    """This class keeps the records of all lessons.
 
     Args:
         path: the progress file. With None, the records are only in memory.
 
-    `notice` tells the learner about a problem with the file, for example that it is damaged. Otherwise it is "".
+    `notice` tells the learner about a problem with the file, for example that it is damaged. Without a problem,
+    `notice` is "".
     """
 
     def __init__(self, path: Path | None = None) -> None:
@@ -145,7 +154,7 @@ class Progress:
         return self.lessons.setdefault(name, LessonRecord())
 
     def finish_step(self, lesson: str, step: str, record: StepRecord) -> None:
-        """Record a finished step. If the step was finished before, keep the better credit."""
+        """Record a finished step. If the learner has finished it before, keep the better credit."""
 
         def change(it: LessonRecord) -> None:
             credit = max(record.credit, it.steps.get(step, record).credit)
@@ -170,7 +179,7 @@ class Progress:
         self._change(lesson, lambda it: setattr(it, "done", True))
 
     def export(self, path: Path) -> Path | None:
-        """Merge all records into a file. If this lowers an exam's result there, save a backup and return its path.
+        """Merge all records into a file. If this lowers an exam's result, save a backup and return its path.
 
         Raises:
             LessonError: the file exists, but it is not a progress file.
@@ -249,7 +258,7 @@ class Progress:
         """Load the records from the file's content. If the file is damaged, keep the records that are in memory.
 
         Raises:
-            OSError: the file is damaged and can't be renamed, or only a newer raftlab understands it.
+            OSError: raftlab can't rename a damaged file, or a newer raftlab wrote the file.
         """
         try:
             if msgspec.json.decode(document, type=_Version).raftlab_progress > _VERSION:
@@ -278,7 +287,10 @@ def loses_answers(lessons: dict[str, LessonRecord], others: dict[str, LessonReco
 
 
 def _keep_copy(lessons: dict[str, LessonRecord], beside: Path, before: str) -> Path:
-    """Write a backup to a new file, and return its path. An older backup can have the only copy of a first try."""
+    """Write a backup to a new file, and return its path.
+
+    Keep older backups: one can have the only copy of a first try.
+    """
     paths = (beside.with_suffix(f".before-{before}-{number}.json") for number in count(1))
     copy = next(path for path in paths if not os.path.lexists(path))
     with whole_file(copy) as file:

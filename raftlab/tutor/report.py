@@ -29,7 +29,7 @@ def write_report(path: Path, progress: Progress, name: str, exams: Sequence[tupl
     """Write the report of the learner with this name.
 
     Raises:
-        OSError: the file can't be written.
+        OSError: raftlab can't write the file.
         LessonError: the course has mistakes.
         RaftlabError: the file exists, and isn't a report.
     """

@@ -1,4 +1,4 @@
-"""A script is a list of actions from lesson.yaml. It returns each action when it is due, and the caller runs it."""
+"""A script is a list of actions from lesson.yaml. The caller asks for the action that is due, and runs it."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class Script:
-    """Holds the actions that are not done yet."""
+    """This class holds the actions that are not done yet."""
 
     def __init__(self, actions: Iterable[Action] = ()) -> None:
         self._left = deque(actions)

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 class Step(Struct, frozen=True, kw_only=True):
-    """Holds the data that all kinds of steps have. Each kind fills in the fields that it needs.
+    """This class holds the data that all kinds of steps have. Each kind fills in the fields that it needs.
 
     `line` is the step's line in lesson.yaml. `show` names the clusters beside the text. `board` names the step's board,
     if it has one. `focus` names the cluster or board that gets the commands. The actions in `setup` run before the
@@ -43,7 +43,7 @@ class Step(Struct, frozen=True, kw_only=True):
 
     `beats` are moments that the picture must show, in this order. Their times count from the start of the step.
 
-    `tables` are shown below the cluster. `offer` has commands that the learner can choose instead of typing them.
+    `tables` appear below the cluster. `offer` has commands that the learner can choose instead of typing them.
 
     A question with `taught_in` belongs to an exam. `taught_in` names the lesson that teaches the answer.
 
@@ -97,7 +97,7 @@ class Step(Struct, frozen=True, kw_only=True):
         return ()
 
     def read_answer(self, text: str) -> str:
-        """Return the learner's input in the same format as `answer`, so that the two can be compared.
+        """Return the learner's input in the same format as `answer`, so that the judge can compare the two.
 
         Raises:
             CommandError: the text is not a valid answer.
@@ -250,7 +250,10 @@ class PredictStep(AskStep, frozen=True, kw_only=True):
 
 
 class OrderStep(AskStep, frozen=True, kw_only=True):
-    """The learner puts sentences in order. `parts` names them in the order shown. An answer looks like "312"."""
+    """The learner puts sentences in order.
+
+    `parts` names the sentences in their order on the screen. An answer looks like "312".
+    """
 
     kind = "order"
     required = ("options", "answer")

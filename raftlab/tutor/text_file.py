@@ -39,7 +39,10 @@ _CLUSTERS = "clusters"
 
 
 class StepWords(Struct):
-    """Holds the texts of one step. `goal` is the goal or the question. `wrong` and `options` map names to texts."""
+    """This class holds the texts of one step.
+
+    `goal` is the goal or the question. `wrong` and `options` map names to texts.
+    """
 
     text: str = ""
     goal: str = ""
@@ -50,7 +53,7 @@ class StepWords(Struct):
 
 
 class Words(Struct):
-    """Holds the texts of a lesson in one language.
+    """This class holds the texts of a lesson in one language.
 
     `clusters` maps the name of each cluster or board in the lesson to its title.
     """
@@ -84,7 +87,7 @@ def read_words(text: str, lesson: Lesson, file: str) -> Words:
 
 
 class _Check:
-    """Reads the sections, and collects their mistakes."""
+    """This class reads the sections, and collects their mistakes."""
 
     def __init__(self, lesson: Lesson, file: str) -> None:
         self._lesson = lesson
@@ -236,5 +239,5 @@ class _Check:
 
 
 def wrong_words(words: StepWords, name: str) -> str:
-    """Return the text for a wrong answer or a failure. If there is no text with this name, return the general one."""
+    """Return the text for a wrong answer or a failure. If no text has this name, return the default text."""
     return words.wrong.get(name) or words.wrong.get(GENERAL, "")

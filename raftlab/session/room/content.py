@@ -16,7 +16,7 @@ class Switch(Struct, frozen=True):
 
     The user can repeat the search with the rule on. `on_limits` changes the limits of this second search, for example
     to allow one more command. `on_note` explains this change to the user.
-    `also_breaks` lists more guarantees that can break without the rule. The variant's own scenario doesn't show them.
+    `also_breaks` lists more guarantees that can break without the rule. The variant's own scenario doesn't break them.
     """
 
     title: str
@@ -37,7 +37,7 @@ class Safe(Struct, frozen=True):
 
 
 class Famous(Struct, frozen=True):
-    """Describes a well-known mistake, and names the variant that makes this mistake."""
+    """This class describes a well-known mistake, and names the variant that makes this mistake."""
 
     title: str
     variant: str
@@ -45,7 +45,7 @@ class Famous(Struct, frozen=True):
 
 
 class Experiment(Struct, frozen=True):
-    """Describes a prepared experiment in the game in which the player must find a secret mistake.
+    """A prepared experiment helps the player to find the game's secret mistake.
 
     `finds` names a variant. If that variant is the secret mistake, the `moves` break a guarantee. If nothing breaks,
     the player sees `answer`. `about` says what the moves are for. After a right guess, the player sees `damage`.
@@ -62,7 +62,7 @@ class Experiment(Struct, frozen=True):
 
 
 class Content(Struct, frozen=True):
-    """Holds the content of break-raft.yaml.
+    """This class holds the content of break-raft.yaml.
 
     `words` explains the words of Raft. `symptoms` says for each guarantee what the user sees when it breaks.
     `rules` has a switch for each variant's name. `groups` lists these names under headings.

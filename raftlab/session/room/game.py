@@ -30,7 +30,7 @@ _NEEDS: Final = {
     "forget-vote-at-restart": (Restart, tr("No node restarts in this experiment.")),
     "read-at-once": (Read, tr("No client reads in this experiment.")),
 }
-"""Each of these variants is harmless without one kind of command. The sentence says that this command is missing."""
+"""Each of these variants does harm only with a certain command. The sentence says that this command is missing."""
 _OWN: Final = Experiment(
     tr("Your own experiment"),
     tr("You decide everything. Can you make something go wrong?"),
@@ -58,7 +58,7 @@ def moves_of(experiment: Experiment) -> list[tuple[str, AnyCommand]]:
 
 
 class Game:
-    """Runs the guessing game. `secrets` has the name of the secret variant for each round."""
+    """This class runs the guessing game. `secrets` has the name of the secret variant for each round."""
 
     run: SecretRun
 

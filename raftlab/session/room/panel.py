@@ -52,7 +52,7 @@ class Panel(Struct, frozen=True):
 
     @property
     def goes_on(self) -> bool:
-        """Return whether the main button continues a run. If it does, the right arrow key works like this button."""
+        """Return whether the main button continues a run. Then the right arrow key works like this button."""
         return self.player is not None and (not is_last(self.player) or not self.news)
 
 
