@@ -1,8 +1,8 @@
 """Make random numbers ("draws") that are the same in every run and on every computer.
 
 A draw is a hash of four things: the seed, a purpose, an owner and a counter. The owner is a node or a link, for
-example. The counter can be the number of messages on a link. The cluster's state stores it, so a simulation can
-continue from any position of a trace. An extra message on one link doesn't change the draws of other links.
+example. The counter can be the number of messages on a link. The cluster's state stores this counter, so a simulation
+can continue from any position of a trace. An extra message on one link doesn't change the draws of other links.
 
 One BLAKE2b hash gives a block of eight draws, each with 64 bits. Don't use a clock, `random` or `hash()` in this
 module: their results differ between runs.
@@ -48,7 +48,7 @@ class Chance:
         self._streams: dict[str, dict[str, Stream]] = {}  # The outer key is `purpose`, the inner key is `who`.
 
     def stream(self, purpose: str, who: str) -> Stream:
-        """Return the Stream for a purpose and an owner (`who`). A Stream makes many draws faster than `word` does."""
+        """Return the Stream for a purpose and an owner (`who`). For many draws, a Stream is faster than `word`."""
         owners = self._streams.setdefault(purpose, {})
         found = owners.get(who)
         if found is None:

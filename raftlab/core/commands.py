@@ -18,8 +18,8 @@ class Command(Struct, frozen=True, tag_field="do", tag=True, omit_defaults=True)
 class Propose(Command, frozen=True):
     """A client asks a node to write `text` (such as "x=3").
 
-    If `retry_us` is set, the client has a session (dissertation 6.3). It repeats the request if no answer comes within
-    `retry_us`.
+    If `retry_us` is set, the client has a session (dissertation 6.3). The client then repeats the request if no answer
+    comes within `retry_us`.
     """
 
     text: str
@@ -55,7 +55,7 @@ class Restart(Command, frozen=True):
 
 
 class Pause(Command, frozen=True):
-    """Pause a node, as a long garbage collection or a frozen virtual machine does."""
+    """Pause a node. In a real system, a long garbage collection can cause such a pause."""
 
     node: str
 
@@ -77,7 +77,10 @@ class Heal(Command, frozen=True):
 
 
 class SetLink(Command, frozen=True):
-    """Change the link from `source` to `target`, or both directions if `both` is set. Other settings don't change."""
+    """Change the link that goes from `source` to `target`.
+
+    If `both` is set, change the opposite direction too. If a field is UNKNOWN, this setting keeps its old value.
+    """
 
     source: str
     target: str

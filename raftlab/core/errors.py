@@ -1,7 +1,7 @@
 """Errors for the mistakes that people make in lessons, scenarios, traces and queries.
 
-The command line prints each of them as one message on standard error, with exit code 2. A bug in raftlab raises other
-exceptions, so the program crashes.
+The command line prints such an error as one message on standard error, and exits with code 2. A bug in raftlab raises a
+different exception and crashes the program.
 """
 
 from __future__ import annotations

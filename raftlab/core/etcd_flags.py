@@ -1,4 +1,4 @@
-"""The etcd flags that raftlab compares between nodes. A trace stores no other flags: they could contain secrets."""
+"""The etcd flags that raftlab compares between nodes. A trace leaves out other flags, which could contain secrets."""
 
 from typing import Final
 

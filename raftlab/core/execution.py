@@ -3,9 +3,9 @@
 The result depends only on the entry and on the state of the machine. That is why the machines of all nodes stay equal
 (5.3). An invalid command raises no exception: it gives a result with the outcome "error".
 
-A client that gets no answer repeats its request, so the log can contain the request twice. So the machine remembers the
-last request of each client, together with its answer. If that request appears a second time, the machine doesn't apply
-it again (dissertation 6.3).
+A client that gets no answer repeats its request, so the log can contain the request twice. For this reason, the machine
+remembers the last request of each client, together with its answer. If that request appears a second time, the machine
+doesn't apply it again (dissertation 6.3).
 """
 
 from __future__ import annotations
@@ -94,8 +94,8 @@ def _transaction(machine: Machine, transaction: Transaction) -> Result:
 def _all_of(machine: Machine, outcome: str, operations: tuple[Simple, ...]) -> Result:
     """Return the result of several operations that share one revision. If one operation fails, nothing changes.
 
-    A `get` sees the earlier writes of its transaction. The answer to one `get` is the key's value. The answer to
-    several looks like `x=3; y missing`.
+    A `get` sees the earlier writes of its transaction. The answer to one `get` is the key's value. With several `get`
+    operations, the answer looks like `x=3; y missing`.
     """
     changes: dict[str, Change] = {}
     read: list[tuple[str, str | None]] = []

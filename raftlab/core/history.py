@@ -1,8 +1,8 @@
-"""Store the results of all applied entries, in the order of the log. The state machines of all nodes share them.
+"""Store the results of all applied entries, in the order of the log. All state machines share these results.
 
 A History only grows. As in etcd, changing a key adds a new version and keeps the old versions. A Machine (see
-machine.py) remembers only its revision and how many results it has applied. To read a key, it searches the History for
-the version at that revision.
+machine.py) remembers only its revision and how many results it has applied. To read a key, the Machine searches the
+History for the version at that revision.
 
 Positions in `results` count from 0. An empty store has revision 1. Each result that changes keys adds 1 to the
 revision.
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
 
 class Change(Struct, frozen=True, gc=False, array_like=True, omit_defaults=True):
-    """A key gets a new value and lease. If `value` is None, the key is deleted."""
+    """A key gets a new value, and perhaps a lease. If `value` is None, the key is deleted."""
 
     key: str
     value: str | None
@@ -137,7 +137,7 @@ class History:
         return found if found.version else None
 
     def last(self, positions: list[int] | None, length: int) -> Result | None:
-        """Return the result at the highest of the `positions` that is below `length`, or None if there is none."""
+        """Find the highest position in `positions` that is below `length`. Return the result there, or None."""
         if not positions:
             return None
         place = positions[-1]

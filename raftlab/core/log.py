@@ -2,8 +2,8 @@
 
 Several Logs can share one list of entries, so copying a million entries is as fast as copying ten. This makes copies
 of a cluster's state cheap. Sharing is safe because a Log never reads past its own length. When a Log appends an entry,
-another Log may already have put an entry in that place. If the two entries are equal, the Log keeps sharing the list.
-Otherwise, the Log copies its part of the list first.
+the shared list may already have another Log's entry at the same position. If the two entries are equal, the Log keeps
+sharing the list. Otherwise, the Log copies its part of the list first.
 
 Indices count from 1. A snapshot has replaced the entries up to `snapshot_index` (section 7). An imported log can have
 holes: for example, a log file may show only entries 7 and 12. So each entry stores its own index. `last_index` and
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 UNKNOWN: Final[Any] = msgspec.UNSET
-"""Marks a value that a log file or another source doesn't give. raftlab never guesses such a value.
+"""This marker stands for a value that a log file or another source doesn't give. raftlab never guesses such a value.
 
 None is different: it is a known value. For example, a vote of None means that the node has not voted.
 """
@@ -101,7 +101,7 @@ class Log:
         return None
 
     def term_at(self, index: int) -> int | None:
-        """Return the term of the entry at an index, 0 for index 0, or None if the log doesn't have the entry."""
+        """Return the term of the entry at an index, or None if the log doesn't have the entry. Index 0 has term 0."""
         if index == self.last_index:
             return self.last_term
         if index == self.snapshot_index:

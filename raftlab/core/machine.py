@@ -2,8 +2,8 @@
 
 The machines of all nodes share one History. A Machine stores only its revision and its number of results.
 So copying a Machine with many keys is as fast as copying an empty one. All nodes apply the same entries, so the next
-result is usually in the History already. Then the Machine only moves forward. If the History has a different result in
-that place, the Machine continues with its own copy of the History.
+result is usually in the History already. Then the Machine only counts one more result. If the Machine's next result
+differs from the next result in the History, the Machine makes its own copy of the History.
 
 Applying entries takes two steps. First `plan` computes the results, and the engine puts them into an event. Then the
 event calls `record`, which stores the results in the Machine. `record` computes nothing, so a saved trace always gives
@@ -42,8 +42,8 @@ class Lease(Struct, frozen=True, gc=False):
 class Machine:
     """The state machine of one node. It starts at revision 1, and the first write makes revision 2.
 
-    Two machines are equal if their keys, leases, sessions and revisions are equal. The values at older revisions aren't
-    compared, because a snapshot doesn't contain these values.
+    Two machines are equal if their keys, leases, sessions and revisions are equal. The comparison ignores the values at
+    older revisions, because a snapshot doesn't contain these values.
     """
 
     __slots__ = ("_history", "_length", "_text", "revision")
@@ -76,7 +76,7 @@ class Machine:
 
     @property
     def has_leases(self) -> bool:
-        """Whether any machine that shares this History ever had a lease. This check is faster than calling `leases`."""
+        """Whether the shared History has ever had a lease. This check is faster than calling `leases`."""
         return bool(self._history.leases)
 
     def __len__(self) -> int:
@@ -174,7 +174,7 @@ class Machine:
         return tuple(history.results[start:])
 
     def _write(self, start: int, results: Sequence[Result]) -> None:
-        """Add results to the history at position `start`. If the history has other results there, use a copy of it."""
+        """Add results to the History, from position `start` on. If it has different results there, first copy it."""
         history = self._history
         if _take(history.pen):
             standing = history.results[start : start + len(results)]
@@ -223,7 +223,7 @@ class Machine:
         return history.last(history.sessions.get(client), self._length)
 
     def sessions(self) -> dict[str, tuple[int, str | None]]:
-        """Return, for each client, the sequence number of its last request and the answer. The clients are sorted."""
+        """Return the sequence number and the answer of each client's last request. Sort the clients by name."""
         found = ((client, self.last_result(client)) for client in sorted(self._history.sessions))
         return {client: (last.sequence, last.answer) for client, last in found if last is not None}
 
@@ -247,8 +247,8 @@ class Machine:
     def dump(self) -> str:
         """Return the machine as compact JSON, without older revisions. Equal machines give equal text.
 
-        etcd's snapshots contain every revision since the last compaction. raftlab leaves them out to keep snapshots
-        small.
+        etcd's snapshots contain every revision since the last compaction. raftlab leaves out the older revisions to
+        keep snapshots small.
         """
         if self._text is None:
             self._text = _encoder.encode(self._content()).decode()
@@ -268,7 +268,7 @@ class Machine:
         for key, found in content.keys:
             if found.lease is not None:
                 history.attached.setdefault(found.lease, {})[key] = None
-        # A History finds leases, sessions and compactions in its results. So create a result for each of them.
+        # A History finds leases, sessions and compactions in its results. So create such results for the snapshot.
         told = [Result("nothing", lease=LeaseChange(lease, ttl_us)) for lease, ttl_us in content.leases]
         told += [Result(it.outcome, it.answer, (), 0, it.client, it.sequence) for it in content.sessions]
         if content.compacted:
@@ -286,7 +286,8 @@ class Machine:
     def install(self, text: str) -> None:
         """Replace the state of this machine with a snapshot (section 7). Only events can call this.
 
-        If the snapshot is still cached and comes from the same History, this machine keeps sharing that History.
+        A snapshot can come from the History that this machine uses. If this snapshot is still in the cache, the machine
+        keeps sharing the History.
 
         Raises:
             msgspec.MsgspecError: The text is not a snapshot.

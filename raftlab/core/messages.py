@@ -2,7 +2,7 @@
 
 The paper has RequestVote and AppendEntries with their answers (Figure 2), and InstallSnapshot (Figure 13). The
 dissertation adds PreVote (9.6), TimeoutNow (3.10) and ReadIndex (6.4). etcd adds a separate heartbeat and a forwarded
-command. The sender and the receiver are stored in the event, not in the message.
+command. A message doesn't name its sender and its receiver: the event names them.
 
 If a log file doesn't give the value of a field, the field is UNKNOWN. Log indices count from 1.
 """
@@ -40,7 +40,7 @@ class RequestVoteReply(Message, frozen=True, gc=False):
 
 
 class PreVote(Message, frozen=True, gc=False):
-    """A node asks if the receiver would vote for it (dissertation 9.6)."""
+    """A node asks: "Would you vote for me?" (dissertation 9.6)."""
 
     last_log_index: int = UNKNOWN
     last_log_term: int = UNKNOWN
@@ -94,7 +94,7 @@ class AppendEntriesReply(Message, frozen=True, gc=False):
 
 
 class InstallSnapshot(Message, frozen=True, gc=False):
-    """A piece of the leader's snapshot, for a follower that needs entries which the leader has deleted (section 7).
+    """A piece of the leader's snapshot (section 7). A follower gets it if the leader has deleted the needed entries.
 
     `offset` counts the characters of the snapshot before `data`.
     """
@@ -111,7 +111,7 @@ class InstallSnapshot(Message, frozen=True, gc=False):
 class InstallSnapshotReply(Message, frozen=True, gc=False):
     """A follower's answer to InstallSnapshot (section 7).
 
-    `stored` counts the characters of the snapshot that have arrived. When the follower needs no more pieces,
+    `stored` says how many characters of the snapshot have arrived. When the follower needs no more pieces,
     its log is equal to the leader's log up to `match_index`.
     """
 
@@ -148,7 +148,7 @@ class HeartbeatReply(Message, frozen=True, gc=False):
 
 
 class ReadIndex(Message, frozen=True, gc=False):
-    """A follower asks the leader which entries it must apply before it answers a read (dissertation 6.4)."""
+    """A follower asks the leader: "Which entries must I apply before I answer this read?" (dissertation 6.4)."""
 
     context: str = ""
 

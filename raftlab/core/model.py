@@ -1,8 +1,8 @@
 """The state of a cluster: the nodes, the links between them, and the messages on their way.
 
 A Cluster contains everything that a simulation needs to continue. So you can start a different run from any position of
-a trace. Only an event's `evolve` changes a Cluster. Other modules get a copy (`Cluster.copy`), which later events don't
-change.
+a trace. Only an event's `evolve` changes a Cluster. Other modules get a copy (`Cluster.copy`). Later events don't
+change this copy.
 
 None and UNKNOWN are different. None means "nobody", as in no vote or no leader. UNKNOWN means that a log file doesn't
 give the value. UNKNOWN has the type Any, so that the engine needs no checks: in a simulation, every value is known.
@@ -109,7 +109,7 @@ class Node(Struct):
     - `leases` has the time when each etcd lease ends.
 
     Read leases (the times are on the leader's own clock):
-    - `acked[peer]` is when the leader sent the latest message that `peer` has answered.
+    - `acked[peer]` is the sending time of the latest message that `peer` has answered.
     - A lease can start only with a message that the leader sent after `lease_after_us`.
     - `lease_broken` is set if the leader has started a transfer in this term. A transfer makes a lease unsafe.
 
@@ -185,7 +185,7 @@ class Node(Struct):
 
     @classmethod
     def unseen(cls, name: str) -> Node:
-        """Return a node of which only the name is known. Its term, role, log and other Raft state are UNKNOWN."""
+        """Return a node that has only a name. Its term, role, log and other Raft state are UNKNOWN."""
         log = Log()
         log.last_index = log.last_term = UNKNOWN
         node = cls.blank(name, UNKNOWN)
@@ -244,13 +244,13 @@ class Nodes(dict[str, Node]):
 class Cluster:
     """The state of the whole cluster after the events of a trace, up to some position.
 
-    `position` is the position of the next event, and so the number of events so far. `flights` has the messages that
-    are on their way. Its keys are the positions of the events that sent or duplicated them. `links[a][b]` is the link
-    from a to b. Copies share `links`, so a change must replace the whole table. `link_model` describes the links that
-    are not in the table. `script[script_done:]` are the commands that have not been given yet.
+    `position` is the position of the next event. This is also the number of events so far. `flights` has the messages
+    that are on their way. The key of a message is the position of the event that sent or duplicated it. `links[a][b]`
+    is the link from a to b. Copies share `links`, so a change must replace the whole table. `link_model` describes the
+    links that are not in the table. `script[script_done:]` has the commands that haven't run yet.
 
-    This is a plain class with slots, because every event sets its attributes. In a Struct, setting them would take five
-    times as long.
+    This is a plain class with slots, because every event sets its attributes. In a Struct, setting an attribute would
+    take five times as long.
     """
 
     __slots__ = (
@@ -275,7 +275,7 @@ class Cluster:
 
     @classmethod
     def empty(cls) -> Cluster:
-        """Return the state before event 0, which has no nodes."""
+        """Return the state before event 0. This state has no nodes."""
         return cls()
 
     def copy(self) -> Cluster:
@@ -308,7 +308,7 @@ class Cluster:
         return DiskModel(it.disk_write_us, it.disk_fsync_us, it.disk_fsync_jitter_us)
 
     def spin_up(self, node: Node) -> None:
-        """Create `node.disk` if it is missing and the node's disk has delays. Treat the current state as saved."""
+        """Create a missing `node.disk` if the node's disk has delays. The node's current state counts as saved."""
         if node.disk is None and (node.stalled_us or self.disk_model(node) is not None):
             node.disk = Disk(node.current_term, node.voted_for, node.log.last_index)
 
@@ -346,5 +346,5 @@ class Cluster:
 
 
 def original_name(node: str) -> str:
-    """Return "n1" for "n1", "n1+" and "n1++". A trace adds "+" if a node has an older node's name, but another ID."""
+    """Return "n1" for "n1", "n1+" and "n1++". A trace adds "+" if a node with a new ID reuses an old name."""
     return node.rstrip("+")

@@ -84,7 +84,7 @@ class Timer(Struct, frozen=True, gc=False):
 
 
 class Snapshot(Struct, frozen=True, gc=False):
-    """The newest snapshot of a node. It replaces the log up to `index` (section 7)."""
+    """The newest snapshot of a node. The snapshot replaces the log up to `index` (section 7)."""
 
     index: int
     term: int
@@ -158,8 +158,8 @@ class PendingRead(Struct, frozen=True, gc=False):
 class CatchUp(Struct, frozen=True, gc=False):
     """New nodes that copy the log before they get a vote (dissertation 4.2.1).
 
-    `target` is the configuration that comes next. `rounds` has three values for each new node: the round's number, its
-    last index, and its start time.
+    `target` is the configuration that comes next. For each new node, `rounds` has the number, the last index and the
+    start time of the current round.
     """
 
     target: Config

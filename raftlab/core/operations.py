@@ -12,16 +12,17 @@
     compact 5            Make the revisions before 5 unreadable.
 
 There are three kinds of comparisons:
-- `x==3` compares the value, and so do != < > <= >=. Two integers are compared as numbers, other values as text.
+- `x==3` compares the value. You can also use != < > <= >=. If both sides are integers, the machine compares numbers.
+  Otherwise, it compares texts.
 - `rev(x)==7` compares the revision of the key's last change. A missing key has revision 0.
 - `x exists` and `x missing` test whether the key exists.
 
 A key consists of letters, digits and the characters `_./:#-`. A value can contain spaces, but no `;`. In a transaction,
-a value can't contain ` then ` or ` else `. Spaces around keys and values are ignored.
+a value can't contain ` then ` or ` else `. The parser ignores spaces around keys and values.
 
-Scenarios and imported logs can contain any text. Text that doesn't look like an operation is `Opaque` and changes
-nothing. Text that begins like an operation but has a mistake is `Malformed`. Parsing never raises an error, because
-every node must be able to apply every entry.
+Scenarios and imported logs can contain any text. A text is `Opaque` if it doesn't look like an operation. Such a text
+changes nothing. A text is `Malformed` if it begins like an operation but has a mistake. Parsing never raises an error,
+because every node must be able to apply every entry.
 """
 
 from __future__ import annotations
@@ -100,7 +101,7 @@ class Comparison(Struct, frozen=True, gc=False):
 
 
 class Transaction(Struct, frozen=True):
-    """Run `then` if all comparisons are true, and `otherwise` if not. All changes share one revision."""
+    """Run `then` if all comparisons are true. If one is false, run `otherwise`. All changes share one revision."""
 
     comparisons: tuple[Comparison, ...]
     then: tuple[Simple, ...]
@@ -159,7 +160,7 @@ _key = re.compile(_KEY)
 def plain_put(text: str) -> tuple[str, str] | None:
     """Return the key and the value of a simple write such as `x=3`, or None for any other text.
 
-    Most entries are simple writes. With a regular expression, applying them would take twice as long.
+    Most entries are simple writes. With a regular expression, applying such an entry would take twice as long.
     """
     key, equals, value = text.partition("=")
     if equals and value.isalnum() and (key.isalnum() or (key.isascii() and key.isidentifier())):
@@ -181,7 +182,7 @@ def parse(text: str) -> AnyOperation:
 
 
 def wrong_key(text: str) -> str:
-    """Return why a client can't read this key, or "" if it can. The key must be valid in the command `get KEY`."""
+    """Return why the command `get KEY` doesn't accept this key, or "" if the key is valid."""
     if _key.fullmatch(text):
         return ""
     return stored("{text!r} is not a key. Write one name with only letters, digits and `_./:#-`", text=text)

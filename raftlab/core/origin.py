@@ -9,11 +9,11 @@ from msgspec import Struct
 OWN_RAFT: Final = "state-lines"
 """This is the source name of a recording of a user's own Raft."""
 LIVE_ETCD: Final = "etcd-live"
-"""This is the source name of a trace from `raftlab etcd up`. Its log files are deleted when the cluster ends."""
+"""This is the source name of a trace from `raftlab etcd up`. raftlab deletes the log files when that cluster ends."""
 
 
 class Origin(Struct, frozen=True, gc=False):
-    """A place in a log file. `line` counts from 1. `stamp` is the time stamp exactly as the line has it."""
+    """A place in a log file. `line` counts from 1. `stamp` is the line's time stamp, copied exactly."""
 
     file: str
     line: int

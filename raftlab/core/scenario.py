@@ -39,10 +39,10 @@ class StoryLine(Struct, frozen=True):
 
     `mark` lists commands. The entries with these commands get a red frame.
 
-    `check` is a query that must be true at this beat. It makes sure that the author's words still match the run.
+    `check` is a query that must be true at this beat. The query checks that the author's words still match the run.
 
-    `skip` leaves out all beats of a kind, such as "elect.votes" or "elect.". Together with `at_us`, it leaves out only
-    the next such beat.
+    `skip` leaves out all beats of a kind, such as "elect.votes" or "elect.". If `at_us` is also set, `skip` leaves out
+    only the next such beat.
     """
 
     see: str = ""
@@ -66,7 +66,7 @@ class Scenario(Struct, frozen=True):
     vote and a log (`histories`). `script` has the commands in the order of their times. The run ends at `end_us`, or
     never if `end_us` is None. `off` names the broken rules that the nodes use. `links`, `clocks` and `disks` list only
     the links, clocks and disks with their own settings. raftlab shows the run as pictures with captions, and `beats`
-    has the author's changes to them.
+    has the author's changes to these pictures and captions.
     """
 
     name: str = "scenario"
@@ -138,7 +138,7 @@ class Scenario(Struct, frozen=True):
 def is_alias(name: str) -> bool:
     """Return whether a name is `leader`, `follower-N` or `crashed-N`.
 
-    Such a name is replaced by a real node's name when the command runs.
+    When the command runs, raftlab replaces such a name with a real node's name.
     """
     kind, _, number = name.partition("-")
     return name == "leader" or (kind in ("follower", "crashed") and number.isdecimal())

@@ -20,8 +20,8 @@ if TYPE_CHECKING:
 class Parameters(Struct, frozen=True):
     """The parameters of a cluster. Scenarios and `--set` use other names and values: see `documents.settings`.
 
-    The defaults follow the paper, with election timeouts of 150-300 ms (section 9.3). They differ from `PAPER` in one
-    point: `vote_heeds_leader` is off, so a script can start an election at any time. `ETCD` has etcd's defaults.
+    The defaults follow the paper, with election timeouts of 150-300 ms (section 9.3). The defaults differ from `PAPER`
+    in one point: `vote_heeds_leader` is off, so a script can start an election at any time. `ETCD` has etcd's defaults.
 
     Elections:
     - With `pre_vote`, a node starts an election only if a majority would vote for it (dissertation 9.6).
@@ -35,27 +35,27 @@ class Parameters(Struct, frozen=True):
       leader adds the entry only when a read, a lease or an unfinished membership change needs it.
 
     Replication:
-    - A leader sends up to `max_inflight` messages to a node without waiting for an answer. If this is 0, nextIndex
-      changes only after an answer, as in the paper.
+    - A leader sends up to `max_inflight` messages to a node without waiting for an answer. If `max_inflight` is 0,
+      nextIndex changes only after an answer, as in the paper.
     - Before a leader sends new entries, it waits `batch_delay_us` for more commands.
     - With `separate_heartbeats`, heartbeats carry no entries and skip the consistency check, as in etcd.
     - With `forward_proposals`, a follower sends a client's command to the leader, as in etcd.
 
     Membership:
     - `membership` is "joint" or "single". With `auto_leave`, a joint configuration ends by itself.
-    - A new node gets at most `catch_up_rounds` rounds to copy the log. If the node is still behind after them, it stays
-      a learner. With 0 rounds, the node becomes a voter at once.
+    - A new node gets at most `catch_up_rounds` rounds to copy the log. If the node is still behind after the last
+      round, it stays a learner. With 0 rounds, the node becomes a voter at once.
     - If `config_on` is "append", a node uses a new configuration as soon as it stores the entry, as in the paper.
-      If it is "apply", the node waits until it applies the entry, as in etcd.
+      With "apply", the node waits until it applies the entry, as in etcd.
 
     Reads:
     - `read_mode` is "log", "read_index" or "lease". "lease" also turns on both `heeds_leader` rules.
     - A read lease is safe if the speeds of the clocks differ by at most `clock_drift_ppm`.
 
     Log:
-    - A node takes a snapshot after `snapshot_count` applied entries, or never if this is 0.
+    - A node takes a snapshot after `snapshot_count` applied entries, or never if this number is 0.
     - After a snapshot, the last `catch_up_entries` applied entries stay in the log.
-    - One message carries `snapshot_chunk` characters of a snapshot, or the whole snapshot if this is 0.
+    - One message carries `snapshot_chunk` characters of a snapshot, or the whole snapshot if this number is 0.
     - `max_request_bytes` limits the size of a command.
 
     Disk:
@@ -108,11 +108,11 @@ class LinkModel(Struct, frozen=True):
     - "normal": The standard deviation is `jitter_us`.
     - "pareto": A few messages take much longer than `jitter_us`.
 
-    `loss_ppm` and `duplicate_ppm` are the probabilities that the link loses or repeats a message. They are in parts per
+    `loss_ppm` and `duplicate_ppm` are the probabilities that the link loses or repeats a message. Both are in parts per
     million, so that no result depends on a float. Messages keep their order unless `reorder` is set.
 
-    `bandwidth` is in bytes per second, and 0 means no limit. With a limit, a message waits until the earlier messages
-    are sent.
+    `bandwidth` is in bytes per second, and 0 means no limit. With a limit, a message waits until the link has sent the
+    earlier messages.
     """
 
     latency_us: int = 10_000

@@ -1,8 +1,8 @@
 """Parse and format times.
 
-raftlab's own times are integer microseconds since the start. People type them as `12.345s`, `250ms`, `40us` or a bare
-integer (microseconds). Times from real systems are microseconds since the Unix epoch. People type them in ISO 8601,
-with a time zone.
+raftlab's own times are integer microseconds since the start. People type such times as `12.345s`, `250ms`, `40us` or a
+bare integer (microseconds). Times from real systems are microseconds since the Unix epoch. People type these times in
+ISO 8601, with a time zone.
 """
 
 from __future__ import annotations

@@ -101,7 +101,7 @@ def follow_up(step: Step, entries: tuple[Entry, ...]) -> None:
 
 
 def notify_watches(step: Step, results: tuple[Result, ...]) -> None:
-    """Tell each client that watches a key about the changes of that key, in order (as in etcd)."""
+    """If a client watches a key, tell the client about each change of this key, in order (as in etcd)."""
     for result in results:
         for change in result.changes:
             for name, watch in step.node.watches.items():
@@ -114,7 +114,7 @@ def notify_watches(step: Step, results: tuple[Result, ...]) -> None:
 
 
 def running_leases(node: Node) -> dict[str, Lease]:
-    """Return a node's leases by name. Leave out a lease if the log has an unapplied entry that revokes it."""
+    """Return a node's leases by name. Leave out a lease if its `lease revoke` entry is already waiting in the log."""
     leases = node.machine.leases()
     if not leases:
         return leases

@@ -1,6 +1,6 @@
 """Save a node's state before the node answers a message (Figure 2: "updated on stable storage before responding").
 
-After a crash, a node must still have its vote and the entries that it has confirmed. So it sends votes and
+After a crash, a node must still have its vote and the entries that it has confirmed. So the node sends votes and
 confirmations only after the fsync. If a node writes data during an fsync, the next fsync saves all that data together
 (group commit). A leader can *send* entries at once. But the leader counts its own copy only when that copy is on disk
 (dissertation 10.2.1).
@@ -58,8 +58,8 @@ def refuse_torn_disk(node: Node) -> bool:
 def recover(step: Step) -> None:
     """After a restart, start the election timer and wait for a leader (§5.1, §5.2).
 
-    The node also applies the entries that it knows to be committed. In the paper, a restarted node knows of no such
-    entries, because the commit index isn't on disk.
+    The node also applies the entries up to its commit index. In the paper, there are no such entries after a restart,
+    because the commit index isn't on disk.
     """
     step.rules.randomize_timeout(step)
     if step.node.commit_index > step.node.last_applied:

@@ -1,8 +1,8 @@
 """Leader election (§5.1, §5.2, §5.4.1).
 
-Terms are the clock of Raft: a node that sees a higher term moves to that term. If a node hears from no leader before
-its random timeout ends, it asks for votes in a new term. A voter votes once in a term, and only for a candidate whose
-log is not behind its own. So the winner has every committed entry.
+Terms are the clock of Raft: a node that sees a higher term moves to that term. Each node waits a random time for a
+message from a leader. If no such message comes, the node asks for votes in a new term. A voter votes once in a term,
+and only for a candidate whose log is not behind its own. So the winner has every committed entry.
 """
 
 from __future__ import annotations
@@ -51,7 +51,7 @@ def randomize_timeout(step: Step) -> None:
     """Restart the election timer with a new random duration (§5.2)."""
     node, parameters = step.node, step.cluster.parameters
     shortest = parameters.election_timeout_min_us
-    # The next two lines are a faster Chance.between. Speed matters, because they run for each heartbeat.
+    # The next two lines do the same as Chance.between, but faster. This code runs for each heartbeat.
     word = step.chance.word("election timeout", node.name, node.timeouts_drawn)  # not for people
     after_us = shortest + (word * (parameters.election_timeout_max_us - shortest + 1) >> 64)
     step.timer(step, "election", after_us, "randomize_timeout", True)
@@ -100,8 +100,8 @@ def time_out(step: Step) -> None:
 def can_start_election(step: Step) -> bool:
     """Return whether this node can start an election (dissertation 4.2.1, 4.2.2).
 
-    A voter can start one. So can a node that is losing its vote, until this membership change is committed. Perhaps
-    only this node has a log that is new enough to win. Such a node doesn't count its own vote.
+    Every voter can start an election. A removed voter can start one too, until its removal is committed. Perhaps only
+    this node's log is new enough to win. A removed voter doesn't count its own vote.
 
     With `config_on: apply`, there is one more case. A candidate that hasn't applied the change can still need this
     node's vote. Suppose that this node has just refused that candidate, because the candidate's log is behind. Then
@@ -183,8 +183,8 @@ def compare_logs(step: Step, request: RequestVote | PreVote) -> bool:
 def refuse_older_log(step: Step, candidate: str, *, pre: bool) -> None:
     """Refuse a candidate whose log is behind (§5.4.1).
 
-    If this node isn't a voter, its election timer can be off. The refusal can allow the node to start an election (see
-    `can_start_election`). In that case, start the timer again.
+    If this node isn't a voter, its election timer can be off. But after this refusal, `can_start_election` may become
+    true. Then start the timer again.
     """
     node = step.node
     step.emit(VoteRefused(*step.stamp, "compare_logs", candidate, "log", node.current_term, pre))

@@ -1,4 +1,4 @@
-"""How a leader starts, how it finds out that it was replaced, and how it transfers its leadership.
+"""How a leader starts its term, checks that it still leads, and transfers its leadership.
 
 In the paper, a leader leads until it hears of a higher term (§5.1). The dissertation adds these rules:
 
@@ -46,7 +46,7 @@ def become_leader(step: Step) -> None:
         if peer != node.name:
             step.emit(ProgressChanged(*step.stamp, "become_leader", peer, 0, last + 1, last, "probe"))
     watch_quorum(step)
-    # Older entries, such as a membership change or a lease, commit only with an entry of this term.
+    # The leader can commit an older membership change or lease only together with an entry of this term.
     # The next command of a client may come much later, so append an empty entry now.
     unfinished = node.config.outgoing and node.config.auto_leave
     if parameters.noop_on_election or unfinished or step.rules.one_change_pending(step) or _lease_waits(node):
@@ -64,7 +64,7 @@ def _lease_waits(node: Node) -> bool:
 
 
 def append_noop(step: Step) -> None:
-    """Append an empty entry of the current term (§8). When it commits, all earlier entries commit too."""
+    """Append an empty entry of the current term (§8). Committing it also commits all earlier entries."""
     log = step.node.log
     step.emit(EntryAppended(*step.stamp, "append_noop", Entry(log.last_index + 1, step.node.current_term, "noop")))
 
@@ -135,7 +135,7 @@ def keep_to_leader(step: Step, candidate: str, request: RequestVote | PreVote) -
 
 
 def promised_us(cluster: Cluster, node: Node, now_us: int) -> int:
-    """Return the time that is left (on the node's clock) until the node can vote again. The result can be negative.
+    """Return how long the node must still wait before it can vote (on its own clock). The result can be negative.
 
     After the leader's last message, the node waits for `election_timeout_min_us`. A higher term doesn't end this wait.
     A read lease (dissertation 6.4.1) depends on this wait. So with read leases, a node also waits after a
@@ -163,7 +163,7 @@ def _silent_since_check(node: Node, peer: str) -> bool:
 
 
 def led_at_us(step: Step) -> int:
-    """Return the latest time (on the leader's clock) at which a majority followed the leader, or -1 if unknown."""
+    """Return when a majority last followed the leader (on the leader's clock), or -1 if this time is unknown."""
     node = step.node
     acked = node.acked
     if step.rules.is_quorum(step, [node.name]):
@@ -230,7 +230,7 @@ def give_up_transfer(step: Step) -> None:
 
 
 def resume_leading(step: Step) -> None:
-    """Cancel the leadership transfer, and append the entries that it has delayed (dissertation 3.10)."""
+    """Cancel the leadership transfer, and append the entries that had to wait for it (dissertation 3.10)."""
     node, rules = step.node, step.rules
     rules.give_up_transfer(step)
     if node.reads and node.log.last_term != node.current_term:

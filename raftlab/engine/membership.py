@@ -1,9 +1,10 @@
 """Which nodes belong to the cluster, and how that changes (§6; dissertation 4).
 
-A configuration lists the voters and learners. The log stores it as an entry. A node uses a configuration as soon as it
-stores that entry. (etcd waits until the entry is applied.) During a change, the old and the new voters must not form
-two separate majorities. There are two safe ways. Change one voter at a time (dissertation 4.1). Or use a joint
-configuration, in which both majorities must agree (§6).
+A configuration lists the voters and learners. The log stores each configuration as an entry. A node uses a
+configuration as soon as it stores that entry. (etcd waits until the entry is applied.) During a change, the old and the
+new voters must not form two separate majorities. There are two safe ways to make a change. The leader can change one
+voter at a time (dissertation 4.1). Or the leader can use a joint configuration, in which both majorities must agree
+(§6).
 """
 
 from __future__ import annotations
@@ -35,7 +36,7 @@ SILENT_TIMEOUTS = 10
 
 
 def see_config(step: Step, entry: Entry) -> None:
-    """Use a configuration as soon as it is stored (§6). With `config_on: apply` (etcd), do nothing yet."""
+    """Use a configuration as soon as the node stores it (§6). With `config_on: apply` (etcd), do nothing yet."""
     if step.cluster.parameters.config_on == "append":
         step.rules.use_config(step, entry)
 
@@ -50,7 +51,7 @@ def use_config(step: Step, entry: Entry) -> None:
 
 
 def restore_config(step: Step) -> None:
-    """Go back to the newest configuration that is left after the node has deleted entries (§6)."""
+    """After the node has deleted entries, go back to the newest configuration that it still has (§6)."""
     if step.cluster.parameters.config_on == "append":
         config, index = config_at(step.node, step.node.log.last_index)
         step.emit(ConfigChanged(*step.stamp, "see_config", config, index))
@@ -84,7 +85,7 @@ def change_members(step: Step, command: ChangeMembers) -> None:
     mode = command.mode or parameters.membership
     if not reason and mode == "single":
         # The next two rules are only for changes of a single voter.
-        # A joint change doesn't need them, because it always asks a majority of the old voters.
+        # A joint change is safe without these rules, because it always needs a majority of the old voters.
         changed = set(wanted.voters) ^ set(node.config.voters)
         if changed and not step.rules.commit_before_change(step):
             reason = "own term"  # not for people
@@ -147,7 +148,7 @@ def one_change_pending(step: Step) -> bool:
 
 
 def commit_before_change(step: Step) -> bool:
-    """Return whether the leader has committed an entry of its own term. A change of one voter must wait for that.
+    """Return whether the leader has committed an entry of its own term. A change of one voter needs such a commit.
 
     Without this rule, two leaders could make different changes without seeing each other's change. Their majorities
     could have no node in common. That was a bug in the dissertation (raft-dev mailing list, July 2015).
@@ -172,8 +173,8 @@ def append_config(step: Step, config: Config) -> None:
 def count_round(step: Step, peer: str) -> None:
     """Check whether a new node has finished its round of catching up (dissertation 4.2.1).
 
-    A round ends when the node has all entries that existed at the round's start. If that took less than an election
-    timeout, the node is ready to vote. Otherwise the next round starts. The limit is `catch_up_rounds` rounds.
+    A round ends when the node has all entries that existed at the round's start. If the round took less than an
+    election timeout, the node is ready to vote. Otherwise the next round starts. The limit is `catch_up_rounds` rounds.
     """
     node, parameters = step.node, step.cluster.parameters
     catch_up = node.catch_up
@@ -214,7 +215,7 @@ def _give_up(step: Step, outcome: str, peer: str) -> None:
 
 
 def promote_if_ready(step: Step) -> None:
-    """Turn the new nodes into voters if all are up to date and no other change is pending (dissertation 4.2.1)."""
+    """Make the new nodes voters when they are all up to date (dissertation 4.2.1). Wait for a pending change first."""
     node = step.node
     catch_up = node.catch_up
     if catch_up is None or node.transfer_to is not None or any(number for number, _, _ in catch_up.rounds.values()):
@@ -256,7 +257,7 @@ def after_commit(step: Step) -> None:
 
 
 def send_commit_index(step: Step) -> None:
-    """Send the new commit index to all followers before the next heartbeat, as etcd does."""
+    """Send the new commit index to all followers now, as etcd does. Don't wait for the next heartbeat."""
     for peer in list(step.node.progress):
         step.rules.replicate(step, peer, "advance_commit")
 

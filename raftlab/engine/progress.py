@@ -1,4 +1,4 @@
-"""How a leader updates matchIndex, nextIndex and the commit index from its followers' answers (§5.3, §5.4.2).
+"""How a leader uses its followers' answers to update matchIndex, nextIndex and the commit index (§5.3, §5.4.2).
 
 The leader keeps one of three states for each follower:
 
@@ -98,7 +98,7 @@ def back_off(step: Step, peer: str, reply: AppendEntriesReply) -> None:
 
 
 def back_off_window(step: Step, peer: str, reply: AppendEntriesReply) -> None:
-    """Lower nextIndex after a refusal when pipelining is on (dissertation 10.2.2). Ignore outdated refusals."""
+    """With pipelining, lower nextIndex after a refusal (dissertation 10.2.2). Ignore outdated refusals."""
     old = step.node.progress[peer]
     if old.state == "replicate":
         if reply.rejected_index > old.match_index:
@@ -110,8 +110,8 @@ def back_off_window(step: Step, peer: str, reply: AppendEntriesReply) -> None:
 def _hinted(step: Step, peer: str, reply: AppendEntriesReply) -> int:
     """Return the nextIndex to try after a refusal (§5.3). Normally the leader goes back by one entry.
 
-    With `back_off: by_term`, it skips the whole conflicting term. If the leader has entries of that term, it tries the
-    index after the last of them. Otherwise it tries the follower's first index of that term.
+    With `back_off: by_term`, the leader skips the whole conflicting term. If the leader has entries of that term, it
+    tries the index after its last such entry. Otherwise it tries the follower's first index of that term.
     """
     if step.cluster.parameters.back_off != "by_term":
         return step.node.progress[peer].next_index - 1
@@ -153,7 +153,7 @@ def believe(
 
 
 def advance_commit(step: Step) -> None:
-    """Find the last entry that a majority has on disk. If it is from the current term, commit it (§5.3, §5.4.2)."""
+    """Find the last entry that a majority has on disk. Commit it if it is from the current term (§5.3, §5.4.2)."""
     node, rules = step.node, step.rules
     commit_index, progress = node.commit_index, node.progress
     durable = node.log.last_index if node.disk is None else node.disk.index

@@ -34,7 +34,7 @@ def accept_proposal(step: Step, text: str, client: str, sequence: int, session: 
     elif len(text.encode(errors="replace")) > parameters.max_request_bytes:
         outcome = "too large"  # not for people
     else:
-        # With a session, the entry names its client and sequence number. So a second copy has no effect.
+        # With a session, the entry names its client and sequence number. So a repeated request has no effect.
         whose = (client, sequence) if session else (None, 0)
         entry = Entry(node.log.last_index + 1, node.current_term, "normal", text, *whose)
         step.because(step.emit(EntryAppended(step.now_us, step.node.name, step.cause, "accept_proposal", entry)))
@@ -45,7 +45,7 @@ def accept_proposal(step: Step, text: str, client: str, sequence: int, session: 
 
 
 def accept_batch(step: Step, texts: list[str]) -> None:
-    """Append several commands for which no client waits, and replicate them (dissertation 10.2)."""
+    """Append and replicate several commands (dissertation 10.2). No client waits for an answer to these commands."""
     node = step.node
     if node.role is not LEADER or node.transfer_to is not None:
         return
@@ -90,7 +90,7 @@ def send_out(step: Step) -> None:
 
 
 def send_batch(step: Step) -> None:
-    """Send the entries that were appended during the batch delay (§5.3)."""
+    """Send the entries that the leader appended during the batch delay (§5.3)."""
     for peer in list(step.node.progress):
         step.rules.replicate(step, peer, "replicate")
 

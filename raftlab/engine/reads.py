@@ -1,14 +1,14 @@
 """How a node answers a client's read (dissertation 6.4).
 
-A leader can be replaced without knowing it, so its state machine can be out of date. A linearizable read must never
-return old data. The parameter `read_mode` chooses one of three ways to ensure that:
+Sometimes an old leader doesn't know yet that there is a new leader. So its state machine can be out of date. A
+linearizable read must never return old data. The parameter `read_mode` chooses one of three ways to avoid old data:
 
 - "log": The read becomes an entry.
-- "read_index": The leader sends heartbeats. The answers prove that it still led when the read arrived.
+- "read_index": The leader sends heartbeats. The answers prove that this node still led when the read arrived.
 - "lease": After a heartbeat, followers refuse candidates for a while. All clocks must run at about the same speed.
 
-In the last two modes, a follower can answer too. First it asks the leader which entries to apply. A serializable read
-(etcd's word) needs none of this: the node answers at once from its own state, which can be old.
+In the last two modes, a follower can answer too. First the follower asks the leader which entries to apply. A
+serializable read (etcd's word) needs no check: the node answers at once from its own state, which can be old.
 """
 
 from __future__ import annotations
@@ -92,7 +92,7 @@ def start_read(step: Step, context: str, key: str, client: str, sequence: int, o
 
 
 def _has_lease(step: Step) -> bool | None:
-    """Return whether the read lease holds, or None if the leader doesn't rely on a lease."""
+    """Return whether the read lease is valid, or None if the leader doesn't rely on a lease."""
     if step.cluster.parameters.read_mode != "lease" or step.rules.is_quorum(step, [step.node.name]):
         return None
     holds = lease_holds(step)
@@ -115,8 +115,8 @@ def lease_holds(step: Step) -> bool:
     if parameters.read_mode != "lease" or node.lease_broken:
         return False
     led_us = led_at_us(step)
-    # A lease needs answers from followers. After a change of `read_mode` or of the shortest election timeout, only
-    # answers to newer messages count.
+    # A change of `read_mode` or of the shortest election timeout ends the lease.
+    # Only the answers to later messages can start a new lease.
     return led_us > node.lease_after_us and step.clock_us < led_us + step.rules.lease_us(step)
 
 
@@ -126,7 +126,7 @@ def lease_us(step: Step) -> int:
 
 
 def confirm_reads(step: Step) -> None:
-    """Confirm each waiting read, if this node can prove that it led when the read arrived (dissertation 6.4)."""
+    """Confirm a waiting read if this node can prove that it led when the read arrived (dissertation 6.4)."""
     node, rules = step.node, step.rules
     if not any(read.since_us >= 0 for read in node.reads.values()) or not rules.read_after_own_commit(step):
         return
@@ -151,7 +151,7 @@ def handle_read_index(step: Step, follower: str, message: ReadIndex) -> None:
 
 
 def handle_read_index_reply(step: Step, leader: str, message: ReadIndexReply) -> None:
-    """Record the index that the leader sent (dissertation 6.4). Answer the read when that entry is applied."""
+    """Record the index that the leader sent (dissertation 6.4). Answer the read after applying this index."""
     if message.context in step.node.reads and message.read_index is not UNKNOWN:
         step.because(
             step.emit(ReadConfirmed(*step.stamp, "follower_read", message.context, message.read_index))
@@ -160,7 +160,7 @@ def handle_read_index_reply(step: Step, leader: str, message: ReadIndexReply) ->
 
 
 def answer_reads(step: Step) -> None:
-    """Answer each confirmed read for which this node has applied enough entries (dissertation 6.4)."""
+    """Answer each confirmed read if this node has applied all entries up to the read's index (dissertation 6.4)."""
     node = step.node
     for context, read in list(node.reads.items()):
         if read.since_us == -1 and node.last_applied >= read.index:

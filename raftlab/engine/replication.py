@@ -1,8 +1,8 @@
 """Log replication (§5.3): what a leader sends, and what a follower does with it.
 
 Only the leader appends the commands of clients. Each AppendEntries names the entry before the new ones. If a follower
-lacks that entry, it refuses the message. So if two logs have the same term at an index, all entries up to there are
-equal. The module `progress` handles the followers' answers.
+lacks that entry, it refuses the message. So if two logs have the same term at an index, they are equal up to this
+index. The module `progress` handles the followers' answers.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 
 def replicate(step: Step, peer: str, rule: str) -> None:
-    """Send a follower the entries from its nextIndex on (§5.3). If the leader has deleted them, send the snapshot."""
+    """Send a follower the entries from its nextIndex on (§5.3). Send the snapshot if it has replaced them."""
     node, parameters = step.node, step.cluster.parameters
     log, progress = node.log, node.progress[peer]
     before = progress.next_index - 1
@@ -48,8 +48,8 @@ def replicate(step: Step, peer: str, rule: str) -> None:
 def replicate_in_window(step: Step, peer: str, rule: str) -> None:
     """Send entries until `max_inflight` messages are unanswered (pipelining; dissertation 10.2.2).
 
-    nextIndex moves as soon as entries are sent. But a follower in the state "probe" gets only one message. If that
-    message is lost, the leader tries again after the next heartbeat.
+    The leader raises nextIndex as soon as it sends entries. But a follower in the state "probe" gets only one message.
+    If that message is lost, the leader tries again after the next heartbeat.
     """
     node, parameters = step.node, step.cluster.parameters
     log, progress = node.log, node.progress[peer]
@@ -93,7 +93,7 @@ def entries_message(step: Step, before: int, entries: tuple[Entry, ...]) -> Appe
 
 
 def wants_proof(step: Step) -> bool:
-    """Return whether the leader's messages need a time stamp. Reads, CheckQuorum and new nodes depend on it."""
+    """Return whether the leader's messages need a time stamp. Reads, CheckQuorum and catching up need one."""
     node, parameters = step.node, step.cluster.parameters
     return parameters.check_quorum or bool(node.reads) or parameters.read_mode == "lease" or node.catch_up is not None
 
@@ -114,7 +114,7 @@ def set_heartbeat_timer(step: Step) -> None:
 
 
 def send_heartbeat(step: Step) -> None:
-    """Send a heartbeat to every other node (§5.2). Add missing entries, unless `separate_heartbeats` is on."""
+    """Send a heartbeat to every other node (§5.2). Without `separate_heartbeats`, also send the missing entries."""
     set_heartbeat_timer(step)
     node = step.node
     if node.catch_up is not None:
@@ -217,7 +217,7 @@ def acknowledge(step: Step, leader: str, message: AppendEntries, equal_up_to: in
 
 
 def append_entries(step: Step, entries: tuple[Entry, ...]) -> None:
-    """Store the entries that this node lacks (§5.3). If there is a conflict, first delete the log from there on."""
+    """Store the entries that this node lacks (§5.3). First delete a conflicting entry and all entries after it."""
     log = step.node.log
     last_index = log.last_index
     if entries[0].index <= last_index:
@@ -245,7 +245,7 @@ def drop_conflict(step: Step, entries: tuple[Entry, ...]) -> tuple[Entry, ...]:
 
 
 def truncate(step: Step, index: int) -> None:
-    """Delete this node's entries from `index` on (§5.3). If that deletes a configuration, use the previous one."""
+    """Delete this node's entries from `index` on (§5.3). If a configuration is among them, go back to an older one."""
     node = step.node
     dropped = LogTruncated(*step.stamp, "append_entries", index, node.log.last_index)
     step.because(step.emit(dropped))

@@ -1,7 +1,8 @@
 """The table that maps the name of each rule to its function.
 
 Rules call each other through this table (`step.rules.grant_vote(...)`). So a broken variant can replace one rule and
-leave all others as they are. core.rulebook explains the most important rules. The other functions are their helpers.
+leave all others as they are. core.rulebook explains the most important rules. The other functions in the table are
+helpers.
 """
 
 from __future__ import annotations
@@ -34,7 +35,7 @@ class Rules:
 
     Args:
         off: The broken variants with these names replace the correct rules.
-        variants: The names in `off` are looked up in this table. The default is the table in engine.variants.
+        variants: This table has the variants for the names in `off`. The default is the table in engine.variants.
 
     Raises:
         KeyError: A name in `off` is not in the table.

@@ -1,7 +1,7 @@
 """Snapshots and compaction (§7).
 
-Each node decides by itself when to replace its applied entries with a snapshot of its state machine. A leader sends its
-snapshot, whole or in chunks, only to a node that needs entries which the leader has deleted.
+Each node decides by itself when to replace its applied entries with a snapshot of its state machine. Sometimes a
+follower needs entries that the leader has deleted. Then the leader sends its snapshot, whole or in chunks.
 """
 
 from __future__ import annotations
@@ -40,13 +40,13 @@ def snapshot_if_due(step: Step) -> None:
 
 
 def replicate_snapshot(step: Step, peer: str, rule: str) -> None:
-    """Start sending the snapshot to a node (§7). If that has already started, send at most a heartbeat."""
+    """Start sending the snapshot to a node (§7). While the snapshot is on its way, send at most a heartbeat."""
     node = step.node
     progress = node.progress[peer]
     if progress.state != "snapshot":
         send_chunk(step, peer, 0)
     elif rule == "send_heartbeat":
-        # The follower always accepts this empty message. If only this message gets an answer, the chunk was lost.
+        # The follower always accepts this heartbeat. If it answers the heartbeat but not the chunk, the chunk was lost.
         before = progress.match_index if node.log.term_at(progress.match_index) is not None else 0
         term = node.log.term_at(before) or 0 if before else 0
         beat = AppendEntries(node.current_term, before, term, (), node.commit_index, step.clock_us)
@@ -76,7 +76,7 @@ def send_chunk(step: Step, peer: str, offset: int) -> None:
 
 
 def resume_snapshot(step: Step, peer: str) -> None:
-    """Send the latest chunk again, if the node has answered a later heartbeat but hasn't answered the chunk (§7)."""
+    """Send the latest chunk again if it seems lost: the follower has answered only a later heartbeat (§7)."""
     node = step.node
     progress = node.progress[peer]
     if node.acked.get(peer, 0) > progress.inflight[0]:
@@ -120,7 +120,7 @@ def answer(step: Step, leader: str, match: int, stored: int, clock_us: int) -> N
 
 
 def install_snapshot(step: Step, message: InstallSnapshot, text: str) -> None:
-    """Replace the log up to the snapshot's last entry (§7). Keep later entries if the log has that entry."""
+    """Replace the log up to the snapshot's last entry (§7). If the log has this entry, keep the entries after it."""
     node = step.node
     config = message.config or node.config
     index, term = message.last_index, message.last_term

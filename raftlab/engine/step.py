@@ -40,7 +40,7 @@ class World(Protocol):
 
 
 class Step:
-    """Each rule gets a Step. It has the node, the time, and methods that emit events, send messages and set timers.
+    """Each rule gets a Step. A Step has the node and the time. It can emit events, send messages and set timers.
 
     A simulation has only one Step. `enter` reuses it for the next node.
     """
@@ -90,7 +90,7 @@ class Step:
             self.rules.wait_for_disk(self, to, message, rule)
 
     def set_timer(self, timer: str, after_us: int, rule: str, *, drawn: bool = False) -> None:
-        """Restart a timer of this node. It runs out after `after_us` on this node's clock."""
+        """Restart a timer of this node. The timer runs out after `after_us` on this node's clock."""
         self.timer(self, timer, after_us, rule, drawn)
 
     @property

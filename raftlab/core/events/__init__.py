@@ -1,15 +1,16 @@
 """The events of a cluster. Each kind of event has a small class that says how the event changes the state.
 
 An event records the result of a decision. For example, a TimerSet event contains the timeout that was chosen at random.
-So an event's `evolve` method never decides anything. It only copies the result into the cluster's state. Applying all
-events up to a moment gives the state at that moment. Importers create the same events from the log files of real
+So an event's `evolve` method never decides anything. It only copies the result into the cluster's state. To get the
+state at a moment, apply all events up to that moment. Importers create the same events from the log files of real
 systems. UNKNOWN marks a value that a log file doesn't give.
 
 Every event has four fields:
 - `at_us` is the time. An event is never earlier than the event before it.
 - `node` is the name of the event's node, or None for an event of the whole cluster.
 - `cause` is the position of the event that led to this event, or None.
-- `rule` names the rule in the rulebook that the node followed. Commands, the network and log files leave it None.
+- `rule` names the rule in the rulebook that the node followed. It is None for events from commands, the network or log
+  files.
 """
 
 # A new event needs only a class in one of these modules and a sentence in raftlab/view/describe.

@@ -47,7 +47,7 @@ class ClientAsked(Event, frozen=True, gc=False):
 
 
 class RequestAccepted(Event, frozen=True, gc=False):
-    """A leader has stored a client's command in its log. It answers after it has applied the entry (5.3)."""
+    """A leader has stored a client's command in its log. It answers after applying the entry (5.3)."""
 
     section = "5.3"
 
@@ -82,12 +82,12 @@ class ClientAnswered(Event, frozen=True, gc=False):
     - "ok": The command was applied.
     - "refused": This node isn't the leader. `leader` names the leader, if the node knows it.
     - "unknown": The node stopped leading, and doesn't know if the command will be committed.
-    - "nobody": The client found no leader, or the node that it asked isn't running.
+    - "nobody": The client found no leader, or it asked a node that isn't running.
     - "too large": The command is larger than `max_request_bytes`.
     - "transferring": The leader is transferring its leadership.
 
     For `del` and `lease revoke`, the answer is the number of deleted keys. `deleted` then has this number, too.
-    A session keeps only its newest answer. If an older request arrives again, its answer is lost: `forgotten` is set.
+    A session keeps only its newest answer. For a repeated older request, the answer is lost and `forgotten` is set.
     `result` is the outcome of the applied entry, such as "else" or "error" (see `core.history.Result`).
     A repeated request gets the same `result` and `answer` as the first time.
     """
@@ -191,7 +191,7 @@ class ReadStarted(Event, frozen=True, gc=False):
     The leader must prove that it led at `since_us`, a time on its own clock. If a follower has forwarded the read,
     `origin` names this follower. `context` is the ID of the read.
 
-    `has_lease` says whether the leader's read lease holds. It is None if the leader doesn't rely on a lease.
+    `has_lease` says whether the leader's read lease is valid. It is None if the leader doesn't rely on a lease.
     `after_transfer` is set if a leadership transfer in this term has ended the lease.
     """
 
@@ -236,7 +236,7 @@ class ReadConfirmed(Event, frozen=True, gc=False):
 
 
 class ReadForwarded(Event, frozen=True, gc=False):
-    """A leader tells a follower which entries to apply before the follower answers a read (dissertation 6.4)."""
+    """A leader tells a follower which entries the follower must apply before answering a read (dissertation 6.4)."""
 
     section = "dissertation 6.4"
 

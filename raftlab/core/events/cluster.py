@@ -143,7 +143,7 @@ class CommandGiven(Event, frozen=True, gc=False):
 
 
 class CommandLeftOut(Event, frozen=True, gc=False):
-    """A command of the scenario is left out, to see what happens without it."""
+    """The run skips a command of the scenario, to show what happens without this command."""
 
     weight = TURN
 
@@ -170,7 +170,7 @@ class ParameterSet(Event, frozen=True, gc=False):
         cluster.parameters = Parameters(**{**values, self.name: self.value})
         for node in cluster.nodes.values():
             if node.leader == node.name and self.name in ("election_timeout_min_us", "read_mode"):
-                # After each answer, a follower refuses candidates for some time. The old setting decided how long.
+                # A follower that has answered refuses candidates for some time. This time came from the old setting.
                 # With the new setting, a read lease could last longer than that time.
                 # So only messages sent after this change can start a read lease.
                 node.lease_after_us = node.clock(self.at_us)
@@ -183,8 +183,8 @@ class NodeCrashed(Event, frozen=True, gc=False):
     Data that was not on disk yet can be lost, too. `last_index` is the new end of its log. `term` and `vote` are
     the values on its disk.
     If `torn` is set, the disk lost data that an fsync had saved, so the node refuses to restart (see DiskFoundTorn).
-    If `never_ran` is set, this is no real crash: nobody has started the node yet.
-    If `stopped` is set, this is no real crash either: the process got a signal to stop.
+    If `never_ran` is set, this isn't a real crash: nobody has started the node yet.
+    If `stopped` is set, this isn't a real crash either: the process got a signal to stop.
     If `earlier` is set, the log file shows only a restart. The node crashed at an unknown time before this restart.
     """
 
@@ -260,7 +260,7 @@ class NodeRemoved(Event, frozen=True, gc=False):
 
 
 class LinkChanged(Event, frozen=True, gc=False):
-    """One direction of a link is cut, is repaired, or gets other delays and losses."""
+    """One direction of a link is cut or repaired, or its delays and losses change."""
 
     weight = NOISE
 

@@ -56,7 +56,7 @@ class FsyncDone(Event, frozen=True, gc=False):
 class DiskFoundTorn(Event, frozen=True, gc=False):
     """A node does not start, because its disk lost data that an fsync had saved.
 
-    The lost data can include a vote or confirmed entries. In this case, etcd stops with a CRC error.
+    The lost data can include a vote or confirmed entries. With such a disk, etcd stops with a CRC error.
     """
 
     weight = TURN
@@ -105,7 +105,7 @@ class DiskChanged(Event, frozen=True, gc=False):
             node.disk_model = self.model
         disk = node.disk
         if self.stalled_us < node.stalled_us and disk is not None and disk.pending is not None:
-            # The disk stops hanging earlier than planned. After that, the waiting fsync needs at most its normal time.
+            # The disk works again earlier than planned. From then on, the waiting fsync needs at most its normal time.
             model = cluster.disk_model(node) or DiskModel()
             longest_us = max(1, disk.pending.up_to - disk.index) * model.write_us + model.fsync_us + model.jitter_us
             due_us = min(disk.pending.due_us, max(self.at_us, self.stalled_us) + longest_us)

@@ -136,7 +136,7 @@ class VoteRefused(Event, frozen=True, gc=False):
     - "voted": The node has voted for another candidate in this term.
     - "log": The candidate's log is behind.
     - "term": The request has an older term.
-    - "lease": The node still hears from a leader. With `restarted`, it has just restarted and must wait.
+    - "lease": The node still hears from a leader. Or, if `restarted` is set, it has just restarted and must wait.
     - "learner": The node is a learner.
     - "unknown": The log file gives no reason.
     """

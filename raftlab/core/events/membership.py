@@ -13,7 +13,8 @@ class ConfigChanged(Event, frozen=True, gc=False):
     """A node uses another configuration from now on (section 6).
 
     `index` is the log index of the configuration's entry. It is 0 for a node's first configuration, and for a
-    configuration from a snapshot. If `starting` is set, a starting node only repeats an old change from its log.
+    configuration from a snapshot. If `starting` is set, the change is not new: the node is starting, and reads the
+    change from its log.
     """
 
     weight = STEP
@@ -107,7 +108,7 @@ class CatchUpEnded(Event, frozen=True, gc=False):
     """A leader stops waiting for new nodes to copy its log.
 
     `outcome` is "done" if all new nodes are up to date. It is "slow" if `new_node` needs too much time, and "silent" if
-    `new_node` doesn't answer. `stays_learner` says that the leader's configuration has `new_node` as a learner.
+    `new_node` doesn't answer. `stays_learner` is set if `new_node` is a learner in the leader's configuration.
     """
 
     weight = TURN

@@ -57,7 +57,7 @@ _OBSERVED = (
 class SourceNoted(Event, frozen=True, gc=False):
     """A log file reports something that changes no state but is worth showing, such as a slow disk.
 
-    `ends_request` is true if the text says how the user's own request to a running etcd has failed.
+    The user can send a request to a running etcd. If `text` reports that this request failed, `ends_request` is set.
     """
 
     weight = STEP
@@ -71,7 +71,7 @@ class InvariantBroken(Event, frozen=True, gc=False):
 
     For a recording, `proofs` lists the events that prove the violation. Each item is a position and a sentence.
     `index` is the log index that the violation is about. If a snapshot has a wrong term for this index, `snapshot_term`
-    is that term. An unused `index` or `snapshot_term` is 0.
+    is that term. `index` and `snapshot_term` are 0 if the violation doesn't need them.
     """
 
     weight = ALARM

@@ -44,7 +44,7 @@ class AppendRefused(Event, frozen=True, gc=False):
     If `reason` is "log", the entry at `prev_log_index` is missing or has another term (5.3).
     If `reason` is "term", the message has an old term (5.1).
 
-    `conflict_term` and `conflict_index` are as in AppendEntriesReply. They are 0 unless `back_off` is "by_term".
+    AppendEntriesReply explains `conflict_term` and `conflict_index`. Here, both are 0 unless `back_off` is "by_term".
     """
 
     weight = STEP

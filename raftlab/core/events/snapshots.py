@@ -60,7 +60,7 @@ class SnapshotInstalled(Event, frozen=True, gc=False):
     `machine` is the snapshot's state machine as text, or UNKNOWN if a log file doesn't give it.
 
     If the follower's log differs from the snapshot, the follower also deletes its entries after `index` (Figure 13).
-    `deleted_up_to` is the last of these entries, or 0 if there is none.
+    `deleted_up_to` is the index of the last such entry, or 0 if there is none.
     """
 
     weight = TURN

@@ -48,7 +48,7 @@ class MessageDuplicated(Event, frozen=True, gc=False):
 
 
 class MessageReceived(Event, frozen=True, gc=False):
-    """A message arrives. `cause` is the event that sent or duplicated it."""
+    """A message arrives. `cause` is the position of the event that sent or duplicated the message."""
 
     sender: str
     message: AnyMessage | None = None
@@ -125,7 +125,7 @@ class TimerFired(Event, frozen=True, gc=False):
 
 
 class TimerCancelled(Event, frozen=True, gc=False):
-    """A node stops a timer before it runs out."""
+    """A node stops a running timer."""
 
     weight = NOISE
 

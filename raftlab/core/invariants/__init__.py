@@ -17,10 +17,10 @@ state machines. It checks these invariants:
 - At Most Once: With a session, a request takes effect only once, even if the client sends it several times.
 
 `branches` stores the logs, and `mirror` stores what the checker knows about one node. The other modules check the
-invariants, and `checker` passes the events to them.
+invariants, and `checker` passes the events to these modules.
 
-An imported trace is incomplete. You can recognize it by a ClusterCreated event without nodes. For such a trace, only
-the paper's five invariants and Vote Once are checked. The package `recorded` checks recordings of a user's own Raft.
+An imported trace is incomplete. Its ClusterCreated event has no nodes. In such a trace, the checker checks only the
+paper's five invariants and Vote Once. The package `recorded` checks recordings of a user's own Raft.
 """
 
 from __future__ import annotations

@@ -1,13 +1,13 @@
 """Store all logs that ever existed, and check Log Matching (5.3).
 
 A Branch is a list of entries that several nodes can share. A node's log is the beginning of a branch, up to the node's
-last index. If a node appends the entry that comes next in its branch, only its last index changes. If the branch has a
-different entry there, the node moves to another branch.
+last index. When a node appends an entry, the branch may already have the same entry at this index. Then only the node's
+last index changes. If the branch has a different entry at this index, the node moves to another branch.
 
 At each index, a branch stores an ID number for the whole log up to this index. Equal numbers mean equal logs. So
 comparing two logs takes constant time.
 
-A new branch copies the entries that it shares with the old branch. That is slow, but new branches are rare.
+A new branch copies the entries that it shares with the old branch. This copying is slow, but new branches are rare.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ class Branch:
 
 
 class _Run:
-    """A range of indices, from `first` to `last`, at which the checker has seen entries of one term."""
+    """The checker has seen an entry of the same term at each index from `first` to `last`."""
 
     __slots__ = ("first", "last")
 

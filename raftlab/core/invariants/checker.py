@@ -222,7 +222,7 @@ class Checker:
 
 
 def _has_term(branch: Branch, index: int, term: int) -> bool:
-    """Return whether the entry at `index` can have this term. If `term` is UNKNOWN, any term matches."""
+    """Return whether the entry at `index` can have this term. An UNKNOWN `term` matches every term."""
     if index <= branch.base:
         return index == branch.base
     return term is UNKNOWN or branch.entries[index - branch.base].term == term

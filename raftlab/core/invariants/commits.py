@@ -1,6 +1,7 @@
 """Check the invariants about commits.
 
-They are Leader Completeness (5.4), Own Term (5.4.2), Quorum Commit, Joint Quorum, Monotonic Commit and Monotonic Match.
+These invariants are Leader Completeness (5.4), Own Term (5.4.2), Quorum Commit, Joint Quorum, Monotonic Commit and
+Monotonic Match.
 
 Leader Completeness depends on the term in which an entry was committed, not on the entry's own term. For example, an
 entry of term 2 can be committed in term 5. In that case, the leader of term 4 doesn't need to have this entry.
@@ -82,7 +83,7 @@ class Commits:
             self._committed(mirror, index)
 
     def installed(self, mirror: Mirror, index: int) -> None:
-        """Check the commit index after a snapshot. A snapshot must not lower the commit index."""
+        """Check that an installed snapshot doesn't lower the node's commit index."""
         if index < mirror.commit and self.whole:
             self._falls(mirror, index)
         mirror.commit = index

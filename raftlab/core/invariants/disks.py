@@ -55,7 +55,7 @@ class Disks:
         mirror.syncing = min(event.up_to, mirror.last)
 
     def fsync_done(self, event: FsyncDone) -> None:
-        """Record that the data of this fsync is on disk, except for entries that were deleted during the fsync."""
+        """Record that the data of this fsync is on disk. Leave out entries that the node deleted during the fsync."""
         mirror = self._nodes[event.node]
         if mirror.durable is not None:
             mirror.durable = max(mirror.durable, min(event.up_to, mirror.syncing))

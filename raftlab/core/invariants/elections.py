@@ -36,7 +36,7 @@ class Elections:
         self._votes_are_told = False
 
     def config_changed(self, event: ConfigChanged) -> None:
-        """Remember a node's voters. With them, the checker can see whether two leaders belong to different clusters."""
+        """Remember a node's voters. Two leaders with no voter in common may belong to different clusters."""
         self._known_voters.setdefault(event.node, set()).update(event.config.voters, event.config.outgoing)
 
     def _can_share_a_cluster(self, first: str, second: str) -> bool:
@@ -169,8 +169,7 @@ class Elections:
         """Record which term and which votes a node still has after a crash.
 
         A crash can lose a vote that was not on disk. Normally no candidate has seen such a vote, so the node can vote
-        again. But the checker keeps the vote if a candidate has counted it. If the node voted for itself and won,
-        the checker keeps this vote, too.
+        again. `_stands` decides which votes the checker keeps.
         """
         mirror = self._nodes[event.node]
         if self.whole and (event.term is UNKNOWN or mirror.durable is None):
@@ -186,7 +185,7 @@ class Elections:
     def _stands(self, mirror: Mirror, term: int, vote: str) -> bool:
         """Return whether a vote is still valid after a crash.
 
-        A saved vote is valid. So is a vote that a candidate has counted, or the vote of this term's winner.
+        A vote stays valid if it is on disk, or if a candidate has counted it. The winner's own vote stays valid, too.
         """
         saved_term, saved_vote = mirror.saved
         saved = term < saved_term or (term == saved_term and vote == saved_vote)

@@ -65,7 +65,7 @@ class Logs:
         self.cut(mirror, event.from_index)
 
     def append(self, mirror: Mirror, entry: Entry) -> None:
-        """Add an entry to a node's log. If the log already has this index, first delete the entries from there on."""
+        """Add an entry to a node's log. First delete all old entries with the same or a higher index."""
         if entry.index <= mirror.last:
             if mirror.leads:
                 self._report(

@@ -1,8 +1,8 @@
 """Check State Machine Safety (5.4.3) and At Most Once (dissertation 6.3).
 
-For each index, the checker remembers the first entry that a node applied there, and its result. All other nodes must
-apply the same entry with the same result. From these results, the checker builds its own key-value store. It compares
-each snapshot with this store (section 7).
+For each index, the checker remembers the first applied entry and its result. All other nodes must apply the same entry
+at this index, with the same result. From these results, the checker builds its own key-value store. The checker
+compares each snapshot with this store (section 7).
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ MOST_REQUESTS: Final = 4096
 
 
 class Machines:
-    """Remembers what was applied at each index. Some checks run only if the trace is complete (`whole`)."""
+    """Remembers the applied entry at each index. Some checks run only if the trace is complete (`whole`)."""
 
     def __init__(self, nodes: Mirrors, forest: Forest, report: Report) -> None:
         self.whole = False
@@ -41,7 +41,7 @@ class Machines:
         self._branch = forest.root
         self._last = 0
         self._results: list[Result] = [UNKNOWN]
-        # These applied entries could not be added to `_branch`, for example because earlier entries are unknown.
+        # These applied entries don't fit into `_branch`, for example because earlier entries are unknown.
         self._loose: dict[int, Entry] = {}
         # For each client and sequence number, this table has the index at which the request took effect.
         self._effects: dict[str, dict[int, int]] = {}
@@ -80,13 +80,13 @@ class Machines:
             self._apply(mirror, first, results)
 
     def revision_at(self, index: int) -> int:
-        """Return the store's revision after the entry at `index` was applied, or 0 if the revision is unknown."""
+        """Return the store's revision after the entry at `index`, or 0 if the revision is unknown."""
         if index > self._last or self._results[index] is UNKNOWN:
             return 0
         return self._results[index].revision
 
     def installed(self, mirror: Mirror, event: SnapshotInstalled) -> None:
-        """Compare a snapshot with the store that other nodes had at the same index, if this store is known."""
+        """Compare a snapshot with the store that other nodes had at the same index, unless this store is unknown."""
         mirror.applied = mirror.snapshot = event.index
         if event.machine is UNKNOWN or event.index > self._last:
             return
@@ -120,7 +120,7 @@ class Machines:
                 self._apply_loose(mirror, index)
 
     def _goes_on(self, mirror: Mirror, index: int) -> bool:
-        """Return whether a node's log is known up to `index`, and contains all entries that any node has applied."""
+        """Return whether a node's log is known up to `index`, and contains every entry that was applied so far."""
         if mirror.branch.base or index > mirror.last:
             return False
         return agree(mirror.branch, mirror.last, self._last, self._branch)

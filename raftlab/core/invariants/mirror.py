@@ -23,8 +23,8 @@ class Mirror:
     running fsync will save. `saved` has the term and the vote on disk. If the disk has lost saved entries, `torn` is
     the log before this loss.
 
-    `votes` has the node's vote in each term. `lost` has the unsaved votes that the node forgot in a crash. `counted_by`
-    has, for each term, the candidate that counted this node's vote. If this node is a candidate, `granted` has the
+    `votes` has the node's vote in each term. `lost` has the unsaved votes that the node forgot in a crash. For each
+    term, `counted_by` names the candidate that counted this node's vote. If this node is a candidate, `granted` has the
     voters whose votes it has counted.
 
     `halves` has one group of voters, or two groups in a joint configuration. It is None if the voters are unknown. If
@@ -65,7 +65,7 @@ class Mirror:
     def has_on_disk(self, index: int, branch: Branch) -> bool:
         """Return whether this node's disk has the same entries as `branch`, up to `index`.
 
-        If a log begins with unknown entries, only `durable` is checked.
+        If one of the two logs begins with unknown entries, check only `durable`.
         """
         if self.torn is not None and agree(*self.torn, index, branch):
             return True  # The node did save the entries. It is not the node's fault that the disk lost them.
@@ -86,7 +86,7 @@ class Mirrors(dict[str | None, Mirror]):
 
 
 def agree(branch: Branch, last: int, index: int, other: Branch) -> bool:
-    """Return whether `branch` and `other` have the same entries up to `index`. Use `branch` only up to `last`.
+    """Return whether `branch` and `other` have the same entries up to `index`. The log in `branch` ends at `last`.
 
     If either branch begins with unknown entries, the result is True.
     """

@@ -1,8 +1,8 @@
 """Linearizable Read (dissertation 6.4): if a client has seen a state, no later read returns an older state.
 
 Each change of the store makes a new revision, and the revisions are the same on all nodes. A client knows a revision
-when it gets the answer to a write or to a linearizable read. If a client repeats a read, the read begins with the first
-try.
+when it gets the answer to a write or to a linearizable read. If a client repeats a read, the first try counts as the
+start of this read.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ MOST_READS: Final = 4096
 
 
 class Reads:
-    """Remembers the highest revision that any client knows, now and at the start of each read."""
+    """Remembers the highest revision that clients have seen. `_asked` has this number at the start of each read."""
 
     def __init__(self, machines: Machines, report: Report) -> None:
         self._machines = machines
@@ -30,7 +30,7 @@ class Reads:
         self._asked: dict[tuple[str, int], int] = {}
 
     def asked(self, event: ClientAsked) -> None:
-        """Record the highest known revision when a linearizable read begins. The read must not return an older one."""
+        """When a linearizable read begins, record the highest revision that clients have seen."""
         if event.reads == "linearizable":
             self._asked.setdefault((event.client, event.sequence), self._known)
             if len(self._asked) > MOST_READS:
@@ -44,7 +44,7 @@ class Reads:
                 self._known = revision
 
     def read_answered(self, event: ReadAnswered) -> None:
-        """Check that a linearizable read returns at least the highest revision that was known when it began."""
+        """Check that a linearizable read isn't older than a revision that a client saw before this read began."""
         if event.consistency != "linearizable":
             return
         known = self._asked.pop((event.client, event.sequence), 0)

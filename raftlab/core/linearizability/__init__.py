@@ -1,4 +1,4 @@
-"""Check if a cluster gave the same answers as a single node. This is linearizability (dissertation 6.3, 6.4).
+"""Check if a cluster gave answers that a single node could give. This is linearizability (dissertation 6.3, 6.4).
 
 `History` collects the operations from a trace, and `check(operations)` gives a verdict for each key. The check uses
 only the requests and answers of clients, and nothing from inside the cluster.

@@ -2,7 +2,7 @@
 
 Imagine that each operation happens at one moment between its request and its answer. A single store runs the operations
 in the order of these moments. The history is linearizable if some choice of moments gives the answers that the clients
-got. Keys that appear in the same transaction are checked together. Every other key is checked separately.
+got. `check` handles each key separately. But if keys appear in the same transaction, it handles these keys together.
 
 An operation without an answer can take effect at any time after its request, or never. The search ignores such an
 operation if no answer can depend on it.
@@ -34,8 +34,8 @@ def check(
 ) -> tuple[Verdict, ...]:
     """Return one verdict for each key, or for each group of keys that share a transaction, sorted by key.
 
-    `operations` can be in any order, but must not include refused requests. If the search for one group needs more than
-    `steps` steps, its verdict is UNKNOWN. `initial` has the keys that exist at the start, with their values. `when`
+    `operations` can be in any order, but must not include refused requests. A group gets the verdict UNKNOWN if its
+    search needs more than `steps` steps. `initial` has the keys that exist at the start, with their values. `when`
     formats a moment for the explanation.
     """
     begin = initial or {}
@@ -45,7 +45,7 @@ def check(
 def partitions(operations: Iterable[Operation]) -> list[tuple[tuple[str, ...], list[Operation]]]:
     """Group the operations by key, and sort the groups. Keys that appear in one transaction share a group.
 
-    A transaction without keys is left out.
+    Leave out a transaction without keys.
     """
     leader: dict[str, str] = {}
 
@@ -129,7 +129,7 @@ def _telling(members: list[Operation]) -> list[Operation]:
             if operation.complete is not None:
                 wanted.add(operation.output)
         elif operation.kind != WRITE:
-            # This operation may have seen any value, so every write matters.
+            # We don't know which value this operation saw, so every write matters.
             return [it for it in members if not _tells_nothing(it)]
     return [it for it in members if not _tells_nothing(it) and not _is_lost_write(it, wanted)]
 

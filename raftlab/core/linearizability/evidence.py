@@ -14,8 +14,8 @@ class Overwritten(Struct, frozen=True):
     """A read that returned an old value.
 
     `source` is the last operation that could have written this value, or None if the key had the value from the start.
-    `newer` lists the operations that show that the key already had a newer value. They are sorted by answer time.
-    Each of them began after `source` ended, and ended before the read began.
+    The operations in `newer` show that the key already had a newer value. This list is sorted by answer time. Each
+    operation in it began after `source` ended, and ended before the read began.
     """
 
     read: Operation

@@ -1,6 +1,6 @@
-"""Explain why a history is not linearizable: which answer is wrong, and what it contradicts.
+"""Explain why a history is not linearizable: which answer is wrong, and which facts prove this.
 
-The explanation gives the first of these reasons that is true:
+The explanation gives the first true reason from this list:
 - No client wrote the value.
 - The value was overwritten before the read began.
 - Another read had already returned a newer value.
@@ -33,9 +33,9 @@ def explain(
 ) -> str:
     """Explain why no order of the operations gives the answer that `offender` got.
 
-    `members` are all operations on the same group of keys. `values` are the values that the key could have at that
-    time, if they are known. `initial` has the values at the start. `contradiction` is what `unique_values` found, or
-    None.
+    `members` are all operations on the same group of keys. `values` has the values that `offender` could have seen, and
+    is empty if these values are unknown. `initial` has the values at the start. `contradiction` is what `unique_values`
+    found, or None.
     """
     if offender.kind == READ:
         reason = _never_written(offender, members, initial, when)

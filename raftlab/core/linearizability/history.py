@@ -1,15 +1,15 @@
 """Collect the requests and answers of clients from a trace, as a history for `check`.
 
 A client can send a request several times. These attempts are one operation, which lasts from the first attempt to the
-first final answer. If every attempt was refused, the operation never took effect and is left out. Any other operation
-without an answer may have taken effect.
+first final answer. If the nodes refused every attempt, the operation never took effect, so the history leaves it out.
+All other operations without an answer may have taken effect.
 
 Logs can contain entries that no client requested. Either the run began with these entries, or a leader created them.
 Clients can read their values, so such entries count as unanswered operations of the client `NOBODY`.
 
-Two kinds of keys can't be checked. A key with a lease can disappear without a request. And if a transaction compares
-revisions, the values of its keys don't explain its result. The check skips these keys, and all keys that share a
-transaction with them. `left_out` gives the reasons.
+The check can't handle two kinds of keys. A key with a lease can disappear without a request. And if a transaction
+compares revisions, the keys' values don't explain the transaction's result. The check skips both kinds of keys. It also
+skips each key that shares a transaction with such a key. `left_out` gives the reasons.
 """
 
 from __future__ import annotations
@@ -54,7 +54,7 @@ class History:
     """Collects the operations of clients from a trace, for `check`. Trace positions serve as times.
 
     Pass each event to `observe`. For more speed, call `handlers[type(event)]` yourself.
-    Serializable reads are allowed to return old values, so they are not checked. The list `serializable` has them.
+    Serializable reads are allowed to return old values. So they go to the list `serializable`, and not to `check`.
     """
 
     def __init__(self) -> None:
@@ -79,7 +79,7 @@ class History:
             handler(position, event)
 
     def operations(self) -> list[Operation]:
-        """Return the operations that can be checked, grouped by key. Serializable reads are left out."""
+        """Return the operations that `check` can handle, grouped by key. Leave out serializable reads."""
         return [it for keys, members in self._groups() if not self._why_not(keys) for it in members]
 
     def left_out(self) -> dict[str, str]:

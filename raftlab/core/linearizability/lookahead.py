@@ -1,7 +1,7 @@
 """Look ahead in a history: which values will clients still read, and which operations can write them?
 
-Suppose that a later read returns a key's current value, and no remaining operation writes this value. If the search
-overwrites the value now, it can't find a valid order. So the search tries such choices last. The look-ahead only
+Suppose that a later read returns a key's current value, and no remaining operation writes this value. Then it would be
+a mistake to overwrite the value now. So the search first tries the choices that keep the value. The look-ahead only
 changes the order of the search, never its result.
 """
 
@@ -39,12 +39,12 @@ class Demand:
                 self.brought.setdefault(what, []).append(place)
 
     def of(self, waiting: Iterable[int], lost: Iterable[int]) -> tuple[dict[What, int], dict[What, int]]:
-        """Return two tables about the open operations. Both tables are indexed by (key, value).
+        """Return two tables about the open operations. In both tables, the keys are pairs (key, value).
 
         The first table has the place of the earliest answer that reads the value. The second table counts the
         operations that can write the value.
 
-        `waiting` has the open operations that get an answer, sorted by answer time. `lost` has the other open ones.
+        `waiting` has the open operations that get an answer, sorted by answer time. `lost` has those that get none.
         """
         due: dict[What, int] = {}
         supply: dict[What, int] = {}
@@ -62,9 +62,10 @@ class Demand:
     def is_missed(self, what: What, place: int, until: int | None, supply: Mapping[What, int]) -> bool:
         """Return whether a client reads a value after `place`, but no operation can write this value in time.
 
-        If an open operation reads the value, `until` is the place of the first such answer. Otherwise, `until` is None.
+        `until` is the place of the first answer to an open operation that reads the value. Without such an operation,
+        `until` is None.
         """
-        # An `add` with an unknown result may have written any value.
+        # If the result of an `add` is unknown, every value is possible after it.
         bringing = (what, (what[0], UNSET))
         if any(supply.get(each) for each in bringing):
             return False

@@ -1,9 +1,10 @@
 """Prove a violation with only the operations near the wrong answer.
 
 To prove a violation, the main search must try all choices since the start. But usually only a few operations cause the
-violation. So this module starts a new search shortly before the answer that the main search can't explain. The new
-search tries every state that was possible at its start. An operation that was unanswered at this start is optional. If
-even this search can't explain the answer, the history is not linearizable.
+violation. Suppose that the main search is stuck at an answer. This module starts a new search shortly before this
+answer. The new search tries every state that was possible at its start. If an operation had no answer yet at this
+start, the new search can leave it out. If even the new search can't explain the answer, the history is not
+linearizable.
 """
 
 from __future__ import annotations
@@ -21,10 +22,10 @@ from raftlab.core.linearizability.search import Found, Search
 from raftlab.core.operations import as_integer
 
 WINDOW = 8
-"""The first try starts this many requests and answers before the place where the main search is stuck."""
+"""The first try goes back by this many requests and answers, from the place where the main search is stuck."""
 
 MOST_STATES = 4096
-"""If more states than this are possible at the start of the new search, `prove` gives up."""
+"""The new search starts from at most this many states. If more states are possible, this try fails."""
 
 
 def prove(
@@ -37,8 +38,9 @@ def prove(
 ) -> Found | None:
     """Try to prove that no order explains the answer at which `search` is stuck. Return None if the proof fails.
 
-    Each try starts earlier in the history than the previous try, and takes at most `patience` steps. These steps are
-    added to `search.steps`, which must stay within `steps`. `operations` are the operations of `search`.
+    Each try starts earlier in the history than the previous try, and takes at most `patience` steps. This function adds
+    these steps to `search.steps`, and stops when `search.steps` reaches `steps`. `operations` are the operations of
+    `search`.
     """
     window = WINDOW
     while window < search.farthest and search.steps < steps:
@@ -72,7 +74,7 @@ def _from(
         search.places,
         states,
         # There can be hundreds of open operations, and it is slow to track which ones took effect.
-        # So let each take effect any number of times, except for an `add`, whose sum would keep growing.
+        # So let each operation take effect again and again. An `add` is the exception: its sum would keep growing.
         [place for place, it in enumerate(flying) if operations[it].kind != ADD],
     )
     found = nearby.run(steps, steps)
@@ -92,7 +94,7 @@ def _states(
     """Return a list that includes every possible state at the place `begin`. Return [] if there are too many."""
     choices: list[list[Value]] = []
     for key in keys:
-        # Each operation in `sure` shows a value of the key. So operations that ended before it began don't matter.
+        # Each operation in `sure` shows the key's value. So ignore operations that ended before one of these began.
         sure = [it for it in before if answered.get(it, begin) < begin and held(operations[it], key) is not UNSET]
         since = max((asked[it] for it in sure), default=-1)
         values: dict[Value, None] = {} if sure else {initial.get(key): None}
@@ -111,7 +113,7 @@ def _is_untold_sum(operation: Operation, key: str) -> bool:
 
 
 def _with_sums(values: Mapping[Value, None], amounts: Sequence[int]) -> list[Value]:
-    """Return the `values`, and each sum of a value and some of the `amounts`. The number of sums is limited."""
+    """Return the `values`, and the sums from adding some of the `amounts` to a value. Limit the number of sums."""
     sums = {0: None}
     for amount in amounts:
         if len(sums) <= MOST_STATES:

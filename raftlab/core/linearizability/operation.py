@@ -1,8 +1,8 @@
 """The operations of clients, and the verdicts about them.
 
-Moments (`invoke`, `complete`) are integers: trace positions (from 0) or microseconds. Only their order counts.
-Operation A is before operation B if A's answer comes before B's request. If neither is before the other, they are
-concurrent. A client can have several open operations.
+Moments (`invoke`, `complete`) are integers: trace positions (from 0) or microseconds. Only their order matters.
+Operation A is before operation B if A's answer comes before B's request. Two operations are concurrent if neither is
+before the other. A client can have several open operations.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ class Operation(Struct, frozen=True, gc=False, omit_defaults=True):
     - "transaction": `text` is the transaction (see `core.operations`), and `key` is empty. `output` is the answer.
       `succeeded` says whether the comparisons were true.
 
-    If `output` is UNSET or `succeeded` is None, that part of the answer is unknown. The check then accepts any value.
+    If `output` is UNSET or `succeeded` is None, that part of the answer is unknown. Then every value is valid there.
     """
 
     client: str
@@ -70,8 +70,8 @@ class Verdict(Struct, frozen=True):
     """The result for one key, or for keys that share a transaction.
 
     `operations` counts all operations. After a violation, `offender` is the operation with the wrong answer.
-    A valid order exists for the first `explained` answers. `values` are the values that a read
-    could have returned, if they are known. `words` explains the result for people.
+    A valid order exists for the first `explained` answers. `values` has the values that `offender` could have seen, and
+    is empty if these values are unknown. `words` explains the result for people.
     """
 
     keys: tuple[str, ...]

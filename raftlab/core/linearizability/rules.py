@@ -1,7 +1,7 @@
 """Prepare operations for the search: which values each operation needs, and which values it writes.
 
 The state of a group of keys is a tuple with one value for each key. For a single key, the state is just its value. The
-search keeps thousands of states, so a state is never changed in place.
+search keeps thousands of states, so never change a state in place.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ IMPOSSIBLE = object()
 """The result of `apply` if the client's answer is impossible in this state."""
 
 ANY = object()
-"""In `Rule.uses`, this marker means that the operation can read any value."""
+"""In `Rule.uses`, this marker means that the operation reads the key, but needs no particular value."""
 
 Apply = Callable[[State], object]
 
@@ -30,7 +30,7 @@ class Rule:
 
     - `apply(state)` returns the state after the operation, or IMPOSSIBLE.
     - `observer` is True if the operation never changes the state.
-    - `blind` is the pair (key, value) if the operation only writes this value and reads nothing. Otherwise, it is None.
+    - `blind` is the pair (key, value) for an operation that writes without reading. For other operations, it is None.
     - `uses` has the pairs (key, value) or (key, ANY) that the operation reads.
     - `leaves` has the pairs that the operation can write. UNSET stands for an unknown value.
     - `signature` is equal for operations that have the same effect and got the same answer.
@@ -101,7 +101,7 @@ def _lift(single: Callable[[Value], object], places: Mapping[str, int], key: str
 
 
 _Single = tuple[Callable[[Value], object], object, bool]
-"""An operation on one key: a function that applies it, the value that it must read, and whether it is read-only."""
+"""An operation on one key, in three parts: its function, the value that it must read, and whether it is read-only."""
 
 
 def _read(operation: Operation) -> _Single:

@@ -1,20 +1,20 @@
 """Search for an order of the operations in which a single store would give the same answers.
 
 The backtracking comes from Wing and Gong ("Testing and verifying concurrent objects", 1993). Two ideas come from Lowe
-("Testing for linearizability", 2017). The search remembers the choices that have failed. It also delays each operation
-until an answer depends on it.
+("Testing for linearizability", 2017). First, the search remembers the choices that have failed. Second, the search
+delays each operation until an answer depends on it.
 
 The search goes through the sorted list of all requests and answers. A *place* is an index in this list. An operation is
 *open* between its request and its answer. A *configuration* is a place, the state of the store, and the open operations
 that have already taken effect.
 
-When the search reaches an answer, the answered operation must take effect, at the latest. The search must choose
-which other open operations take effect before that one. Four rules reduce the choices without missing a valid order:
+An operation must take effect before the search passes its answer. At each answer, the search must choose which other
+open operations take effect first. Four rules reduce the choices without missing a valid order:
 
-- A read-only operation takes effect as soon as the state matches its answer. It can't disturb other operations.
-- When a write takes effect, other open writes to the same key become *covered*. Perhaps they happened just before it,
-  and no client saw their values. So the search can skip a covered write.
-- A write is tried before another write only if an open operation reads its value.
+- A read-only operation takes effect as soon as the state matches its answer. Reading disturbs no other operation.
+- When a write takes effect, other open writes to the same key become *covered*. Perhaps the covered writes came just
+  before this write, and no client saw their values. So the search can skip a covered write.
+- The search tries a write before reaching its answer only if an open operation reads the written value.
 - If two open operations have the same effect and answer, the operation with the earlier answer goes first.
 
 Some choices overwrite a value that a client reads later. The search tries these choices last (see lookahead.py).
@@ -70,7 +70,7 @@ class Search:
         self.moments = _moments(asked, answered)
         self.bits = _bits(self.moments, answered)
         for number in endless:
-            # An endless operation gets no bit. So it is never marked as done, and can take effect again.
+            # An endless operation gets no bit. So it never counts as done, and can take effect again.
             self.bits[number] = 0
         self.demand = Demand(self.moments, rules)
         self.places = places
@@ -90,7 +90,7 @@ class Search:
         self.steps = 0
 
     def run(self, steps: int, patience: int) -> Found:
-        """Search until a valid order is found, no choice is left, or a limit is reached.
+        """Search for a valid order. Stop early if no choice is left, or if the search reaches a limit.
 
         The limits are `steps` steps in total, and `patience` steps in a row without progress. A step is one answer at
         which the search must choose.
@@ -128,7 +128,7 @@ class Search:
         return self.found(proved=True)
 
     def take_hopeless(self) -> bool:
-        """Move the postponed choices for the farthest place onto the stack. Return whether there were any."""
+        """Move the postponed choices for the farthest place onto the stack. Return False if there were none."""
         urgent = [configuration for configuration in self.hopeless if configuration[0] == self.farthest]
         if urgent:
             self.hopeless = [configuration for configuration in self.hopeless if configuration[0] != self.farthest]
@@ -159,7 +159,7 @@ class Search:
         return place, state, done, covered
 
     def choose(self, place: int, state: State, done: int, covered: int) -> None:
-        """Push the possible next configurations onto the stack. The best choice is on top, so it is tried first."""
+        """Push the possible next configurations onto the stack. The best choice goes on top, so it comes first."""
         rules, bits, demand = self.rules, self.bits, self.demand
         asked = self.moments[place] >> 1
         bit = bits[asked]
@@ -205,7 +205,7 @@ class Search:
         return place, state, done, covered & ~done
 
     def loses(self, number: int, before: State, after: State, place: int, supply: Mapping[What, int]) -> bool:
-        """Return whether an operation overwrites a value that a later read needs, and nothing can restore it."""
+        """Return whether an operation overwrites a value that a later read needs and that no operation writes again."""
         if before == after:
             return False
         for key, _ in self.rules[number].leaves:
@@ -257,7 +257,7 @@ class Search:
 def _moments(asked: Sequence[int], answered: Sequence[int | None]) -> list[int]:
     """Sort the requests and answers by time. In the result, 2n is operation n's request and 2n + 1 is its answer.
 
-    At equal moments, requests come first, so these operations are concurrent.
+    If a request and an answer have the same moment, the request comes first. So their operations are concurrent.
     """
     order = [(moment, 0, 2 * number) for number, moment in enumerate(asked)]
     order += [(moment, 1, 2 * number + 1) for number, moment in enumerate(answered) if moment is not None]

@@ -1,6 +1,6 @@
-"""Check a key quickly if no value was written twice.
+"""A quick check for a key that never got the same value twice.
 
-In this case, the value of each read shows which write it saw. So no search is needed.
+For such a key, the value of a read shows which write the read saw. So the check needs no search.
 
 A *family* is a write together with all reads of its value. In a valid order, no other write comes between the
 operations of a family. Family A must come before family B if an answer in A is earlier than a request in B. If B must
@@ -27,7 +27,7 @@ from raftlab.core.linearizability.operation import READ, WRITE, Operation, Value
 class Contradiction(Struct, frozen=True):
     """A read (`offender`) that no order of the operations can explain.
 
-    `source` is the write of the value that was read, or None if there is no such write.
+    `source` is the write of the value that the read returned, or None if there is no such write.
 
     The other fields are set if two families contradict each other. `before` is the first answered operation in the
     read's family, or None for the initial value. `other_first` and `other_last` belong to the other family.
@@ -54,7 +54,7 @@ class _Family:
 
 
 def names_its_writers(operations: Sequence[Operation], initial: Value) -> bool:
-    """Return whether all operations are reads or writes, and each value that was read was written at most once."""
+    """Return whether all operations are reads or writes, and no read returned a value that was written twice."""
     if any(operation.kind not in (READ, WRITE) for operation in operations):
         return False
     seen = {operation.output for operation in operations if operation.kind == READ and operation.complete is not None}

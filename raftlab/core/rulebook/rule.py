@@ -10,9 +10,9 @@ from raftlab.language import tr
 class Variant(Struct, frozen=True):
     """A wrong version of a rule. `scenario` names a scenario that shows the damage.
 
-    `breaks` lists the invariants that the checker reports in this scenario, in the same order. "Liveness" means that
-    the cluster stops making progress, but breaks no safety rule. `known_from` names the paper or bug report that
-    describes the mistake.
+    `breaks` lists the broken invariants of this scenario, in the order in which the checker reports them. "Liveness"
+    means that the cluster stops making progress, but breaks no safety rule. `known_from` names the paper or bug report
+    that describes the mistake.
     """
 
     id: str

@@ -2,7 +2,7 @@
 
 A variant replaces one or more rules with functions that make a typical mistake. The docstrings of these functions begin
 with "Wrong". For example, `Rules(off=("vote-twice",))` replaces `vote_once` with `vote_for_all`. Nothing else changes,
-so any damage comes from this one mistake.
+so all damage comes from this one mistake.
 """
 
 from __future__ import annotations

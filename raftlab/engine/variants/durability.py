@@ -36,7 +36,7 @@ def start_from_any_disk(node: Node) -> bool:
 
 
 def execute_without_sessions(step: Step, entries: tuple[Entry, ...]) -> tuple[Result, ...]:
-    """Wrong: a node applies every entry, so a request that a client has repeated is applied twice."""
+    """Wrong: a node applies every entry, so it applies a repeated request twice."""
     return step.node.machine.plan_without_sessions(entries)
 
 

@@ -28,7 +28,7 @@ def compare_lengths(step: Step, request: RequestVote | PreVote) -> bool:
 
 
 def compare_with_commit_index(step: Step, request: RequestVote | PreVote) -> bool:
-    """Wrong: a voter compares the candidate's log only with its own commit index, which can be out of date."""
+    """Wrong: a voter checks only that the candidate's log reaches the voter's commit index. This index can be old."""
     return request.last_log_index >= step.node.commit_index
 
 

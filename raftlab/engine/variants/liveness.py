@@ -1,4 +1,4 @@
-"""Broken variants that lose no data, but keep the cluster from making progress.
+"""Broken variants that lose no data, but stop the cluster's progress.
 
 Some of the correct rules are active only if a parameter such as `pre-vote` or `check-quorum` is on. The scenario for
 such a variant turns the parameter on, and the variant then breaks the rule.

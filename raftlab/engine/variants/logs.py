@@ -39,7 +39,7 @@ def replace_tail(step: Step, entries: tuple[Entry, ...]) -> None:
 
 
 def follow_commit_to_the_end(step: Step, message: AppendEntries, equal_up_to: int) -> None:
-    """Wrong: a follower also commits entries after the message's last entry. The leader might not have them."""
+    """Wrong: a follower also commits entries after the message's last entry. The leader might lack those entries."""
     index = min(message.leader_commit, step.node.log.last_index)
     if index > step.node.commit_index:
         step.because(step.emit(CommitAdvanced(*step.stamp, "follow_commit", index)))
@@ -47,9 +47,9 @@ def follow_commit_to_the_end(step: Step, message: AppendEntries, equal_up_to: in
 
 
 def beat_before_entries(step: Step, peer: str, rule: str) -> None:
-    """Send a heartbeat before the entries, as many first implementations do.
+    """Send a heartbeat before the entries, as beginners' implementations often do.
 
-    This does harm only together with another mistake.
+    This extra heartbeat does harm only together with another mistake.
     """
     node = step.node
     before = node.progress[peer].next_index - 1

@@ -41,7 +41,7 @@ def use_committed_configs(step: Step) -> None:
 
 
 def recover_committed_config(step: Step) -> None:
-    """Wrong: after a restart, a node goes back to the newest configuration that it knows to be committed."""
+    """Wrong: after a restart, a node uses only the configurations up to its commit index."""
     node = step.node
     config, index = config_at(node, node.commit_index)
     if index != node.config_index:
@@ -55,7 +55,7 @@ def change_without_own_commit(step: Step) -> bool:
 
 
 def change_several(step: Step, changed: set[str]) -> bool:
-    """Wrong: one entry changes any number of voters, without a joint configuration."""
+    """Wrong: one entry can change several voters, without a joint configuration."""
     return True
 
 

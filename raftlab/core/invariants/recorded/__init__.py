@@ -2,7 +2,7 @@
 
 Many things can happen between two states of a node, in an unknown order. So these rules compare states, and not events.
 A rule reports only states that are impossible in a correct Raft. Some rules need an assumption (a `Claim`), for example
-that no line is missing. If the assumption is false for a recording, the rule reports nothing.
+that no line is missing. If the assumption is false for a recording, such a rule reports nothing.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Run all rules on each recorded state. Within one state, votes are checked before logs, and logs before commits."""
+"""Run all rules on each recorded state: first the rules for votes, then for logs, and then for commits."""
 
 from __future__ import annotations
 

@@ -13,11 +13,11 @@ if TYPE_CHECKING:
     from raftlab.core.invariants.recorded.logs import Logs
 
 _KILL_US: Final = 5_000
-"""A test first disconnects a node's network and disk. It kills the node at most this many microseconds later."""
+"""A test first disconnects a node's network and disk. The test kills the node at most this many microseconds later."""
 
 
 class Disks:
-    """Checks what the nodes save. `killed_us` has the nodes that are down, with the time of their crash."""
+    """Checks what the nodes save. For each node that is down, `killed_us` has the time of the crash."""
 
     def __init__(self, found: Findings, elections: Elections, logs: Logs) -> None:
         self.killed_us: dict[str, int] = {}

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 _LATE_US: Final = 100_000
 """Some implementations store the leader's name as their vote.
 
-If a vote appears more than this many microseconds after the election, it is probably such a name.
+A vote is probably such a name if it appears more than this many microseconds after the election.
 """
 
 
@@ -156,7 +156,7 @@ class Elections:
         return others | {it.node for it in later if it.term < term or (it.term == term and it.vote is None)}
 
     def _old_vote(self, leader: State) -> Proof | None:
-        """Return a vote that this leader got in the previous term, if nobody won that term. Otherwise, return None.
+        """Return a vote that this leader got in the previous term, or None. Ignore that term if it had a leader.
 
         Perhaps this old vote arrived late, and the leader counted it by mistake.
         """

@@ -156,7 +156,7 @@ class Logs:
         index, term = state.log.snapshot_index, state.log.snapshot_term
         if term and index in self._committed:
             entry, first = self._committed[index]
-            # If the line with the snapshot also commits a wrong entry, the mistake is that commit, not the snapshot.
+            # The same line can also commit a wrong entry. Then the mistake is the commit, not the snapshot.
             if entry.term != term and not (
                 state.previous.commit < index <= state.commit and self._differs(state, index)
             ):
@@ -180,7 +180,7 @@ class Logs:
                 )
 
     def leads(self, state: State) -> None:
-        """Check that a new leader has the last entry that was committed in a lower term."""
+        """Check that a new leader has the last entry that a node committed in a lower term."""
         first = next((it for it in reversed(self.commits) if it.term < state.term), None)
         entry = _committed_log(first).entry(first.commit) if first else None
         if first is None or entry is None or entry.index <= state.log.snapshot_index:
@@ -231,7 +231,7 @@ class Logs:
             and (entry.term == state.term or (old.term == state.term and old.role is not FOLLOWER))
         ):
             self._leader_commits(state, entry)
-        # Compare only the last entry. If it is the same in both logs, the check of Log Matching covers the others.
+        # Compare only the last entry. If both logs have this entry, Log Matching checks the earlier entries.
         shared = min(commit, self.highest_commit)
         if shared > old.commit and self._differs(state, shared) and not self._found.has("State Machine Safety"):
             while shared - 1 > old.commit and self._differs(state, shared - 1):
@@ -290,8 +290,8 @@ class Logs:
 def commands_differ(one: str, other: str) -> bool:
     """Return whether two texts are certainly different commands.
 
-    Two nodes may print the same command in different ways. So memory addresses, brackets and the order of words are
-    ignored.
+    Two nodes may print the same command in different ways. So the comparison ignores memory addresses, brackets and the
+    order of words.
     """
     if not one or not other or max(len(one), len(other)) == _CUT_AT:
         return False

@@ -32,7 +32,7 @@ class Claim(Enum):
 class State(Struct, gc=False):
     """The state of a node after one recorded line.
 
-    `previous` is the node's state before this line. A node's first state follows an empty state on line 0. `added` are
+    `previous` is the node's state before this line. A node's first state follows an empty state on line 0. `added` has
     the new entries, and `deleted` is the first entry that is gone. If `dead` is set, the test has killed the process.
     """
 
@@ -100,7 +100,10 @@ class Violation(Struct, frozen=True):
 
 
 class Findings:
-    """Collects possible violations. A violation is dropped if a later line shows that its assumptions are false."""
+    """Collects possible violations.
+
+    A later line can show that a Claim is false. Then `proven` leaves out the violations that need this Claim.
+    """
 
     def __init__(self, claims: set[Claim], states: Sequence[State]) -> None:
         self.claims = claims
@@ -111,7 +114,7 @@ class Findings:
         self._found: dict[tuple[str, tuple[Claim, ...]], Violation] = {}
 
     def add(self, invariant: str, text: str, *proofs: Proof, needs: tuple[Claim, ...] = (), index: int = 0) -> None:
-        """Record a violation. It is reported only if the claims in `needs` are true.
+        """Record a violation. `proven` returns it only if the claims in `needs` are true.
 
         A violation with an `index` also needs Claim.ENTRIES.
         """
@@ -126,9 +129,9 @@ class Findings:
         return (invariant, (Claim.ENTRIES,)) in self._found
 
     def nodes_until(self, now: State, states: dict[str, State]) -> set[str]:
-        """Return each node whose state in `states` may be earlier than the state `now`.
+        """Return the nodes that may have reached their state in `states` before the state `now`.
 
-        A node may send its answer just before it writes its line. So a state shortly after `now` is included, too.
+        A node may send its answer just before it writes its line. So also return nodes with a line just after `now`.
         """
         if Claim.ORDER not in self.claims:
             return set(states)
@@ -139,12 +142,12 @@ class Findings:
         }
 
     def next_states(self, now: State) -> list[State]:
-        """Return each node's first state that is certainly later than `now`. Leave out nodes without such a state."""
+        """For each node, return the first state that is certainly later than `now`. Skip nodes without such a state."""
         key = attrgetter("line" if Claim.ORDER in self.claims else "term")
         return [it[at] for it in self._by_node.values() if (at := bisect_right(it, key(now), key=key)) < len(it)]
 
     def proves_minority(self, against: set[str]) -> bool:
-        """Return whether there was certainly no majority. Missing lines must not be able to change this result.
+        """Return whether there was certainly no majority, even if the recording lacks some lines.
 
         `against` has the nodes that certainly didn't vote for the leader, or didn't store the entry.
         """
