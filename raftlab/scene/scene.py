@@ -113,10 +113,16 @@ class Show:
         for beat in self.beats:
             if beat.kind == "entry.old":
                 beat.facts["is_simple"] = True
-                beat.sentence = tr("Entry {index} is from before the election, so it must wait.").format(**beat.facts)
-                beat.reason = tr("{node} can commit it only together with a new entry.").format(**beat.facts)
+                text = tr("Entry {index} is from before the election, so a majority isn't enough.")
+                reason = tr("{node} can commit it only together with a new entry. Lesson 7 shows why.")
+                beat.sentence, beat.reason = text.format(**beat.facts), reason.format(**beat.facts)
             elif beat.kind == "entry.commit" and beat.facts.get("with_older"):
                 beat.reason = tr("A majority has a new entry. So this entry and all entries before it are safe.")
+
+    def has_bar_or_client(self) -> bool:
+        """Return whether any beat shows a majority bar or a client."""
+        acts = map(self.act, range(len(self.beats)))
+        return any(it.bars or it.client for act in acts for it in (act.start, act.end))
 
     def ask_at_end(self, asked: Beat) -> None:
         """Add a last beat with the question of `asked`, which is a beat of another show."""

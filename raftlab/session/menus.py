@@ -194,9 +194,7 @@ class Menus:
 
     def _propose(self, command: Propose) -> None:
         if command.node is None and self._cluster.leader() is None:
-            self._display.refused(
-                tr("There is no leader now, so no node can store the value. Let time run, and wait for an election.")
-            )
+            self._display.refused(tr("There is no leader now, so no node can store the value."))
         else:
             self._display.give(command)
 

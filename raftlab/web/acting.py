@@ -72,6 +72,7 @@ class Acting:
         self.close()
 
     def refused(self, words: str) -> None:
+        self.close()
         raise CommandError(words)
 
     def offers(self, word: str) -> bool:
@@ -183,7 +184,7 @@ class Acting:
 
         def add() -> None:
             if not draft.add():
-                self.refused(tr("There is no room for another node."))
+                raise CommandError(tr("There is no room for another node."))
 
         stay = switch(tr("Stay in joint consensus"), draft.stays, draft.change_stay)
         return (

@@ -76,6 +76,7 @@ class Stage:
     def __init__(self, browser: Browser, *, fits: bool = False) -> None:
         self._browser, self._fits = browser, fits
         self.is_still = False  # If true, the picture reserves no room for things that appear later.
+        self.has_rows_only = False  # If true, a narrow picture reserves no room for bars or a client.
         self.is_wide = False  # If true, even a phone gets the wide picture.
         self.zooms = False  # If true, a wide picture is enlarged while all logs are empty.
         self.was_crowded = False  # This stays true once it is set, so the rows don't jump up and down.
@@ -120,7 +121,7 @@ class Stage:
             is_tall = is_narrow and not self._browser.is_phone and (is_still or not self.was_crowded)
             places = fitted(shown, is_narrow=is_narrow, is_still=is_still, is_tall=is_tall, has_message=has_message)
             left, top = (0, 10) if is_narrow else (56, 190)
-            top = int(places.top) - 70 if is_still else top
+            top = int(places.top) - 70 if is_still or (is_narrow and self.has_rows_only) else top
             drawing = self._drawings.setdefault((is_dark, places), Drawing(theme, lambda _: places))
             return drawing, (left, top, places.width - 2 * left, places.bottom + (12 if is_still else 42) - top)
         drawing = self._drawings.setdefault((is_dark, is_narrow), Drawing(theme, narrow if is_narrow else wide))

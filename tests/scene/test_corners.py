@@ -95,7 +95,7 @@ APART = "partition: [[n1, n2], [n3]]"
         (2, "batch-delay: 200ms", "100 crash: n2|110 propose: x=1|120 crash: n1", "n1 stores", "n1 sends"),
         (3, "read-mode: log", "100 partition: [[n2, n3]]|110 read: x|500 heal:", "can't answer", "refuses the read"),
         (3, "", f"{ONE_WAY}|110 crash: n3", "2 of 3 nodes still run", "That is a majority"),
-        (3, "", f"{ONE_WAY}|110 {APART}|110 {ONE_WAY[4:]}", "The other side has 2 of 3 voters", "That is a majority"),
+        (3, "", f"{ONE_WAY}|110 {APART}|110 {ONE_WAY[4:]}", "n1 and n2 has 2 of 3 nodes", "That is a majority"),
         (
             3, "", f"{ONE_WAY}|110 link: {{from: n1, to: n3, cut: true}}|110 link: {{from: n1, to: n3, cut: false}}",
             "can't reach n2", "can't reach n3",

@@ -156,12 +156,12 @@ def test_an_old_leader_steps_down_before_it_leaves_a_client_without_an_answer() 
         (
             "several-at-once",
             "n2 and n3 are cut off from the others.",
-            "The other side has 1 of 3 voters. That is not a majority.",
+            "The side with n1 has 1 of 3 voters. That is not a majority.",
         ),
         (
             "one-change-at-a-time",
             "n2 and n3 are cut off from the others.",
-            "The other side has 1 of 3 voters. That is not a majority.",
+            "The side with n1 has 1 of 3 voters. That is not a majority.",
         ),
         ("vote-arrives-twice", "The network works again.", ""),
         ("symmetric-partition", "All nodes reach each other again.", ""),

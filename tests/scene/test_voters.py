@@ -22,7 +22,7 @@ from tests.session.test_lesson_tables import STRUCTURE, play
         (
             "{partition: [[n1], [n2, n3, n4, n5]]}, {members: {voters: [n1, n2, n3, n4], mode: single}}, {wait: 50ms}, "
             "{partition: [[n1], [n2], [n3, n4, n5]]}",
-            "The other side has 3 of 5 voters. That is a majority.",
+            "The side with n3, n4 and n5 has 3 of 5 nodes. That is a majority.",
         ),
     ],
 )

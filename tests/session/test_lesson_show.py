@@ -329,7 +329,7 @@ def test_an_early_lesson_explains_an_uncommitted_entry_on_a_majority_without_ter
     show.do(Crash("n1"))
 
     old = next(beat for beat in show.players[0].show.beats if beat.kind == "entry.old")
-    assert old.reason == "n3 can commit it only together with a new entry."
+    assert old.reason == "n3 can commit it only together with a new entry. Lesson 7 shows why."
 
 
 def test_when_time_stands_still_the_picture_shows_the_real_terms() -> None:

@@ -292,3 +292,55 @@ def test_a_phone_names_keys_only_if_the_lesson_needs_them():
     assert 'Press "Watch" (enter), and' in Learner("elections").view.text
     assert "keyless" in Learner("elections", width=390).view.attributes["class"]
     assert "keyless" not in Learner("commit", width=390).view.attributes["class"]
+
+
+def area_of(learner):
+    return next(it.attributes["data-area"] for it in learner.view.walk() if it.label == "The cluster").split()
+
+
+def test_a_value_without_a_leader_closes_the_dialog_and_promises_no_election():
+    learner = at("why-logs", "break-one")
+    learner.use("Crash n1")
+    learner.press("p")
+    learner.write("x=1")
+    assert learner.now["error"] == "There is no leader now, so no node can store the value."
+    assert learner.buttons()["space"].text == "Play"
+    assert sum(it.attributes.get("data-keys") == "space" for it in learner.view.walk()) == 1
+
+
+def test_a_phone_keeps_no_room_for_bars_that_do_not_come():
+    learner = Learner("log-replication", width=390)
+    top = area_of(learner)[1]
+    learner.press("enter")
+    assert area_of(learner)[1] == top
+
+
+def test_a_phone_gives_the_room_of_the_bars_to_the_explanation():
+    learner = at("log-replication", "who-tells", width=390)
+    top = area_of(learner)[1]
+    learner.press("1", "enter")
+    learner.see_all()
+    assert area_of(learner)[1] == top
+
+
+@pytest.mark.parametrize(("step", "keys"), [(0, ["enter"]), (1, ["1", "enter"])])
+def test_the_nodes_of_the_first_pictures_hardly_shrink_when_the_animation_begins(step, keys):
+    learner = at("why-logs", Learner("why-logs").play.lesson.steps[step].id, width=1366)
+    width = float(area_of(learner)[2])
+    learner.press(*keys)
+    assert float(area_of(learner)[2]) == pytest.approx(width, rel=0.15)  # The first entry widens the columns.
+
+
+def test_an_old_entry_that_waits_names_the_lesson_with_the_reason():
+    learner = at("log-replication", "repair")
+    learner.use("Crash n1")
+    while learner.host.page._show.telling and "before the election" not in learner.view.text:
+        learner.press("enter")
+    assert "Lesson 7" in learner.host.page._show.players[0].scene().reason
+
+
+def test_a_partition_names_the_side_that_it_counts():
+    learner = at("quorum-math", "stop-it")
+    learner.use("Crash n1")
+    learner.press("/", "2", "3", "enter")
+    assert "2 of 5 nodes run on the side with n4 and n5." in learner.view.text

@@ -246,14 +246,18 @@ class Faults:
         if len(good) >= majority(len(voters)) and not _can_elect(cluster, Config(voters=voters), good):
             end = ""
         joint = any(node.config is not UNKNOWN and node.config.outgoing for node in cluster.nodes.values())
+        share = share_in_words(len(good), len(voters), "nodes" if {*voters} == {*cluster.nodes} else "voters")
+        names = good or rest
+        nodes = list_or_count(names if len(names) <= 3 else names[:1])
         side = tr_count(
-            "{count} of {total} voters is on the other side and runs.",
-            "{count} of {total} voters are on the other side and run.",
+            "{share} runs on the side with {nodes}.",
+            "{share} run on the side with {nodes}.",
             len(good),
-            total=len(voters),
+            share=share,
+            nodes=nodes,
         )
         if all(runs(cluster, name) for name in voters if name in rest):
-            side = tr("The other side has {count} of {total} voters.", count=len(good), total=len(voters))
+            side = tr("The side with {nodes} has {share}.", nodes=nodes, share=share)
         return text, "" if joint else sentences(side, end)
 
     def _some_links(self, links: list[e.LinkChanged]) -> tuple[str, str]:

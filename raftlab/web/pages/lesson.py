@@ -276,6 +276,14 @@ class LessonPage(Page):
             stage, scene = self._stage(name), partial(self._scene, number)
             stage.was_crowded = needs_room
             stage.is_wide = are_flat
+            if self._browser.is_phone and not self.play.allowed:
+                stage.is_still = not show.telling  # After the animation, the explanation needs the room.
+                stage.has_rows_only = not show.players[number].show.has_bar_or_client()
+            else:
+                stage.has_rows_only = False
+                # A still picture with short logs is very large. Its nodes would shrink when the animation begins.
+                has_short_logs = all(len(row.log) < 3 for row in scene().after.rows)
+                stage.is_still &= self._lacks_room or step.goal is None or not has_short_logs
             view = partial(self._acting.picture, stage) if number == self.play.session.focus else stage.view
             is_told = show.telling and not show.board_tells and number == show.front
             room = tag("div.room", view(scene, is_narrow=self._lacks_room))
@@ -306,7 +314,7 @@ class LessonPage(Page):
             yield button(
                 tr("Let time pass"),
                 partial(self._do, self._controls.space),
-                data_keys="space",
+                data_keys=not self._show.telling and "space",
                 disabled=self._show.telling,
             )
 
