@@ -95,7 +95,7 @@ class AllRuns(SearchedRuns):
 
     @property
     def _is_standard(self) -> bool:
-        """Whether the user has only switched rules off. This user needs no details about steps and limits."""
+        """Whether the user has only switched rules off. This user needs only one line about the limits."""
         return bool(self.off) and self.reach is None and self.limits == default_limits(self.off)
 
     def _about_limits(self) -> list[str]:
@@ -131,7 +131,10 @@ class AllRuns(SearchedRuns):
             steps=steps,
         )
         if self._is_standard:
-            shortest = tr("The search has found no shorter run. docs/explore.md explains which runs it tries.")
+            shortest = tr(
+                "No shorter run exists within the limits `{limits}`. docs/explore.md explains them.",
+                limits=self._pasteable(self.limits),
+            )
         elif steps < 2:
             shortest = tr("The run has only one step.") if steps else tr("This is already true at the start.")
         if self.reach is not None:

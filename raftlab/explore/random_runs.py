@@ -38,10 +38,14 @@ STATES_A_RUN: Final = 1000
 
 
 class Setting(Struct, frozen=True):
-    """The setup that tests one rule: a scenario, the faults to choose from, and the guarantee to check."""
+    """The setup that tests one rule: a scenario, the faults to choose from, and the guarantee to check.
+
+    The sentences in `about` tell the user the settings that the result depends on.
+    """
 
     scenario: Scenario
     faults: tuple[AnyCommand, ...]
+    about: tuple[str, ...]
     property: str = LIVENESS
 
 
@@ -51,6 +55,7 @@ _PLAIN: Final = Scenario(  # not for people
 )
 _LED: Final = replace(_PLAIN, script=(Scheduled(0, SetTimer("n1", 20_000)),))
 _CRASHES: Final = tuple(Crash(name) for name in _THREE)
+_JOINT: Final = tr('"old+new" is the first entry of a membership change. It lists the old and the new voters.')
 
 
 def _cuts(names: tuple[str, ...]) -> tuple[SetLink, ...]:
@@ -58,22 +63,37 @@ def _cuts(names: tuple[str, ...]) -> tuple[SetLink, ...]:
 
 
 SETTINGS: Final = {
-    "same-timeout": Setting(_PLAIN, _CRASHES),
-    "timeout-below-round-trip": Setting(replace(_PLAIN, link=LinkModel(15_000)), _CRASHES),
+    "same-timeout": Setting(_PLAIN, _CRASHES, (tr("In these runs, all nodes start at the same moment."),)),
+    "timeout-below-round-trip": Setting(
+        replace(_PLAIN, link=LinkModel(15_000)),
+        _CRASHES,
+        (tr("In these runs, a message takes 15 to 20 ms. The broken rule uses election timeouts of 15 to 30 ms."),),
+    ),
     "no-pre-vote": Setting(
         replace(_LED, parameters=Parameters(pre_vote=True)),
         tuple(SetLink(one, other, cut=True) for one, other in permutations(_THREE, 2)),
+        (tr("These runs use `pre-vote: true`. The broken rule ignores this parameter."),),
     ),
     "no-check-quorum": Setting(
-        replace(_LED, nodes=_FOUR, parameters=Parameters(pre_vote=True, check_quorum=True)), _cuts(_FOUR)
+        replace(_LED, nodes=_FOUR, parameters=Parameters(pre_vote=True, check_quorum=True)),
+        _cuts(_FOUR),
+        (tr("These runs use 4 nodes, `pre-vote: true` and `check-quorum: true`."),),
     ),
     "listen-to-anybody": Setting(
         replace(_LED, nodes=_FOUR, parameters=Parameters(vote_heeds_leader=True)),
         (*_CRASHES, *(ChangeMembers(voters) for voters in combinations(_FOUR, 3))),
+        (tr("These runs use 4 nodes and `vote-heeds-leader: true`. The broken rule ignores this parameter."), _JOINT),
     ),
     "learner-refuses-vote": Setting(
         replace(_LED, learners=("n3",), parameters=Parameters(catch_up_rounds=0)),
         (Crash("n1"), *_cuts(_THREE), ChangeMembers(_THREE)),
+        (
+            tr(
+                "In these runs, n3 starts as a learner: it has no vote. With `catch-up-rounds: 0`, n3 can become a "
+                "voter before it has the leader's log."
+            ),
+            _JOINT,
+        ),
     ),
     "lease-without-drift": Setting(
         replace(
@@ -89,6 +109,12 @@ SETTINGS: Final = {
         (
             *(Partition((pair,)) for pair in combinations(_THREE, 2)),
             *(SetClock(name, rate_ppm) for name in _THREE for rate_ppm in (500_000, 1_500_000)),
+        ),
+        (
+            tr(
+                "These runs use `read-mode: lease` and `clock-drift: 50%`. So the true rules are safe even if a clock"
+                " runs at half speed. With the default of 1%, such a clock can make the true rules fail, too."
+            ),
         ),
         "Linearizable Read",
     ),
@@ -124,6 +150,7 @@ class RandomRuns:
             sentences = [
                 tr("No random run has broken {name} so far.", name=shown(name)),
                 tr("This is not a proof: perhaps another run breaks it."),
+                *self.setting.about,
             ]
             return Result(False, False, None, None, self.progress(), limits, tuple(sentences))
         timeline = empty_timeline(found)
@@ -135,6 +162,7 @@ class RandomRuns:
             sentences.append(tr("`{variant}` means: {sentence}", variant=variant.id, sentence=variant.sentence))
         if name == LIVENESS:
             sentences.append(tr("With all rules on, the cluster confirms at least 90% of these commands."))
+        sentences += self.setting.about
         sentences.append(
             tr("raftlab needs clocks to see this problem, so it tried random runs. Perhaps a shorter run exists.")
         )

@@ -7,18 +7,22 @@ from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
+from msgspec.structs import replace
 
 from raftlab.cli import main
 from raftlab.core.commands import Crash
 from raftlab.core.events import ClusterCreated
+from raftlab.core.invariants import Checker
+from raftlab.core.model import Parameters
 from raftlab.core.rulebook import VARIANT_IDS
 from raftlab.engine.variants import VARIANTS
 from raftlab.explore import AllRuns, Limits, Search, explore
 from raftlab.explore.defaults import LIMITS, default_limits
-from raftlab.explore.random_runs import SETTINGS
+from raftlab.explore.random_runs import SETTINGS, RandomRuns
 from raftlab.explore.search import Model
 from raftlab.scene.story import tell
 from raftlab.session.lane import Lane
+from raftlab.sim import Simulation
 from tests.explore.companions import breaks, finished, smaller_limits_are_clean, true_rules_are_clean
 from tests.explore.walks import visible, walk
 
@@ -187,6 +191,46 @@ def test_the_printed_limits_start_the_same_search(off: tuple[str, ...]) -> None:
     assert default_limits(off).changed(settings) == default_limits(()).changed(settings) == limits
 
 
+@pytest.mark.parametrize("variant", ["vote-twice", "commit-old-term-by-counting"])
+def test_a_shortest_run_names_its_limits(variant: str) -> None:
+    settings = breaks(variant).sentences[-1].split("`")[1].split()
+
+    assert default_limits(()).changed(settings) == LIMITS[variant]
+
+
+@pytest.mark.parametrize(
+    ("variant", "text"),
+    [
+        ("same-timeout", "start at the same moment"),
+        ("timeout-below-round-trip", "15 to 20 ms"),
+        ("no-pre-vote", "`pre-vote: true`"),
+        ("no-check-quorum", "4 nodes, `pre-vote: true` and `check-quorum: true`"),
+        ("listen-to-anybody", "4 nodes and `vote-heeds-leader: true`"),
+        ("listen-to-anybody", '"old+new" is'),
+        ("learner-refuses-vote", "n3 starts as a learner"),
+        ("learner-refuses-vote", '"old+new" is'),
+        ("lease-without-drift", "`clock-drift: 50%`"),
+    ],
+)
+def test_random_runs_name_their_settings(variant: str, text: str) -> None:
+    assert text in " ".join(explore((variant,)).result().sentences)
+
+
+def test_a_slow_clock_breaks_the_true_rules_only_with_the_default_drift() -> None:
+    setting = SETTINGS["lease-without-drift"]
+    usual = replace(setting, scenario=replace(setting.scenario, parameters=Parameters(read_mode="lease")))
+    found = finished(RandomRuns((), usual)).timeline
+    assert found is not None
+    created = found.event(0)
+    assert isinstance(created, ClusterCreated)
+    checker = Checker()
+
+    scenario = replace(setting.scenario, seed=created.seed, script=created.script)
+    Simulation.begin(scenario, lambda event: None, checker=checker).run(1_500_000)
+
+    assert not checker.broken
+
+
 def test_a_search_never_leaves_out_a_guarantee_in_secret() -> None:
     assert "checks only Log Matching" in " ".join(breaks("append-without-comparing").sentences)
     assert finished(explore(("acknowledge-before-fsync",), LIMITS["vote-before-fsync"])).found
@@ -247,6 +291,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--limit step=message --limit terms=1 --limit depth=3", 0, "Only one message can be on its way"),
         ("--off stand-without-raising-term --property state-machine-safety --limit commands=2", 1, "another command"),
         ("--off timeout-below-round-trip", 1, "`timeout-below-round-trip` means: "),
+        ("--off lease-without-drift", 1, "`clock-drift: 50%`"),
         ("--off vote-twice --property leader-completeness --limit terms=2 --limit commands=2", 1, "lacks the entry"),
         ("--off commit-old-term-by-counting --property state-machine-safety", 1, "Here n1 makes a mistake."),
         ("--off vote-twice --property at-most-once --limit commands=2 --limit retries=1 --limit depth=5", 0, "No run"),

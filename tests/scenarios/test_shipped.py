@@ -108,7 +108,7 @@ SHOWN: dict[str, tuple[str, Callable[[Run], object]]] = {
     "leader-crash": ("No committed entry is lost.", keeps_all),
     "lagging-follower": ("it gets all of them in one message.", lambda run: catches_up_at_once(run, "n5")),
     "etcd-defaults": (
-        "After 1 to 2 s without a heartbeat, a follower starts an election.",
+        "After 1 to 2 s without a heartbeat, a follower asks if it could win an election.",
         lambda run: 1 <= silence_s(run, "n3") <= 2,
     ),
     "snapshot-in-chunks": (

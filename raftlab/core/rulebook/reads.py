@@ -87,8 +87,10 @@ READING: tuple[Rule, ...] = (
         tr(
             "A follower asks for the leader's commit index before it answers a linearizable read. It answers after "
             "applying its log up to this index. A node that is no longer the leader ignores the follower's question. "
-            "The follower refuses the read if it knows no leader, or if its term changes before the leader answers. "
-            "With `read-mode: log`, the follower treats the read like a command instead."
+            "If no answer comes within an election timeout, the follower asks again at the leader's next heartbeat. "
+            "If the follower knows no leader when the read arrives, it refuses the read. It also refuses if its term "
+            "changes before the leader answers. With `read-mode: log`, the follower treats the read like a command "
+            "instead."
         ),
         "Linearizable Read",
     ),
