@@ -247,7 +247,7 @@ def _with_endpoints_note(actions: list[Action]) -> tuple[Action, ...]:
             note = tr(
                 "Each `etcdctl` command needs `--endpoints` with a running node's client URL, and your TLS flags."
             )
-            actions[place] = replace(it, reason=sentences(it.reason, note))
+            actions[place] = replace(it, note=note)
             break
     return tuple(actions)
 

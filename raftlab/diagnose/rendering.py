@@ -22,6 +22,7 @@ _IN_FULL: Final = 3
 def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
     """Return the answer for a terminal. Commands are never wrapped, so that you can copy them."""
     lines: list[str] = []
+    noted: set[str] = set()
 
     def add(text: str, head: str = "") -> None:
         more = " " * cells(head)
@@ -44,6 +45,7 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
         lines.append("")
         for count, action in enumerate(finding.do_first):
             add(labelled(action, count), "  ")
+            add(_once(action.note, noted), "    ")
             lines += indent(action.command, " " * 6).splitlines()
             add(action.reason, "    ")
     return "\n".join(lines) or diagnosis.headline
@@ -52,6 +54,7 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
 def as_markdown(diagnosis: Diagnosis) -> str:
     """Return the answer as Markdown, with all findings in full."""
     parts = []
+    noted: set[str] = set()
     for number, finding in enumerate(diagnosis.findings):
         headline = tr("Also found: {headline}", headline=finding.headline) if number else finding.headline
         parts += [f"{'##' if number else '#'} {_escaped(headline)}", _escaped(finding.effect)]
@@ -62,7 +65,7 @@ def as_markdown(diagnosis: Diagnosis) -> str:
             later = tr("**Otherwise:** {text}") if action.is_fallback else tr("**Then:** {text}")
             form = later if count else tr("**Do this first:** {text}")
             parts.append(form.format(text=_escaped(action.text)))
-            parts += [indent(action.command, " " * 4), _escaped(action.reason)]
+            parts += [_once(action.note, noted), indent(action.command, " " * 4), _escaped(action.reason)]
     return "\n\n".join(filter(None, parts)) or _escaped(diagnosis.headline)
 
 
@@ -70,6 +73,13 @@ def labelled(action: Action, count: int) -> str:
     """Return the action's text after a label such as "Then:". `count` is the number of actions before this one."""
     later = tr("Otherwise: {text}") if action.is_fallback else tr("Then: {text}")
     return (later if count else tr("Do this first: {text}")).format(text=action.text)
+
+
+def _once(note: str, noted: set[str]) -> str:
+    """Return the note and add it to `noted`. Return "" if an earlier finding had this note."""
+    text = "" if note in noted else note
+    noted.add(note)
+    return text
 
 
 def _places(finding: Finding) -> list[str]:

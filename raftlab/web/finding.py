@@ -79,14 +79,17 @@ def command(text: str) -> Element:
 
 
 def _advice(first: Action, *later: Action) -> Element:
+    def note(action: Action) -> Child:
+        return bool(action.note) and tag("p.muted", _words(action.note))
+
     def then(action: Action) -> Child:
         words = tag("b", tr("Otherwise:") if action.is_fallback else tr("Then:")), " ", _words(action.text)
         reason = tag("span.muted", _words(action.reason))
         if action.command:
-            return tag("p", words), command(action.command), bool(action.reason) and tag("p", reason)
+            return tag("p", words), note(action), command(action.command), bool(action.reason) and tag("p", reason)
         return tag("p", words, " ", reason)
 
-    how = bool(first.command) and command(first.command), tag("p.muted", _words(first.reason))
+    how = note(first), bool(first.command) and command(first.command), tag("p.muted", _words(first.reason))
     return tag("aside", tag("p.muted", tr("Do this first")), tag("h2", _words(first.text)), how, map(then, later))
 
 

@@ -33,7 +33,7 @@ def test_json_has_the_contracts_keys() -> None:
     assert first["from"] == "2026-11-23T19:50:34.904Z"
     assert set(first["steps"][2]) == {"text", "event", "time", "file", "line"}
     assert (first["steps"][2]["file"], first["steps"][2]["line"]) == (LOGS[2], 183)
-    assert set(first["do_first"][0]) == {"text", "command", "reason", "is_fallback"}
+    assert set(first["do_first"][0]) == {"text", "command", "reason", "is_fallback", "note"}
 
 
 def test_the_text_is_the_one_in_the_documentation(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -184,7 +184,7 @@ def test_no_command_has_a_made_up_address(source: str) -> None:
     ("name", "pattern"),
     [
         ("addstop-35", r"etcdctl member remove [0-9a-f]{12,16}\n"),
-        ("wipe-34", r"snapshot save FILE\n +etcdctl member remove"),
+        ("wipe-34", r"(?s)snapshot save FILE.*etcdctl member remove"),
         ("forcenew-35", r"changes that only n\d has are lost"),
     ],
 )

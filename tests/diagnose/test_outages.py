@@ -76,7 +76,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("nofile-34", "n1 stops at 01:11:41"),
         ("majority-35/n1.log.gz", "raftlab found no log lines from n2 and n3."),
         ("oneway-35/n2.log.gz", "n2 could not hear leader n1."),
-        ("../etcd/asym_deaf-zap351", "n2 probably could not hear the leader, and its higher term"),
+        ("../etcd/asym_deaf-zap351", "n2 started elections although the cluster had a leader"),
         ("../etcd/asym_mute-zap351", "Leader n2 could not reach n1 and n3"),
         ("../etcd/paused_leader-zap351", "n3 was paused for 2.9 s"),
     ],

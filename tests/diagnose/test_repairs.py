@@ -72,3 +72,12 @@ def test_a_broken_node_that_was_removed_is_not_removed_again(tmp_path: Path) -> 
 
     assert "Somebody removed c from the cluster later" in text
     assert not re.search("member remove|one more node fails", text)
+
+
+def test_each_command_for_a_full_database_is_one_action_after_one_note() -> None:
+    found = diagnosed(OUTAGES / "full-35")
+    text = as_text(found, 500)
+
+    assert [len(it.command.splitlines()) for it in found.findings[0].do_first[:5]] == [1] * 5
+    assert text.count("\n    Each `etcdctl` command needs") == 1
+    assert text.index("Each `etcdctl`") < text.index("  etcdctl ")

@@ -219,3 +219,16 @@ def test_the_answer_says_what_an_operator_needs(outage: str, true: str, false: s
 
     assert re.search(true, said, re.DOTALL)
     assert false not in said
+
+
+@pytest.mark.parametrize(("second", "took", "is_named"), [(21, "2s", True), (21, "0.2s", False), (22, "1.5s", False)])
+def test_a_slow_request_before_the_elections_is_a_possible_reason(
+    second: int, took: str, is_named: bool, tmp_path: Path
+) -> None:
+    slow = f'{second} c warns request "put" with result "ok" took too long ({took}) to execute'
+    write_logs(f"healthy; 20 c asks 3; 21 a ignores c; {slow}; 22 c asks 4; 23 a sees-term c 4", tmp_path / "logs")
+
+    text = as_text(diagnose(open_traces([str(tmp_path / "logs")]).timeline), 500)
+
+    assert text.startswith("c started elections although the cluster had a leader.")
+    assert ("c is slow" in text) == is_named

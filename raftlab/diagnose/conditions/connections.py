@@ -224,7 +224,7 @@ def in_many_groups(case: Case) -> bool:
     own = [it for name in ("voted", "leads", "follows") for it in case.history.all(name, case.node, *period)]
     own = sorted((it for it in own if it.values.get("term") != 1), key=lambda it: it.position)
     if own:
-        case.marks["own"] = own[-1]
+        case.marks["own"], case.values["own_vote"] = own[-1], own[-1].name == "voted"
         case.start_us, case.end_us = min(case.start_us, own[0].at_us), max(case.end_us, own[-1].at_us)
     case.values["groups"] = groups + bool(own)
     return groups > 1

@@ -101,6 +101,18 @@ def term_has_no_leader(case: Case) -> bool:
     return True
 
 
+def note_earlier_trouble(case: Case) -> bool:
+    """Record that the leader could not reach the node, or that the node was slow before its first election."""
+    history, sign = case.history, case.first
+    failed = history.all("unreachable", sign.node, sign.at_us - 10 * SECOND, sign.at_us)
+    case.mark("failed", next((it for it in failed if it.peer == case.node), None))
+    if asks := case.marks.get("asks"):
+        # A request that begins later can be slow only because the node has no leader.
+        slow = history.all("slow-requests", case.node, asks.at_us - SECOND, sign.at_us)
+        case.mark("slow", next((it for it in slow if it.start_us < min(asks.at_us, it.at_us - SECOND)), None))
+    return True
+
+
 def arrive_one_by_one(case: Case) -> bool:
     """Check that some node gets the vote requests at 3 or more different times.
 

@@ -25,12 +25,14 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
     """An action is one thing that the user should do. `reason` says why, and names any risk.
 
     If `is_fallback` is true, the user needs this action only if the previous one is impossible or doesn't help.
+    The user must read `note` before the command.
     """
 
     text: str
     command: str = ""
     reason: str = ""
     is_fallback: bool = False
+    note: str = ""
 
 
 class Advice(Action, frozen=True):

@@ -218,15 +218,16 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - <<: *from-backup
         text: "{?no_survivor}{?too_few}{?several}If too little good data is left, restore the cluster from a backup."
         is_fallback: true
-      - text: "{?enough}{?several}Check that all other nodes are healthy, and save a snapshot. Then remove {node}, and add it again with an empty directory."
+      - text: "{?enough}{?several}Check that all other nodes are healthy, and save a snapshot."
+        command: etcdctl --endpoints=ONE_NODE snapshot save FILE
+      - text: "{?enough}{?several}Remove {node} from the cluster, and add it again."
         wipes: true
         command: |-
-          etcdctl --endpoints=ONE_NODE snapshot save FILE
           etcdctl member remove {id}
           etcdctl member add {name} --peer-urls={peer_url}
-        reason: >-
-          After these commands, move `{directory}` away, and start {node} with
-          `--initial-cluster-state=existing`. Risk: until {node} runs, another failure can stop the cluster.
+        reason: "Risk: until {node} runs, another failure can stop the cluster."
+      - text: "{?enough}{?several}Move {node}'s data directory `{directory}` away. Start {node} with an empty directory and `--initial-cluster-state=existing`."
+        wipes: true
     - text: "Find out why the data was gone: a new machine, a wrong volume, or an old backup."
   old-data: *lost-data
   wiped:
@@ -300,16 +301,17 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdctl endpoint status --cluster -w table
         etcdctl alarm disarm
     - {text: "{?not_back}{?restart}If you have raised the limit on all nodes, remove the alarm, and you are done.", command: etcdctl alarm disarm}
-    - text: "{?not_back}Make room in the database, then remove the alarm."
-      command: |-
-        etcdctl snapshot save backup.db
-        etcdctl compact REVISION
-        etcdctl defrag --endpoints=ONE_NODE
-        etcdctl alarm disarm
-      reason: >-
-        A revision is a number that grows with each change of the data. For REVISION, copy `Status.header.revision` from `etcdctl endpoint status -w json`.
-        `compact` keeps the current value of each key. Run `defrag` for one node after the other, the leader last.
-        Risk: you can't read replaced or deleted values any more, and a node doesn't answer during its `defrag`.
+    - {text: "{?not_back}Save a snapshot as a backup. The next steps make room in the database.", command: etcdctl snapshot save backup.db}
+    - text: "{?not_back}Look up the current revision."
+      command: etcdctl endpoint status -w json
+      reason: The revision is the number in `Status.header.revision`. It grows with each change of the data.
+    - text: "{?not_back}Delete the old values that the database keeps from before this revision."
+      command: etcdctl compact REVISION
+      reason: "Replace REVISION with this number. Each key keeps its current value. Risk: you can't read older values any more."
+    - text: "{?not_back}Shrink the database file on one node after the other, the leader last."
+      command: etcdctl defrag --endpoints=ONE_NODE
+      reason: "Risk: a node doesn't answer during its `defrag`."
+    - {text: "{?not_back}Remove the alarm.", command: etcdctl alarm disarm}
     - text: Turn on `--auto-compaction-retention`, or raise `--quota-backend-bytes`.
       reason: Give all nodes the same limit. One full node turns on the alarm for the whole cluster.
   each-alone:
@@ -556,7 +558,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: >-
         Then a node that was cut off can't make a leader step down. The flag exists from etcd 3.4 on.
         Restart one node after the other, the leader last. Risk: one short election.
-    - text: "{?not_our_cut}Find out why {node} heard no leader."
+    - text: "{?not_our_cut}Find out why {node} started elections."
+      reason: "Check the network from the leader to {node}. Also check if {node}'s CPU or disk was too busy."
   rolling-restart:
     - text: "If you want etcd {version}, install it on {unchanged}, too."
       reason: The cluster uses only the features of its oldest version.

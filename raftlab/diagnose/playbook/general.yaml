@@ -5,7 +5,7 @@ signs:
     - '^(fatal error|fatal|panic):? {error…}'
     - '^\[FATAL\] \S+ \["(?P<error>.+?)("\]|$)'
     - '(Encountered fatal fault:|thread \S+ panicked) {error…}'
-  many-groups: ['^in another group \((?P<group>.+?)(?:; raftlab shows (?P<chosen>.+?))?\): (?!.*term:? 1\b)(?P<news>.*(vote|leader).*)']
+  many-groups: ['^in another group \((?P<group>.+?)(?:; raftlab shows (?P<chosen>.+?))?\): (?!.*term:? 1\b)(?=(?P<is_vote>granting vote)?)(?P<news>.*(vote|leader).*)']
   error: ['(?P<start>error|fail|DATA RACE)']
 
 advice:
@@ -79,8 +79,11 @@ advice:
       command: journalctl -k
       reason: Look for a migration or a snapshot of the virtual machine, for swapping, and for the signal STOP.
   paused-voter: *paused
-  returning-node: [{text: "Read {node}'s log file: why did it hear no leader?"}, {text: "Turn on PreVote, if your system has it."}]
-  one-way-network: [{text: "Test the connection from the leader to {node}.", command: &connect nc -vz ADDRESS PORT, reason: "Run this on the leader, with {node}'s ADDRESS and Raft PORT. Also check the leader's routes and firewall."}]
+  one-way-network: [&from-leader {text: "Test the connection from the leader to {node}.", command: &connect nc -vz ADDRESS PORT, reason: "Run this on the leader, with {node}'s ADDRESS and Raft PORT. Also check the leader's routes and firewall."}]
+  returning-node:
+    - {<<: *from-leader, text: "{?failed}Test the connection from the leader to {node}."}
+    - text: "Read {node}'s log file: why did its term rise?"
+    - text: "Turn on PreVote, if your system has it."
   cut-off:
     - &network {text: "Test the connections between {node} and the other nodes, in both directions.", command: *connect, reason: "Run this on each node, with another node's ADDRESS and Raft PORT."}
     - text: "Look for changes of the firewall or the network at {time}."

@@ -23,13 +23,12 @@ signs:
 programs: {nomad: '\bnomad\b|:4647\b', vault: '\bvault\b|storage\.raft|:8201\b', consul: ':8300\b'}
 
 advice:
-  returning-node: &is-it-listed
+  one-way-network:
     - text: "Check that {node} belongs to the cluster. If it doesn't, stop its process."
       command: &list consul operator raft list-peers -stale=true
       commands: &lists {nomad: nomad operator raft list-peers -stale=true, vault: vault operator raft list-peers}
-      reason: &others Consul, Nomad and Vault all have `operator raft list-peers`.
+      reason: &others This command lists the nodes of the cluster. Consul, Nomad and Vault all have `operator raft list-peers`.
     - text: "If it does, test the connection from the leader to {node}, and read its log file."
-  one-way-network: *is-it-listed
   no-majority:
     - {text: Check which nodes run. Start stopped nodes with their old data., command: *list, commands: *lists, reason: *others}
     - text: "If all nodes run, check {node}'s network, CPU and disk at {time}."

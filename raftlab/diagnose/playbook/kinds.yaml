@@ -843,19 +843,21 @@ returning-node:
   sign: higher-term
   about: peer
   each: sign
-  when: [term_has_no_leader, writer_leads]
+  when: [term_has_no_leader, writer_leads, note_earlier_trouble]
   unless: [slow-disk, paused, paused-leader, paused-follower, majority-lost]
   headline:
     - "{?away}{node} came back and made the leader step down."
-    - "{?heard}{node} probably could not hear the leader, and its higher term made the leader step down."
+    - "{?heard}{node} started elections although the cluster had a leader. Its higher term made the leader step down."
     - "{node} had a higher term and made the leader step down."
   effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role at {first.time}."]
   steps:
     first: ["{?away}{node} is back. Its term is higher, so {first} steps down.", "{first} sees the higher term of {node} and steps down."]
     asks: "{node} starts elections. Its term reaches {term} before {first} steps down."
-    heard: "{heard} ignores {node}'s request, because the cluster has a leader. So {node} can send, but probably doesn't hear the leader."
+    heard: "{heard} ignores {node}'s request, because the cluster has a leader."
+    slow: "{node} is slow: a request took {slow.took}. This is a possible reason for its elections."
     gave_up: &gives-up "{node} hears no majority and steps down."
     new_leader: *leads
+    failed: "{failed} can't reach {node}."
 cut:
   about: cluster
   each: time
@@ -1185,7 +1187,10 @@ many-groups:
   when: [in_many_groups]
   headline: "{node} saw elections or found a leader in at least {groups} Raft groups."
   effect: "This happens from {time} to {end}. A common cause is likely, such as one node or its network."
-  steps: {first: "In {group}, {node} logs `{news}`.", last: "In {last.group}, {node} logs `{last.news}`.", own: "In {chosen}, {node} sees an election or finds a leader."}
+  steps:
+    first: ["{?is_vote}In {group}, {node} votes in an election.", "In {group}, {node} logs `{news}`."]
+    last: ["{?last.is_vote}In {last.group}, {node} votes in an election.", "In {last.group}, {node} logs `{last.news}`."]
+    own: ["{?own_vote}In {chosen}, {node} votes in an election.", "In {chosen}, {node} sees an election or finds a leader."]
 leader-missing:
   symptom: true
   unless: [any]

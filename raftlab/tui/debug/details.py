@@ -66,6 +66,7 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
         lines.append(())
         for number, action in enumerate(finding.do_first):
             advice: list[Line] = [(Said(labelled(action, number), "gold_text", BOLD),)]
+            advice += _muted(action.note) if action.note else []
             advice += [(Said(row, "ink", BOLD),) for row in action.command.splitlines()]
             advice += _muted(action.reason) if action.reason else []
             place = 1 if advice_first and not number else len(lines)
