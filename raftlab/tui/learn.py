@@ -69,9 +69,9 @@ class LearnScreen(Acting):
         shown("d", "demo", tr("real etcd"), tr("see a demonstration on a real etcd")),
         shown("tab", "tab", tr("other picture"), tr("show the other cluster, or switch between text and picture")),
         shown("t", "do('reset')", tr("try again"), tr("start this step again")),
+        shown("s", "do('solve')", tr("show the solution"), tr("show the solution")),
         shown("b", "do('back')", tr_as("key", "back"), tr("go back to the previous step")),
         hidden("n", "do('next')", tr("go to the next step, and skip the animation")),
-        hidden("s", "do('solve')", tr("show the solution")),
         hidden("pageup", "scroll(-5)", tr("scroll the text up")),
         hidden("pagedown", "scroll(5)", tr("scroll the text down")),
         hidden("1", "digit(1)", tr("choose an answer, or type a number"), display="0-9"),
@@ -439,6 +439,8 @@ class LearnScreen(Acting):
             return set_label(play.step.parameters)
         if action == "do('hint')":
             return "" if self.controls.is_open else None
+        if action == "do('solve')":
+            return "" if play.tries > 1 and self.controls.is_open and not self.show.telling else None
         if action == "tab":
             return "" if len(self._pictures()) > 1 and self._with_picture and not self.beside else None
         if action.startswith("choice"):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from raftlab.core.commands import Propose, Read, SetTimer
+from raftlab.core.commands import Partition, Propose, Read, SetTimer
 from tests.tui.screens import SMALL, given, showing, watching, words_in
 from tests.tui.test_task_keys import screen_at
 
@@ -84,3 +84,38 @@ async def test_the_error_for_a_timeout_uses_the_words_of_its_field() -> None:
 
         shown = "".join(row.text for row in app.screen._compositor.render_strips())
         assert "the election timeout must be a time" in shown
+
+
+async def test_after_two_wrong_answers_the_last_line_offers_the_solution() -> None:
+    async with showing(lambda: screen_at("quorum-math", 6), size=SMALL) as (app, pilot):
+        await pilot.press("4", "enter")
+        assert "solution" not in words_in(app, "#keys")
+
+        await pilot.press("5", "enter")
+        assert "s show the solution" in words_in(app, "#keys")
+
+        await pilot.press("s")
+        assert "solution" not in words_in(app, "#keys")
+
+
+@pytest.mark.parametrize("answer", ["1", "2", "3"])
+def test_a_cluster_that_is_too_small_for_three_crashes_gets_its_own_explanation(answer: str) -> None:
+    controls = screen_at("quorum-math", 6).controls
+    controls.answer(answer)
+
+    assert controls.play.verdict
+    assert "no node" in controls.play.verdict.words
+
+
+def test_the_caption_of_a_tie_does_not_count_the_vote_of_a_crashed_node() -> None:
+    show = screen_at("split-votes", 6).show
+    show.answer("yes-tie")
+
+    assert "Each candidate has 2 of the 3 votes that it needs." in [it.sentence for it in show.players[0].show.beats]
+
+
+def test_the_caption_says_that_a_leader_is_alone() -> None:
+    show = screen_at("elections", 4).show
+    show.do(Partition((("n1",), ("n2", "n3", "n4", "n5"))))
+
+    assert show.players[0].show.beats[0].reason == "Leader n1 is alone on its side, so it has no majority."

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 _NEVER: Final = 1 << 62
 _BY_HAND: Final = tr("We have started this election by hand.")
 _SPLIT: Final = {
-    "": tr("Each candidate has {yes} of {n} votes. That is too few."),
+    "": tr("Each candidate has {yes} of the {need} votes that it needs."),
     "old": tr("Each candidate has {yes} of {n} old voters' votes. That is too few."),
     "new": tr("Each candidate has {yes} of {n} new voters' votes. That is too few."),
 }
@@ -375,7 +375,7 @@ class Elections:
             if self._is_random:
                 wait = tr("Each node waits for a random time. The first one asks in a new term.")
             yes, n, title = weakest(first.config, first.yes)
-            text = _SPLIT[title].format(yes=yes, n=n)
+            text = _SPLIT[title].format(yes=yes, n=n, need=majority(n))
             self._note("elect.split", end + 1, first, text=text, candidates=counted, wait=wait)
         else:
             self._lost(end + 1, max(group, key=lambda it: len(it.yes)))

@@ -237,6 +237,8 @@ class Faults:
             config, near = config_of(cluster, leaders[0]), reached(cluster, leaders[0])
             end = _is_enough(is_quorum(config, near))
             leader, count = leaders[0], count_words(config, near)
+            if set(near) == {leader} and not is_quorum(config, near):
+                return text, tr("Leader {leader} is alone on its side, so it has no majority.", leader=leader)
             side = tr("Leader {leader} has {count} nodes on its side.", leader=leader, count=count)
             if config.learners or leader not in voters_of(config):
                 side = tr("Leader {leader} has {count} voters on its side.", leader=leader, count=count)
