@@ -23,7 +23,12 @@ from raftlab.language import tr
 )
 @click.argument("language", type=click.Choice(list(RECORDERS), case_sensitive=False))
 @click.option(
-    "--example", is_flag=True, help=tr("Print a small Raft that has a bug (Python only). Try `raftlab check` on it.")
+    "--example",
+    is_flag=True,
+    help=tr(
+        "Print a small Raft that has a bug (Python only). Save it as `tiny_raft.py`, next to `raftlab_recorder.py`. "
+        "Then run `raftlab check -n 20 -- python3 tiny_raft.py`."
+    ),
 )
 def command(language: str, example: bool) -> None:
     """Print the recorder: a source file that records what your own Raft does, for `raftlab check`.

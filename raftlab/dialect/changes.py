@@ -40,7 +40,8 @@ def read_changes(text: str) -> tuple[Change, ...]:
         if word[0] not in "vlru" or not word[1:].isdecimal():
             raise ValueError(
                 tr(
-                    "{word!r} isn't a membership change: write v2 (voter), l2 (learner), r2 (remove) or u2 (update)",
+                    "{word!r} isn't a membership change. Write a letter and a node's number, such as `v2`. "
+                    "The letters are `v` (voter), `l` (learner), `r` (remove) and `u` (update)",
                     word=word,
                 )
             )

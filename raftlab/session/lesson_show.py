@@ -165,7 +165,7 @@ class LessonShow:
         line = StoryLine(at_us=at_us, say=_two_leaders(lane.state()) or status(lane.state()), why=reason)
         show = Show(timeline, lines=(line,), only_lines=True)
         if self.play.allowed and lane.state().leader() is not None and show.act(0).end.bars:
-            # The caption is about the leader, not about votes. So the bar must count the nodes that the leader reaches.
+            # With the kind `stays`, the majority bar counts the nodes that the leader reaches, and not votes.
             show = Show(timeline, only_lines=True, lines=(line,), beats=[replace(show.beats[0], kind="stays")])
         sent = (it for it in lane.state().flights.values() if isinstance(it, MessageSent))
         if waiting := next((it for it in sent if (it.node, it.to) == self.play.step.on_the_way), None):

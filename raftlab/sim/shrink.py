@@ -38,7 +38,7 @@ class Failure(Struct, frozen=True):
 
 
 class Shrunk(Struct, frozen=True):
-    """The shrunk scenario, with the number of runs, the kind of failure (`broken`) and its description (`text`)."""
+    """The result of shrinking. `tried` counts the runs. `broken` names the failure, and `text` describes it."""
 
     scenario: Scenario
     tried: int

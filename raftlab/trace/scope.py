@@ -213,7 +213,7 @@ class NodeView:
         attribute = _NODE_FIELDS.get(name)
         if attribute is None:
             raise QueryError(
-                tr("a node has no {name!r}. It has {node_names}", name=name, node_names=", ".join(NODE_NAMES))
+                tr("a node has no {name!r}. Its fields are {node_names}", name=name, node_names=", ".join(NODE_NAMES))
             )
         if attribute.startswith("log."):
             return getattr(node.log, attribute[4:])

@@ -143,7 +143,8 @@ MEMBERS: tuple[Rule, ...] = (
         tr(
             "A leader steps down after committing a configuration in which it is not a voter. The node starts no "
             "elections while it uses this configuration and knows that the configuration is committed. After a "
-            "restart, the node might no longer know this. With `config-on: apply`, raftlab has one exception that etcd "
+            "restart, the node might not know that the configuration is committed. "
+            "With `config-on: apply`, raftlab has one exception that etcd "
             "doesn't have. Suppose that a removed node or a learner refuses a candidate because the candidate's log "
             "is behind. If the refusing node has entries after its commit index, it can start an election itself. "
             "Without this exception, the cluster might never get a leader. In etcd's Raft library, a removed leader "
