@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Final
 from msgspec import Struct
 from msgspec.structs import replace
 
+from raftlab.core.etcd_flags import DEFAULT_PEER_URL
 from raftlab.core.model import UNKNOWN, original_name
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.core.times import format_us
@@ -51,6 +52,8 @@ _NEED_NO_FLAG: Final = ("rolling-restart", "forced-new-cluster", "plain-http")
 """These kinds of trouble already have an explanation, so the advice doesn't suspect a new flag."""
 _TLS_FLAG: Final = re.compile("cert-|ca-file|key-file")
 """It is safe to undo a change of such a flag. Another flag, such as `--force-new-cluster`, can destroy data."""
+_CLEANUP_FLAGS: Final = ("snapshot-count", "auto-compaction-retention", "auto-compaction-mode")
+"""A valid value of such a flag can fill the memory or the disk, but it explains no other fatal error."""
 _RIGHT_AFTER: Final = 60 * SECOND
 _COMMAND_SIGNS: Final = ("voters", "removed", "address-updated")
 _VALUE: Final = re.compile(r"\{(\??)([a-z_.]+)\}")
@@ -252,6 +255,18 @@ def _with_endpoints_note(actions: list[Action]) -> tuple[Action, ...]:
     return tuple(actions)
 
 
+def _place(case: Case) -> dict[str, Any]:
+    """Return the node's data directory, the URL in its flags (`url`), and the URL for a new start (`peer_url`)."""
+    flags = case.history.last("flags", case.node) if case.node else None
+    place = case.history.last("place", case.node, end_us=case.end_us) if case.node else None
+    is_old = any(it.peer == case.node for it in case.history.all("address-updated"))
+    known = place.values["url"] if place and not is_old else ""
+    values = {"directory": place.values["directory"] if place else "DATA_DIR", **(flags.values if flags else {})}
+    if flags and flags.values["url"] != DEFAULT_PEER_URL:
+        return values | {"peer_url": flags.values["url"]}
+    return values | {"url": "PEER_URL", "peer_url": known}
+
+
 def _times(count: int) -> str:
     return tr_count("once", "{count:,} times", count) if count else ""
 
@@ -367,7 +382,9 @@ class _Writer:
         changes = [it for it in changes if not is_correction(self.history, it)]
         if finding.kind in ("overloaded", "heartbeat-late"):
             changes = [it for it in changes if it.values.get("node") in finding.nodes]
-        if finding.kind == "wrong-flags":
+        if "ends" in last.marks and finding.kind not in ("wrong-flags", "no-memory", "disk-error"):
+            changes = [it for it in changes if it.values.get("flag") not in _CLEANUP_FLAGS]
+        if finding.kind == "wrong-flags" or last.first.name == "down":
             changes = [it for it in changes if not it.is_new_flag or it.sign.node in finding.nodes]
         changes.sort(key=lambda it: it.values.get("node", it.sign.peer) not in finding.nodes)
         steps = [self.step(fill(it.text, it.values), it.sign, it.sign.at_us) for it in changes[:MOST_STEPS]]
@@ -519,7 +536,6 @@ class _Writer:
 
     def _values(self, case: Case) -> dict[str, Any]:
         history = self.history
-        flags = history.last("flags", case.node) if case.node else None
         start = history.last("started", case.node, end_us=case.first.at_us)
         node = self.timeline.state(case.first.position).nodes.get(case.node)
         known_id = start.values.get("id") if start else node.id if node and node.id is not UNKNOWN else ""
@@ -529,12 +545,8 @@ class _Writer:
         too_few = self.ending["too_few"] or (bool(case.voters) and not case.is_majority(len(running)))
         is_only_one_down = down & {*case.voters} == {case.node} and not self.missing and not too_few
         has_name = case.node not in ("", known_id) and not case.node.startswith(UNNAMED)
-        place = flags or history.last("place", case.node, end_us=case.end_us)
-        is_old = not flags and any(it.peer == case.node for it in history.all("address-updated"))
         values = {
-            "directory": place.values["directory"] if place else "DATA_DIR",
-            "peer_url": place.values["url"] if place and not is_old else "",
-            "url": "PEER_URL", **(flags.values if flags else {}), **case.values,
+            **_place(case), **case.values,
             "id": known_id or "ID", "name": case.node if has_name else "NAME",
             "node": case.node, "nodes": case.nodes, "others": case.others, "size": len(case.voters),
             "how_many": len(case.nodes), "count": len(case.signs), "times": _times(len(case.signs)),
@@ -548,6 +560,9 @@ class _Writer:
             "no_leader_yet": not history.first("new-leader") and bool(start and start.values.get("term") == 0),
             "no_reserve": len(case.voters) in (3, 4) and is_only_one_down and history.gone().isdisjoint(case.voters),
         }  # fmt: skip
+        rest = {*case.voters} - {case.node}
+        values["is_needed"] = bool(rest) and not too_few and 2 * len(rest.intersection(running)) <= len(rest)
+        values["not_needed"] = not values["is_needed"]
         values["never_a_leader"] = history.never_has_a_leader()
         values.setdefault("group", self.timeline.header.group)
         values["no_other_way"] = not (too_few and values["several"])

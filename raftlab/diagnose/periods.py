@@ -285,7 +285,14 @@ def _missed_start(history: History, down: Sign) -> Sign | None:
 
 def _stops(history: History, end_us: int) -> Iterator[Period]:
     for kind, end, back in _ends(history):
-        yield Period(kind, end.node, end.at_us, back.at_us if back else end_us)
+        to_us = back.at_us if back else end_us
+        yield Period(kind, end.node, end.at_us, to_us)
+        # A start can fail before Raft runs. The node stays down, so only its fatal error shows this start.
+        marked_us = end.at_us if kind == "crashed" else end.at_us - MOMENT
+        for line in history.all("line", end.node, end.at_us + 1, to_us):
+            if line.values.get("fatal") and line.at_us > marked_us + MOMENT:
+                marked_us = line.at_us
+                yield Period("crashed", end.node, line.at_us, to_us)
     for pause in history.all("pause"):
         back = history.end_of_pause(pause)
         yield Period("paused", pause.node, pause.at_us, back.at_us if back else end_us)

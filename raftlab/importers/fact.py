@@ -36,10 +36,11 @@ class Stream(Struct, eq=False):
 
     `clock` names the source of the times: a node's id, "tap" (captured messages) or "poller". It is None for a WAL,
     which has no times. `node` is the id of the node that all facts are about, or "". `resolution_us` is the precision
-    of the time stamps.
+    of the time stamps. `end_us` is the time of the node's last known line, which can come after the last fact.
     """
 
     facts: list[Fact]
     clock: str | None
     node: str = ""
     resolution_us: int = 1_000
+    end_us: int = 0

@@ -8,6 +8,7 @@ import pytest
 from raftlab.diagnose import as_text
 from raftlab.diagnose.answer import fill, history_of
 from raftlab.diagnose.changes import changes_before
+from raftlab.diagnose.periods import periods
 from raftlab.session import open_traces
 from tests.diagnose.test_outages import diagnosed
 from tests.diagnose.test_short_outages import write_logs
@@ -133,3 +134,84 @@ def test_the_reason_why_a_restore_fails_comes_first(tmp_path: Path) -> None:
     write_logs(outage, tmp_path / "logs")
 
     assert diagnosed(tmp_path / "logs").findings[0].kind == "not-listening"
+
+
+def said(outage: str, folder: Path) -> str:
+    write_logs(f"healthy; {outage}; 120 a connects e", folder)
+    return as_text(diagnosed(folder), 500)
+
+
+@pytest.mark.parametrize(
+    ("outage", "words", "is_said"),
+    [
+        ("5 c stops; 6 c starts 2; 20 b stops; 21 b starts 2", "runs again", False),
+        (f"5 c warns snapshot count = 5; 9 c warns snapshot count = 9; 10 {DAMAGED}", "snapshot-count", False),
+        (f"{MOVES}; 10 b stops", "--data-dir", False),
+        (f"10 {DAMAGED}", "member remove c &&", True),
+        (f"5 b stops; 10 {DAMAGED}; 11 c starts 2", "member remove", False),
+        (f"5 b stops; 10 {DAMAGED}; 11 c starts 2", "Don't remove c yet", True),
+    ],
+)
+def test_steps_and_advice_fit_the_trouble(outage: str, words: str, is_said: bool, tmp_path: Path) -> None:
+    assert (words in said(outage, tmp_path / "logs")) == is_said
+
+
+@pytest.mark.parametrize(
+    ("first", "is_second"),
+    [
+        ("30 c connects a", True),
+        ("5 c stops; 30 c starts 2", False),
+        ("30 c starts 2", False),
+        ("10 c starts 2; 30 c connects a", False),
+        ("5 c connects a", False),
+    ],
+)
+def test_two_files_with_one_id_at_the_same_time_are_two_processes(first: str, is_second: bool, tmp_path: Path) -> None:
+    write_logs(f"healthy; {first}; 40 a connects b", logs := tmp_path / "logs")
+    write_logs("10 c starts 2; 11 c lacks-entries 3", tmp_path / "copy")
+    (tmp_path / "copy" / "c.log").rename(logs / "copy.log")
+
+    text = as_text(diagnosed(logs), 500)
+
+    assert text.startswith("Two processes used c's ID") == is_second
+    assert not is_second or not any(it in text for it in ("is down", "restarts", "member remove"))
+
+
+def test_a_skipped_line_also_shows_that_the_first_process_goes_on(tmp_path: Path) -> None:
+    start = "newRaft c [peers: [], term: 2, commit: 2, applied: 0, lastindex: 2, lastterm: 2]"
+    files = {"c": {0: start, 9: "lost TCP streaming connection with remote peer"}, "copy": {5: start}}
+    for name, lines in files.items():
+        row = '{{"level":"warn","ts":"2024-05-01T10:00:0{}Z","msg":"{}","local-member-id":"c"}}\n'
+        (tmp_path / f"{name}.log").write_text("".join(row.format(*it) for it in lines.items()))
+
+    assert diagnosed(tmp_path).headline.startswith("Two processes used c's ID")
+
+
+@pytest.mark.parametrize("restarts", [False, True])
+def test_a_repair_uses_the_directory_and_the_url_that_the_cluster_knows(restarts: bool, tmp_path: Path) -> None:
+    start = {"msg": "starting an etcd server", "name": "c", "data-dir": "/d"}
+    raft = {"msg": "newRaft c [peers: [], term: 2, commit: 2, applied: 0, lastindex: 2, lastterm: 2]"}
+    lines: list[dict[str, object]] = [
+        {**start, "initial-advertise-peer-urls": ["http://c:1"]},
+        raft,
+        {"msg": "c switched to configuration voters=(10 11 12)"},
+        {"msg": "added member", "added-peer-id": "c", "added-peer-peer-urls": ["http://c:1"]},
+        *[{**start, "initial-advertise-peer-urls": ["http://localhost:2380"]}] * restarts,
+        {"msg": "wal: crc mismatch", "level": "fatal"},
+    ]
+    rows = ({"level": "info", "ts": f"2024-05-01T10:00:0{at}Z", **it} for at, it in enumerate(lines))
+    (tmp_path / "c.log").write_text("".join(json.dumps(it, separators=(",", ":")) + "\n" for it in rows))
+
+    text = as_text(diagnosed(tmp_path), 200)
+
+    assert "cp -a /d " in text
+    assert "--peer-urls=http://c:1" in text
+
+
+def test_a_start_that_fails_before_raft_runs_has_a_mark(tmp_path: Path) -> None:
+    write_logs("healthy; 5 c stops; 9 c fails listen tcp c:1: bind: address already in use", tmp_path / "logs")
+    timeline = open_traces([str(tmp_path / "logs")]).timeline
+
+    marks = periods(history_of(timeline), (), timeline.end_us)
+
+    assert [it.kind for it in marks if it.node == "c"] == ["stopped", "crashed"]

@@ -258,7 +258,9 @@ def test_a_dropped_folder_keeps_its_names_and_a_low_window_has_room_for_events(v
     page.click("text=All events")
 
     assert re.fullmatch(r"[abc]/etcd.log:\d+", page.locator(".proof cite").first.inner_text())
-    assert page.locator("#panel-events .scrolls").bounding_box()["height"] >= 280
+    rows = page.locator("#panel-events .scrolls").bounding_box()
+    assert rows["height"] >= 280
+    assert rows["y"] + rows["height"] <= page.locator(".raw").bounding_box()["y"]
 
 
 def test_a_new_hint_is_not_hidden_behind_the_buttons(visit):

@@ -10,6 +10,7 @@
 signs:
   setting: ['^(--|(?=etcd-version))(?P<flag>[\w-]+)=(?P<value>.*)']
   place: ['^data-dir: {directory…}, first-known-peer-urls: (?P<url>.*)']
+  second-process: ['^a second process starts with the same ID(, and stops \(error: {error…}\))?']
   default-directory: ['data-dir. was empty; using default|no data-dir provided']
   auth-enabled: ['^enabled authentication']
   password-changed: ['^changed a password of a user \(user-name: (?P<user>.+)\)']
@@ -157,6 +158,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   swapped:
     - text: "Stop {nodes}. Start each one with its own data directory and its own address."
       reason: Check the mounts and `--data-dir`. Don't remove a node, and don't delete any data.
+  second-process:
+    - text: "Run only one process for {node}: the one at its address in this list. Don't remove {node}."
+      command: etcdctl member list -w table
+      reason: A copy of a data directory has the same ID.
   wrong-id:
     - text: "Compare the addresses in this list with your machines. Don't remove {owner}."
       command: etcdctl member list -w table
@@ -202,7 +207,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         wipes: true
         is_fallback: true
         command: &force |-
-          cp -a DATA_DIR BACKUP_DIR
+          cp -a DATA_DIR BACKUP_DIR &&
           etcd FLAGS --force-new-cluster
         reason: &after-force "Then remove the flag, and add the other nodes with empty directories. Risk: changes that this node lacks are lost."
       - text: "{?too_few}If too few nodes have good data, stop all nodes and copy the data directories of {survivors} to a safe place. Start only the node with the newest good data, with `--force-new-cluster`."
@@ -218,15 +223,17 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - <<: *from-backup
         text: "{?no_survivor}{?too_few}{?several}If too little good data is left, restore the cluster from a backup."
         is_fallback: true
+      - text: "{?is_needed}Don't remove {node} yet: too few running voters would be left. First start the nodes that are down."
+        wipes: true
       - text: "{?enough}{?several}Check that all other nodes are healthy, and save a snapshot."
         command: etcdctl --endpoints=ONE_NODE snapshot save FILE
-      - text: "{?enough}{?several}Remove {node} from the cluster, and add it again."
+      - text: "{?enough}{?not_needed}{?several}Remove {node} from the cluster, and add it again."
         wipes: true
         command: |-
-          etcdctl member remove {id}
+          etcdctl member remove {id} &&
           etcdctl member add {name} --peer-urls={peer_url}
         reason: "Risk: until {node} runs, another failure can stop the cluster."
-      - text: "{?enough}{?several}Move {node}'s data directory `{directory}` away. Start {node} with an empty directory and `--initial-cluster-state=existing`."
+      - text: "{?enough}{?not_needed}{?several}Move {node}'s data directory `{directory}` away. Start {node} with an empty directory and `--initial-cluster-state=existing`."
         wipes: true
     - text: "Find out why the data was gone: a new machine, a wrong volume, or an old backup."
   old-data: *lost-data

@@ -26,7 +26,8 @@ advice:
   damaged-files:
     - text: "Copy the data directory of {node} to a safe place, and check the disk."
       command: df -h; dmesg | tail
-    - text: "If the other nodes have a leader, remove {node}. Then add it again with an empty directory."
+    - text: "{?is_needed}Don't remove {node} yet: too few running voters would be left. First start the nodes that are down."
+    - text: "{?not_needed}If the other nodes have a leader, remove {node}. Then add it again with an empty directory."
       reason: "Without a leader, delete nothing: this node can have the only copy of some entries."
   dns: &dns
     - text: "Look up the name on {node}, in the same container."

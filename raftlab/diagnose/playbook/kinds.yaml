@@ -24,6 +24,12 @@
 # A translation needs the same {values}. It can leave out the other brackets.
 
 # -- lost data ---------------------------------------------------------------------------------------------------
+second-process:
+  headline: "Two processes used {node}'s ID at the same time."
+  effect:
+    - "The second process started at {time}, and stopped with `{error}`. The first process went on."
+    - "The second process started at {time}, while the first process still wrote its log file."
+  steps: {first: "A second process starts with {node}'s ID."}
 swapped:
   until: works-again
   sign: wrong-id
@@ -799,7 +805,7 @@ rolling-restart:  # chains.py makes this kind from several cases of `stopped`.
   effect: "This lasted from {time} to {end}. The longest of these restarts took {longest}."
   steps:
     first: "{first} gets a signal and shuts down."
-    second: "{first} runs again. {second} gets a signal and shuts down."
+    second: "{second} gets a signal and shuts down."
     last: "{last} gets a signal and shuts down."
     back: "{back} restarts."
 
@@ -851,7 +857,7 @@ returning-node:
     - "{node} had a higher term and made the leader step down."
   effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role at {first.time}."]
   steps:
-    first: ["{?away}{node} is back. Its term is higher, so {first} steps down.", "{first} sees the higher term of {node} and steps down."]
+    first: "{first} sees the higher term of {node} and steps down."
     asks: "{node} starts elections. Its term reaches {term} before {first} steps down."
     heard: "{heard} ignores {node}'s request, because the cluster has a leader."
     slow: "{node} is slow: a request took {slow.took}. This is a possible reason for its elections."
@@ -910,7 +916,7 @@ cut-off:
     - "{node} was cut off from the majority. The others went on with leader {leader}."
   effect: &no-leader ["{?nobody_leads}The cluster had no leader for {length}, from {time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} to at least {end}, {node} finds no leader."]
   steps: &search-steps
-    first_try: ["{node} asks for votes {tries}. It gets no answer from {silent}.", "{node} asks for votes {tries}."]
+    first_try: ["From now on, {node} asks for votes {tries}. It gets no answer from {silent}.", "From now on, {node} asks for votes {tries}."]
     gave_up: *gives-up
     failed: "{node} can't connect to {failed.peer}: `{failed.error}`."
     back: *follows

@@ -10,6 +10,7 @@ from itertools import islice
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
+from raftlab.core.etcd_flags import DEFAULT_PEER_URL
 from raftlab.core.model import CANDIDATE, FOLLOWER, PRE_CANDIDATE, UNKNOWN, UP
 from raftlab.importers.etcd.messages import FROM_LEADER
 from raftlab.language import stored
@@ -42,11 +43,17 @@ def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> st
         values = (builder.names.settings.get((text[2:].partition("=")[0], it), ()) for it in ("", member.id))
         if not text.startswith("--") or max(map(len, values)) > 1:
             builder.trace.emit(e.SourceNoted, member.name, text=text.replace("--etcd-version", "etcd-version"))
-        # To explain a repair, raftlab needs the node's data folder and URL. Only JSON logs have both in one line.
-        if member.introduced and fact.form == "settings" and text.startswith("--data-dir="):
+        if text.startswith("--data-dir=") and _needs_its_place(builder, member, fact):
             place = f"data-dir: {text.partition('=')[2]}, first-known-peer-urls: {builder.names.urls(member.id)}"
             builder.trace.emit(e.SourceNoted, member.name, text=place)
     return stored("a process starts (Raft reports its start in another line)")
+
+
+def _needs_its_place(builder: Builder, member: Member, fact: Fact) -> bool:
+    """Return whether a repair can need the node's data directory and URL, and no other note has both."""
+    if not member.introduced:
+        return member.id in builder.failing
+    return fact.form == "settings" or f"--initial-advertise-peer-urls={DEFAULT_PEER_URL}" in fact.args
 
 
 def process_ended(builder: Builder, member: Member, fact: Fact) -> str | None:

@@ -1,15 +1,17 @@
 """Join the rotated files of one node (n1.log.2.gz, n1.log.1, n1.log), in the order of their times.
 
-Files that overlap in time stay apart. If n1.log.1 names no node, it belongs to the same node as n1.log.
+Files that overlap in time stay apart: they can come from two processes with one id.
+If n1.log.1 names no node, it belongs to the same node as n1.log.
 """
 
 from __future__ import annotations
 
 import re
+from itertools import combinations
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from raftlab.importers.fact import Stream
+from raftlab.importers.fact import Fact, Stream
 from raftlab.language import stored
 
 if TYPE_CHECKING:
@@ -19,6 +21,12 @@ if TYPE_CHECKING:
 
 _SLACK_US: Final = 10_000
 """We allow two rotated files to overlap by this much, because threads can write their lines out of order."""
+
+_START_US: Final = 1_000_000
+"""The first lines of one start can be this far apart."""
+
+_STARTS: Final = ("process_started", "settings", "new_raft")
+_RUNS: Final = ("new_raft", "leader_learned", "became_leader")
 
 NO_OWNER: Final = stored("a line that doesn't show which node wrote it")
 
@@ -42,7 +50,10 @@ def join_rotated(streams: Sequence[Stream], reports: Sequence[FileReport]) -> li
     for parts in by_node.values():
         if len(parts) > 1:
             place = joined.index(parts[0])
-            joined[place : place + 1] = _join(parts)
+            joined[place : place + 1] = apart = _join(parts)
+            for first, second in combinations(apart, 2):
+                if start := _second_start(first, second):
+                    _note_second_process(first, second, start, reports[start.source])
     return joined
 
 
@@ -82,7 +93,7 @@ def _join(parts: list[Stream]) -> list[Stream]:
     for part in sorted(parts, key=lambda it: (it.facts[0].at_us, it.facts[-1].at_us)):
         for before in whole:
             slack_us = max(_SLACK_US, before.resolution_us, part.resolution_us)
-            if part.facts[0].at_us >= before.facts[-1].at_us - slack_us:
+            if part.facts[0].at_us >= before.facts[-1].at_us - slack_us and not _second_start(before, part):
                 _append(before, part)
                 break
         else:
@@ -97,4 +108,41 @@ def _append(before: Stream, part: Stream) -> None:
             break
         fact.at_us = latest_us
     before.facts.extend(part.facts)
+    before.end_us = part.end_us
     before.resolution_us = max(before.resolution_us, part.resolution_us)
+
+
+def _second_start(first: Stream, second: Stream) -> Fact | None:
+    """Return the start of Raft in `second`, if the process of `first` runs before and after this start."""
+    start = next((it for it in second.facts if it.form == "new_raft"), None)
+    if not start or first.end_us <= start.at_us + max(_SLACK_US, first.resolution_us, second.resolution_us):
+        return None
+    # If the process runs at another node's address, its own warning about the id explains more.
+    if any(it.form == "note" and "ID mismatch" in it.args[0] for it in second.facts):  # not for people
+        return None
+    states = [it for it in first.facts if it.at_us <= start.at_us and (it.form in _RUNS or _is_an_end(it))]
+    later = next((it for it in first.facts if it.at_us > start.at_us), None)
+    if later and any((it.at_us, it.args) == (later.at_us, later.args) for it in second.facts):
+        return None  # Both files have the lines of one process.
+    until_us = (later.at_us if later else first.end_us) + _START_US
+    restarts = any(it.form in _STARTS and start.at_us - _START_US <= it.at_us <= until_us for it in first.facts)
+    return start if states and states[-1].form in _RUNS and not restarts else None
+
+
+def _is_an_end(fact: Fact) -> bool:
+    is_signal = fact.form == "note" and fact.args[0].startswith("received signal")  # not for people
+    return is_signal or fact.form in ("fatal", "process_ended")
+
+
+def _note_second_process(first: Stream, second: Stream, start: Fact, report: FileReport) -> None:
+    """Add a note about the second process. If this process ends first, its other lines don't describe the node."""
+    text = "a second process starts with the same ID"  # not for people
+    note = Fact(start.source, start.line, start.at_us, start.stamp, start.node, "note", (text,))
+    end = next((it for it in reversed(second.facts) if _is_an_end(it) or it.form == "new_raft"), start)
+    if not _is_an_end(end) or end.at_us >= first.end_us:
+        second.facts.insert(second.facts.index(start) + 1, note)
+        return
+    if error := next((it for it in second.facts if it.form == "fatal"), None):
+        note.args = (f"{text}, and stops (error: {error.args[0]})",)  # not for people
+    report.skip(stored("from a second process with the same ID"), len(second.facts) - 1)
+    second.facts = [note]

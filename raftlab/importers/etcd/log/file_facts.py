@@ -146,7 +146,7 @@ class FileFacts:
             else:
                 facts.append(fact)
         _start_first(facts)
-        return Stream(facts, clock=node, node=node, resolution_us=resolution_us)
+        return Stream(facts, clock=node, node=node, resolution_us=resolution_us, end_us=latest_us)
 
 
 def _start_first(facts: list[Fact]) -> None:
