@@ -13,10 +13,10 @@ from raftlab.cli.output import beside_trace, print_json, progress_bar, say
 from raftlab.cli.summary import Summary, print_summary
 from raftlab.exports.json_ import broken_documents
 from raftlab.files import refuse_input
-from raftlab.language import shown, tr
+from raftlab.language import sentences, shown, tr
 from raftlab.session import open_traces
 from raftlab.trace.writer import TraceWriter
-from raftlab.view.clock_words import clock_sentences, jump_sentences
+from raftlab.view.clock_words import clock_sentences
 
 
 @click.command(name="import", epilog=examples("raftlab import n1.log n2.log n3.log -o cluster.trace"))
@@ -50,8 +50,9 @@ def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> 
         files=reports,
         unparsed=sum(sum(report.skipped.values()) for report in opened.files),
     )
-    header = timeline.header
-    clocks = clock_sentences(header.clocks) + jump_sentences(header.clock_jumps, header.times_contradict)
+    clocks = clock_sentences(timeline.header)
+    if form == "json" and clocks:
+        say(tr("note: {text}", text=sentences(*clocks)), err=True)
     with beside_trace(trace):
         print_json(document) if form == "json" else print_summary(document, clocks)
     if summary.broken:

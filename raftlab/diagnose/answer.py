@@ -23,7 +23,7 @@ from raftlab.diagnose.outcome import Outcome, State, outcome_of
 from raftlab.diagnose.playbook import Action, Sentences, System, kinds, system_of
 from raftlab.diagnose.signs import SECOND, Sign, read_signs
 from raftlab.language import listed, sentences, shown, tr, tr_as, tr_count
-from raftlab.view.clock_words import clock_sentences, jump_sentences, span
+from raftlab.view.clock_words import clock_sentences, span
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -149,15 +149,24 @@ def diagnose(
         alike.setdefault((headline, *ends) if headline else key, []).append(cases)
     findings = tuple(writer.with_changes(writer.joined(groups), groups[0][-1]) for groups in alike.values())
     findings = _with_name_notes(findings, history.files)
-    if findings and timeline.header.times_contradict:
-        findings = tuple(
-            replace(it, effect=tr("This finding can be wrong, because some times are wrong.")) for it in findings
-        )
-        return Diagnosis(False, findings[0].headline, findings, writer.remarks(), writer.surely_missing())
+    if timeline.header.has_unreliable_times:
+        return _with_time_warning(findings, writer)
     if findings:
         remarks = writer.last_state(findings), writer.remarks(), writer.owners(), writer.zone(findings)
         return Diagnosis(False, findings[0].headline, findings, sentences(*remarks), writer.surely_missing())
     return writer.without_findings()
+
+
+def _with_time_warning(findings: tuple[Finding, ...], writer: _Writer) -> Diagnosis:
+    """Return a diagnosis that begins with a warning about the times. Leave out the effects: they have durations."""
+    warning = tr("raftlab can't trust the times in these files.")
+    if not findings:
+        found = writer.without_findings()
+        return replace(found, healthy=None, headline=sentences(warning, found.headline))
+    effect = tr("This finding can be wrong, because some times can be wrong.")
+    first, *rest = (replace(it, effect=effect) for it in findings)
+    first = replace(first, headline=sentences(warning, first.headline))
+    return Diagnosis(False, first.headline, (first, *rest), writer.remarks(), writer.surely_missing())
 
 
 def _with_name_notes(findings: tuple[Finding, ...], nodes: list[str]) -> tuple[Finding, ...]:
@@ -516,9 +525,7 @@ class _Writer:
     def remarks(self) -> str:
         """Return the sentences about missing files and corrected clocks."""
         missing = fill(tr("raftlab found no log lines from {nodes}."), {"nodes": list(self.surely_missing())})
-        header = self.timeline.header
-        offsets = [] if header.times_contradict else clock_sentences(header.clocks)
-        return sentences(missing, *offsets, *jump_sentences(header.clock_jumps, header.times_contradict))
+        return sentences(missing, *clock_sentences(self.timeline.header))
 
     def owners(self) -> str:
         """Return sentences that say which file belongs to which node, for the nodes that have only an ID."""

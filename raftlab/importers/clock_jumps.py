@@ -1,11 +1,12 @@
 """Correct the times of a clock that jumps in the middle of a log file, and of single lines with a wrong time.
 
 A jump back is visible in the file. A jump forward looks like a quiet period, so only messages can show it. We undo a
-jump only if it is the only one, and if the messages tell us its size.
+jump only if it is the only one, and if the messages tell us its size. If a long gap can be a jump, we report it.
 """
 
 from __future__ import annotations
 
+from bisect import bisect
 from itertools import pairwise
 from typing import TYPE_CHECKING, Final, NamedTuple, Protocol
 
@@ -20,6 +21,9 @@ JUMP_US: Final = 2_000_000
 """A smaller difference is no jump: threads can log out of order, and some stamps have only whole seconds."""
 
 _MOST_TRIES: Final = 30
+_NEAR_US: Final = 10_000_000
+_LONG_US: Final = 60_000_000
+"""Real log files have many shorter gaps, so we suspect a jump there only if the messages contradict each other."""
 
 
 class Timed(Protocol):
@@ -53,11 +57,13 @@ class Corrections(Struct):
     """Says by how many microseconds each wrong clock was ahead (`offsets`) or jumped forward (`jumps`).
 
     `times_contradict` means that the times still contradict each other. The caller must subtract the offsets.
+    `unclear_gaps` has the length of each gap that can be a quiet period or a jump.
     """
 
     offsets: dict[str, int] = {}
     jumps: dict[str, int] = {}
     times_contradict: bool = False
+    unclear_gaps: dict[str, int] = {}
 
 
 def undo_jumps(logs: Sequence[Log], links: Sequence[Link]) -> Corrections:
@@ -65,20 +71,54 @@ def undo_jumps(logs: Sequence[Log], links: Sequence[Link]) -> Corrections:
     guessed = {line for log in logs for line in _replace_outliers(log.lines)}
     links = [it for it in links if it.cause not in guessed and it.effect not in guessed]
     found = Corrections()
-    places = [(log, place) for log in logs for place, gap_us in _gaps(log) if gap_us < -JUMP_US]
+    gaps = [(log, place, gap_us) for log in logs for place, gap_us in _gaps(log)]
+    backward = [(log, place) for log, place, gap_us in gaps if gap_us < 0]
     wrong_us = contradiction_us(it.delay() for it in links)
-    if places or wrong_us > JUMP_US:
-        most_tries = 1 if places else _MOST_TRIES
-        places = places or [(log, place) for log in logs for place, gap_us in _gaps(log) if gap_us > wrong_us - JUMP_US]
-        tried = places if len(places) <= most_tries else []
-        jumps = [(log, place, jump_us) for log, place in tried if (jump_us := _jump_us(log, place, links))]
-        found.times_contradict = len(jumps) != 1
-        for log, place, jump_us in () if found.times_contradict else jumps:
-            found.jumps[log.clock] = jump_us
-            for line in log.lines[place:]:
-                line.at_us -= jump_us
+    if backward or wrong_us > JUMP_US:
+        suspects = backward or [(log, place) for log, place, gap_us in gaps if gap_us > wrong_us - JUMP_US]
+        if len(backward) > 1 or len(suspects) > _MOST_TRIES:
+            return Corrections(times_contradict=True)
+        jumps = [(log, place, jump_us) for log, place in suspects if (jump_us := _jump_us(log, place, links))]
+        if len(jumps) != 1:
+            return Corrections(times_contradict=True)
+        log, place, jump_us = jumps[0]
+        found.jumps[log.clock] = jump_us
+        for line in log.lines[place:]:
+            line.at_us -= jump_us
     found.offsets = find_offsets(it.delay() for it in links)
+    for log in logs:
+        found.unclear_gaps |= _unclear_gap(log, logs, links, found.offsets)
     return found
+
+
+def _unclear_gap(log: Log, logs: Sequence[Log], links: Sequence[Link], offsets: dict[str, int]) -> dict[str, int]:
+    """Return {clock: length} for the first long gap in `log` that looks like a jump forward, or {}."""
+    gaps = [(place, gap_us) for place, gap_us in _gaps(log) if gap_us > _LONG_US]
+    if not gaps:
+        return {}
+    # All times below are on the clock of `log`.
+    shift = {it: offsets.get(log.clock, 0) - offsets.get(it, 0) for it in (*offsets, *(each.clock for each in logs))}
+    others = sorted(line.at_us + shift[it.clock] for it in logs if it.clock != log.clock for line in it.lines)
+    sent = {it.cause for it in links if it.a == log.clock and it.b != log.clock}
+    received = [it for it in links if it.b == log.clock and it.a != log.clock]
+    # Only a gap after the last sent message is unclear: if the clock had jumped, this message would arrive too early.
+    last_sent = max((place for place, line in enumerate(log.lines) if line in sent), default=0)
+    places = {line: place for place, line in enumerate(log.lines)}
+    for place, gap_us in gaps:
+        start_us, end_us = log.lines[place - 1].at_us, log.lines[place].at_us
+        others_notice = bisect(others, end_us - _NEAR_US) < bisect(others, end_us + _NEAR_US)
+        if not others or place <= last_sent or others_notice:
+            continue
+        delays = [it.delay().delay_us - shift.get(it.a, 0) for it in received if places.get(it.effect, 0) >= place]
+        if delays:
+            is_unclear = gap_us / 2 < min(delays) < gap_us + _LONG_US
+        else:
+            # Without the gap, the file would end together with the others.
+            ends_together = abs(log.lines[-1].at_us - gap_us - others[-1]) < _LONG_US
+            is_unclear = ends_together and start_us <= others[-1] < end_us - _LONG_US
+        if is_unclear:
+            return {log.clock: gap_us}
+    return {}
 
 
 def _gaps(log: Log) -> list[tuple[int, int]]:

@@ -92,6 +92,7 @@ class Imported(Struct):
     ids: tuple[str, ...] = ()
     clock_jumps: dict[str, int] = {}
     times_contradict: bool = False
+    unclear_gaps: dict[str, int] = {}
 
 
 UNSEEN_AFTER_US: Final = 1_000_000

@@ -61,7 +61,9 @@ class Condition:
         self._timeline, self._broken = timeline, broken
         known = tuple(dict.fromkeys(nodes))
         self._meant = _spelled_out(self.text, known)
-        self._losses = losses if self._meant == _NO_LEADER != self.text else _NOBODY
+        # The typed predicate `leader is None` asks only about the state. The words "no leader" also mean the losses.
+        is_in_plain_words = self._meant != self.text
+        self._losses = losses if is_in_plain_words and self._meant == _NO_LEADER else _NOBODY
         criteria, predicate = _parts(self._meant, known)
         self._criteria = parse_criteria(criteria, known) if criteria else None
         self._query = _query(predicate, known) if predicate else None

@@ -150,6 +150,7 @@ def _open(
         skipped=skipped,
         clocks=imported.clocks,
         clock_jumps=imported.clock_jumps,
+        unclear_gaps=imported.unclear_gaps,
         times_contradict=imported.times_contradict,
         group=imported.group,
     )

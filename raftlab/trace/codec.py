@@ -68,6 +68,13 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     """This field says by how many microseconds a node's clock jumped forward. raftlab has corrected the later times."""
     times_contradict: bool = False
     """This is True if the times in the log files contradict each other, and raftlab can't correct them."""
+    unclear_gaps: dict[str, int] = {}
+    """This field has the length, in microseconds, of a gap in a node's log file that can also be a clock jump."""
+
+    @property
+    def has_unreliable_times(self) -> bool:
+        """Return whether durations and the order of the events can be wrong."""
+        return self.times_contradict or bool(self.unclear_gaps)
 
 
 class _WithOrigin(Struct, frozen=True):

@@ -7,33 +7,33 @@ from typing import TYPE_CHECKING
 from raftlab.language import tr
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from raftlab.trace.codec import TraceHeader
 
 _UNITS = ((86_400_000_000, "d"), (3_600_000_000, "h"), (60_000_000, "min"), (1_000_000, "s"), (1_000, "ms"))
 
 
-def clock_sentences(clocks: Mapping[str, int]) -> list[str]:
-    """Return a sentence for each wrong clock. `clocks` says by how many microseconds each node's clock was ahead."""
+def clock_sentences(header: TraceHeader) -> list[str]:
+    """Return a sentence for each corrected clock, and a warning if the times are still unreliable."""
     found = []
-    for node, offset in clocks.items():
+    for node, offset in header.clocks.items():
         if offset > 0:
             sentence = tr("{node}'s clock is {time} ahead of the others. raftlab corrects the times of {node}.")
         else:
             sentence = tr("{node}'s clock is {time} behind the others. raftlab corrects the times of {node}.")
         found.append(sentence.format(node=node, time=span(abs(offset))))
-    return found
-
-
-def jump_sentences(jumps: Mapping[str, int], times_contradict: bool) -> list[str]:
-    """Return a sentence for each clock that jumped, and a warning if the times still contradict each other."""
-    found = []
-    for node, jump_us in jumps.items():
+    for node, jump_us in header.clock_jumps.items():
         if jump_us > 0:
             sentence = tr("{node}'s clock jumps forward by about {time}. raftlab corrects the times after the jump.")
         else:
             sentence = tr("{node}'s clock jumps back by about {time}. raftlab corrects the times after the jump.")
         found.append(sentence.format(node=node, time=span(round(abs(jump_us), -6))))
-    if times_contradict:
+    for node, gap_us in header.unclear_gaps.items():
+        sentence = tr(
+            "{node}'s log file has a gap of about {time}. "
+            "raftlab can't tell if {node} was quiet for so long, or if its clock jumped."
+        )
+        found.append(sentence.format(node=node, time=span(round(gap_us, -6))))
+    if header.times_contradict:
         found.append(
             tr(
                 "The times in these files contradict each other, perhaps because a clock jumped. "
@@ -43,10 +43,13 @@ def jump_sentences(jumps: Mapping[str, int], times_contradict: bool) -> list[str
     return found
 
 
-def clock_note(clocks: Mapping[str, int]) -> str:
-    """Return the corrections in a few words, for a title, or "" if all clocks agree."""
-    told = (f"{node} {'+' if offset > 0 else '−'}{span(abs(offset))}" for node, offset in clocks.items())
-    return tr("corrected clocks: {offsets}", offsets=", ".join(told)) if clocks else ""
+def clock_note(header: TraceHeader) -> str:
+    """Return the same facts as `clock_sentences` in a few words, for a title, or "" if all clocks agree."""
+    if header.has_unreliable_times:
+        return tr("times can be wrong")
+    wrong = *header.clocks.items(), *header.clock_jumps.items()
+    told = (f"{node} {'+' if offset > 0 else '−'}{span(abs(offset))}" for node, offset in wrong)
+    return tr("corrected clocks: {offsets}", offsets=", ".join(told)) if wrong else ""
 
 
 def span(time_us: int) -> str:

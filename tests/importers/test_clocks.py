@@ -10,7 +10,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
+from click.testing import CliRunner
 
+from raftlab.cli.import_ import command
 from raftlab.core.events import MessageReceived
 from raftlab.diagnose import as_text, diagnose
 from raftlab.importers import read
@@ -198,3 +200,31 @@ def test_other_log_formats_also_undo_a_jump(jump_us: int) -> None:
 
     assert correct_clocks(lines).jumps == {"a": jump_us}
     assert [it.at_us for it in lines] == [1_000 * place + 1 for place in range(8)]
+
+
+def test_a_file_that_ends_an_hour_after_the_others_gets_a_warning(tmp_path: Path) -> None:
+    text = diagnosis(with_wrong_times(tmp_path, slice(198, None), "T19:", "T20:"))
+
+    assert text.startswith("raftlab can't trust the times")
+    assert "raftlab can't tell if n2 was quiet for so long, or if its clock jumped." in text
+
+
+@pytest.mark.parametrize(("last_of_b_us", "gaps"), [(5 * HOUR_US, {"a": HOUR_US}), (HOUR_US + 1_001, {})])
+def test_a_slow_message_across_a_gap_is_unclear_unless_another_log_shows_the_pause(
+    last_of_b_us: int, gaps: dict[str, int]
+) -> None:
+    sent = Line("stamp", 1, "b", "")
+    arrived = Line("stamp", HOUR_US + 1, "a", "", needs=(sent,))
+    lines = [Line("stamp", 1, "a", ""), sent, arrived, Line("stamp", last_of_b_us, "b", "")]
+
+    assert correct_clocks(lines).unclear_gaps == gaps
+
+
+def test_contradicting_times_give_no_offsets_but_a_warning_even_with_json(tmp_path: Path) -> None:
+    files = with_wrong_times(tmp_path, slice(180, 188), "T19:", "T20:")
+
+    result = CliRunner().invoke(command, [*map(str, files), "-o", str(tmp_path / "a.trace"), "--format", "json"])
+
+    assert read(files).clocks == {}
+    assert "contradict each other" in result.stderr
+    assert diagnosis(files).startswith("raftlab can't trust the times")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from raftlab.trace.codec import TraceHeader
 from raftlab.view.clock_words import clock_note, clock_sentences, span
 
 
@@ -25,11 +26,12 @@ def test_spans(time_us: int, words: str) -> None:
 
 
 def test_ahead_and_behind() -> None:
-    clocks = {"n1": 3_600_000_000, "n2": -5_000_000}
+    header = TraceHeader(1, clocks={"n1": 3_600_000_000, "n2": -5_000_000})
 
-    assert clock_sentences(clocks) == [
+    assert clock_sentences(header) == [
         "n1's clock is 1 h ahead of the others. raftlab corrects the times of n1.",
         "n2's clock is 5 s behind the others. raftlab corrects the times of n2.",
     ]
-    assert clock_note(clocks) == "corrected clocks: n1 +1 h, n2 −5 s"
-    assert clock_note({}) == ""
+    assert clock_note(header) == "corrected clocks: n1 +1 h, n2 −5 s"
+    assert clock_note(TraceHeader(1)) == ""
+    assert clock_note(TraceHeader(1, times_contradict=True)) == "times can be wrong"

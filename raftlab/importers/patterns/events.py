@@ -81,6 +81,7 @@ def read_with(format_: Format, sources: Sequence[Source], progress: Progress | N
         trace.imported(reports, knows, lacks, unit),
         clocks=maker.clocks.offsets,
         clock_jumps=maker.clocks.jumps,
+        unclear_gaps=maker.clocks.unclear_gaps,
         times_contradict=maker.clocks.times_contradict,
         group=log.group,
     )

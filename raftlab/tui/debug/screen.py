@@ -384,7 +384,7 @@ class DebugScreen(Screen[None]):
         skipped = sum(header.skipped.values())
         notes = (
             self._follow.words if self._follow is not None else "",
-            clock_note(header.clocks),
+            clock_note(header),
             tr_count("{count:,} line skipped", "{count:,} lines skipped", skipped) if skipped else "",
             timeline.cut_short and tr("cut short"),
         )

@@ -20,7 +20,7 @@ from raftlab.session.clock import short_time
 from raftlab.session.debug_view import words_of
 from raftlab.session.what_if import compared, course, instead, without
 from raftlab.trace import Timeline
-from raftlab.view.clock_words import span
+from raftlab.view.clock_words import clock_note, span
 from raftlab.view.modified import modified_label, variants_of
 from raftlab.web.acting import Acting, switch
 from raftlab.web.elements import Child, button, marked, tag
@@ -50,11 +50,13 @@ class RunView:
         timeline = opened.timeline
         duration = span(timeline.end_us - timeline.time_of(0))
         length = tr("{duration} recorded", duration=duration) if timeline.header.unit != "step" else ""
+        if timeline.header.has_unreliable_times:
+            length = ""
         modified = modified_label(variants_of(timeline, timeline.state(0)))
         cut_short = shown(timeline.cut_short)
         for report in opened.files:
             cut_short = cut_short.replace(report.file, PurePath(report.file).name)
-        self.about = " · ".join(filter(None, (title, length, modified, cut_short)))
+        self.about = " · ".join(filter(None, (title, length, clock_note(timeline.header), modified, cut_short)))
         self._diagnose()
         leaders = timeline.postings("BecameLeader")
         self._go(self._findings.chosen.main if self._findings.chosen else leaders[0] if leaders else 0, scrolls=False)
