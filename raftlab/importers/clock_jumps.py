@@ -22,6 +22,8 @@ JUMP_US: Final = 2_000_000
 
 _MOST_TRIES: Final = 30
 _NEAR_US: Final = 10_000_000
+_MUCH_LATER_US: Final = 900_000_000
+"""One file often ends some minutes after the others, for example because the other nodes crashed."""
 _LONG_US: Final = 60_000_000
 """Real log files have many shorter gaps, so we suspect a jump there only if the messages contradict each other."""
 
@@ -115,7 +117,7 @@ def _unclear_gap(log: Log, logs: Sequence[Log], links: Sequence[Link], offsets: 
         else:
             # Without the gap, the file would end together with the others.
             ends_together = abs(log.lines[-1].at_us - gap_us - others[-1]) < _LONG_US
-            is_unclear = ends_together and start_us <= others[-1] < end_us - _LONG_US
+            is_unclear = ends_together and start_us <= others[-1] < end_us - _MUCH_LATER_US
         if is_unclear:
             return {log.clock: gap_us}
     return {}
