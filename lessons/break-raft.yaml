@@ -154,37 +154,63 @@ experiments:
   - title: A node that missed an entry
     question: n3 misses the command `x=1`. Can n3 still become the leader?
     moves: [elect n1, cut n3, write n1, cut n1, elect n3]
+    purposes:
+      cut n3: The next step cuts off n3, so that n3 misses the command.
+      cut n1: The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
     answer: n2 refuses to vote for n3, because n3's log is behind.
     finds: vote-without-comparing
     hint: Look at the logs of n2 and n3. Should n2 vote for n3?
   - title: Two candidates
     question: Can n1 and n3 both win term 1?
     moves: [cut n3, elect n1, cut n1, elect n3]
+    purposes:
+      cut n3: The next step cuts off n3, so that n3 stays in term 0.
+      cut n1: The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
     answer: n2 has already voted in term 1, so only n1 wins.
     finds: vote-twice
     hint: No node restarts. Which candidates get a vote from n2?
   - title: A voter that restarts
     question: n2 votes for n1, and restarts. Can n3 then win term 1, too?
     moves: [cut n3, elect n1, crash n2, restart n2, cut n1, elect n3]
+    purposes:
+      cut n3: The next step cuts off n3, so that n3 stays in term 0.
+      crash n2: The next step crashes n2, so that n2 keeps only what is on its disk.
+      cut n1: The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
     answer: n2 still knows its vote for n1, so n3 loses.
     finds: forget-vote-at-restart
     hint: n2 votes twice. Does n2 also do this in experiment 2, without a restart?
   - title: A leader that is cut off
     question: A client asks the old leader n1 for `x`. What does n1 answer?
     moves: [elect n1, write n1, cut n1, elect n2, write n2, read n1]
+    purposes:
+      write n1: The next step gives `x` its first value.
+      cut n1: The next step cuts off n1, so that n1 misses the next election.
+      write n2: The next step changes `x` while n1 is cut off.
     answer: n1 reaches no majority, so it doesn't answer.
     finds: read-at-once
     hint: n1 reaches no other node. Should n1 answer the client?
   - title: A second election
     question: What does the leader n1 do when it hears from a new leader?
     moves: [elect n1, cut n1, elect n2, heal all, write n2]
+    purposes:
+      cut n1: The next step cuts off n1, so that n1 misses the next election.
+      heal all: The next step lets the new leader reach n1.
+      write n2: The next step makes n2 send a message to n1.
     answer: n1 sees the higher term, and becomes a follower.
     finds: lead-on-in-higher-term
     hint: n1 has won only term 1. What is its role in term 2?
   - title: An entry from an old leader
     question: What happens to an entry that only n1 has?
-    about: n3 takes over from n2. As a new leader, n3 assumes that n1 has the same log. So n3 first sends only its newest entry.
     moves: [elect n1, cut n1, write n1, elect n2, write n2, crash n2, restart n2, elect n3, heal all, write n3]
+    purposes:
+      cut n1: The next step cuts off n1, so that only n1 stores the next command.
+      elect n2: The next step gives n2 and n3 a leader that they can reach.
+      write n2: The next step gives n2 and n3 a different entry 1 than n1 has.
+      crash n2: The next step crashes n2, so that n2 is no longer the leader.
+      restart n2: The next step restarts n2 as a follower, because n3 will need its vote.
+      elect n3: The next step elects n3, because a new leader assumes that n1 already has `x=2`.
+      heal all: The next step lets the new leader reach n1.
+      write n3: The next step makes n3 send entry 2 to n1, without entry 1.
     answer: n1 replaces `x=1`. This entry was never committed.
     finds: append-without-comparing
     hint: Compare entry 1 on n1 and on n3. Should n1 store entry 2 after it?

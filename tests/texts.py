@@ -31,7 +31,8 @@ DATA = {
     r"|boards\.[\w-]+\.(table\.(say|why|rows(\.\w+)?)|plot\.(source|bars:|bars\.[^.:]+)|recording\.beats\..+)",
     #
     # Scenarios and lessons
-    "lessons/break-raft.yaml": r"words|symptoms\..+|.+\.(title|sentence|why|on_note|about|question|hint|answer|damage)",
+    "lessons/break-raft.yaml": r"words|symptoms\..+|.+\.purposes\..+|"
+    r".+\.(title|sentence|why|on_note|about|question|hint|answer|damage)",
     "lessons/scenarios/*.yaml": r"title|topic|teaches|beats\.(say|why|ask|options|because)",
     "lessons/lecture/scenarios/*.yaml": r"title|teaches",
     "lessons/lecture/lecture.yaml": r"title|about|scenes\.(title|rule|notes"

@@ -300,8 +300,11 @@ async def test_experiment_6_explains_its_moves_its_end_and_the_damage_in_a_small
     room = game_with("append-without-comparing")
     async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
         await pilot.press("6")
+        while "elects n3" not in room.panel().text:
+            press(room, "enter")
+        app.screen.update_views()
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("n3 takes over from n2", "esc Experiments"))
+        assert all(it in words_on(app) for it in ("a new leader assumes", "esc Experiments"))
         while not room.panel().news:
             press(room, "enter")
         app.screen.update_views()
@@ -369,3 +372,49 @@ async def test_home_and_end_go_to_the_ends_of_a_run() -> None:
         assert player.beat == 0
         await pilot.press("end")
         assert player.beat == len(player.show.beats) - 1
+
+
+def test_the_win_shows_the_run_in_which_the_player_broke_a_guarantee() -> None:
+    room = game_with("vote-twice")
+    press(room, "7")
+    for it in (Partition((("n1",), ("n2", "n3"))), SetTimer("n3", 0), Heal(), SetTimer("n1", 0)):
+        room.game.give(it)
+    own = room.game.run
+    assert own.broken
+
+    press(room, "escape", "1", "n", "1")
+
+    assert room.panel().player is own.player
+    assert "your last run that went wrong" in room.panel().news
+
+
+async def test_a_win_without_a_bad_run_names_the_experiment_in_the_picture() -> None:
+    async with showing(lambda: RoomScreen(game_with("append-without-comparing")), SMALL) as (app, pilot):
+        await pilot.press("n", "5")
+        await pilot.pause()
+        assert all(it in words_on(app) for it in ("experiment 6", "n1 would run", "L Leave"))
+
+
+def test_the_game_offers_to_go_back_only_where_the_key_works() -> None:
+    room = after_experiment("vote-twice", "2")
+    assert "go back" in room.panel().news
+    beat = room.game.run.player.beat
+    press(room, "left")
+    assert room.game.run.player.beat < beat
+
+    press(room, "n", "1")
+
+    assert "go back" not in room.panel().text + room.panel().news
+
+
+@pytest.mark.parametrize("number", range(1, 7))
+def test_an_experiment_says_the_purpose_of_a_move_before_the_move(number: int) -> None:
+    room, experiment, seen = game_with("read-at-once"), content().experiments[number - 1], {}
+    press(room, str(number))
+    while not (panel := room.panel()).news:
+        if panel.text != experiment.question:
+            seen[experiment.moves[len(room.game.run.commands)]] = panel.text.split("\n\n")[1]
+        press(room, "enter")
+
+    assert seen == experiment.purposes
+    assert all(it in seen for it in experiment.moves if it.startswith(("cut", "crash", "heal")))

@@ -44,11 +44,12 @@ class Famous(Struct, frozen=True):
     about: str
 
 
-class Experiment(Struct, frozen=True):
+class Experiment(Struct, frozen=True, eq=False):
     """A prepared experiment helps the player to find the game's secret mistake.
 
     `finds` names a variant. If that variant is the secret mistake, the `moves` break a guarantee. If nothing breaks,
-    the player sees `answer`. `about` says what the moves are for. After a right guess, the player sees `damage`.
+    the player sees `answer`. `purposes` says what a move is for, and `about` explains the whole experiment.
+    After a right guess, `damage` explains the experiment's last picture.
     """
 
     title: str
@@ -59,6 +60,7 @@ class Experiment(Struct, frozen=True):
     answer: str = ""
     about: str = ""
     damage: str = ""
+    purposes: dict[str, str] = {}
 
 
 class Content(Struct, frozen=True):
@@ -84,6 +86,8 @@ def content() -> Content:
     texts = ("title", "sentence", "why", "on_note", "about", "question", "hint", "answer", "damage")
     for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"], *found["safe"]):
         item |= {key: tr(item[key]) for key in texts if key in item}
+    for item in found["experiments"]:
+        item["purposes"] = {move: tr(text) for move, text in item.get("purposes", {}).items()}
     found["words"] = [tr(text) for text in found["words"]]
     found["symptoms"] = {name: tr(text) for name, text in found["symptoms"].items()}
     found["groups"] = {tr(it["title"]): it["rules"] for it in found["groups"]}

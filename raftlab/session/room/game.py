@@ -71,6 +71,7 @@ class Game:
         self._secrets.append(self._secret)
         self._results: dict[Experiment, str] = {}
         self._wrong: set[str] = set()
+        self._bad_run: SecretRun | None = None
         self._hints = 0
         self._try(_OWN)
         self._show(self._experiments)
@@ -93,6 +94,8 @@ class Game:
         if self.run.broken:
             raise CommandError(tr("This run has already gone wrong. Undo your last action, or try another experiment."))
         self.run, self._news = SecretRun(self._secret, [*self.run.commands, command]), ""
+        if self.run.broken:
+            self._bad_run = self.run
         left = self._moves_left()
         if self.run.broken or left == []:
             self._results[_OWN if left is None else self._experiment] = self.run.broken
@@ -124,7 +127,7 @@ class Game:
 
     def _guess(self, variant: str) -> None:
         if variant == self._secret:
-            self.run = _whole_run(variant, _experiment_for(variant)[1])
+            self.run = self._bad_run or _whole_run(variant, _experiment_for(variant)[1])
             self.hold()
             self._show(self._won)
         else:
@@ -183,7 +186,7 @@ class Game:
     def _running(self) -> Panel:
         player, left, news = self.run.player, self._moves_left(), ""
         experiment = _OWN if left is None else self._experiment
-        guess = self._guess_button()
+        guess, about = self._guess_button(), experiment.about
         if not is_last(player):
             buttons = [Button(tr("Next"), partial(step_on, player), "enter"), guess]
         elif self.run.broken:
@@ -192,6 +195,7 @@ class Game:
             news = paragraphs(_explained(self.run.broken), sentences(stop, question))
             buttons = [Button(guess.label, guess.then, "enter n")]
         elif left:
+            about = experiment.purposes.get(experiment.moves[-len(left)], about)
             buttons = [Button(left[0][0], partial(self.give, left[0][1]), "enter"), guess]
         elif left is None:
             buttons = [guess]
@@ -204,7 +208,7 @@ class Game:
         return Panel(
             "running",
             _numbered(experiment),
-            paragraphs(experiment.question, "" if news or self._news else experiment.about),
+            paragraphs(experiment.question, "" if news or self._news else about),
             paragraphs(news, self._news),
             buttons,
             player=player,
@@ -229,12 +233,16 @@ class Game:
         return Panel("guessing", tr("Name the rule"), text, self._news, buttons, heading=heading, options=options)
 
     def _won(self) -> Panel:
-        rule, (_, experiment) = content().rules[self._secret], _experiment_for(self._secret)
+        rule, (number, experiment) = content().rules[self._secret], _experiment_for(self._secret)
+        if self.run.commands == [command for _, command in moves_of(experiment)]:
+            picture = sentences(tr("The picture shows experiment {number}.", number=number), experiment.damage)
+        else:
+            picture = tr("The picture shows your last run that went wrong.")
         return Panel(
             "won",
             title=tr("You found it!"),
             text=tr("The rule **{title}** was off. It says: {sentence}", title=rule.title, sentence=rule.sentence),
-            news=sentences(tr("**Why the rule exists:** {why}", why=rule.why), experiment.damage),
+            news=sentences(tr("**Why the rule exists:** {why}", why=rule.why), picture),
             buttons=[Button(tr("Play again"), self._begin, "enter"), _LEAVE],
             player=self.run.player,
         )
