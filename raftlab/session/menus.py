@@ -194,7 +194,9 @@ class Menus:
 
     def _propose(self, command: Propose) -> None:
         if command.node is None and self._cluster.leader() is None:
-            self._display.refused(tr("There is no leader now, so no node can store the value."))
+            self._display.refused(
+                tr("There is no leader now, so no node can store the value. If time is stopped, let it run.")
+            )
         else:
             self._display.give(command)
 

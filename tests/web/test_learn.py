@@ -303,7 +303,10 @@ def test_a_value_without_a_leader_closes_the_dialog_and_promises_no_election():
     learner.use("Crash n1")
     learner.press("p")
     learner.write("x=1")
-    assert learner.now["error"] == "There is no leader now, so no node can store the value."
+    assert (
+        learner.now["error"]
+        == "There is no leader now, so no node can store the value. If time is stopped, let it run."
+    )
     assert learner.buttons()["space"].text == "Play"
     assert sum(it.attributes.get("data-keys") == "space" for it in learner.view.walk()) == 1
 

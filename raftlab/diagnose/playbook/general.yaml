@@ -49,6 +49,7 @@ advice:
       reason: Stop a node only while all other nodes are healthy.
     - text: "{?back}Find out why {ended} stopped."
       command: &killed journalctl -k | grep -i -E 'oom|killed process'
+      reason: Run this on each machine that had a stopped node. It shows if the kernel ended a process to free memory.
     - text: "{?not_back}Repair what stopped {failed}."
       reason: "{fatal} logs `{fatal.text}`."
     - text: Start each node that is still down, if its data is good.
@@ -85,6 +86,7 @@ advice:
     - {<<: *from-leader, text: "{?failed}Test the connection from the leader to {node}."}
     - text: "Read {node}'s log file: why did its term rise?"
     - text: "Turn on PreVote, if your system has it."
+      reason: With PreVote, a node raises its term only if a majority would vote for it. So a cut-off node doesn't raise its term.
   cut-off:
     - &network {text: "Test the connections between {node} and the other nodes, in both directions.", command: *connect, reason: "Run this on each node, with another node's ADDRESS and Raft PORT."}
     - text: "Look for changes of the firewall or the network at {time}."
@@ -117,6 +119,7 @@ advice:
     - {text: "{?all_reached}If there is no leader, start the nodes that are down.", reason: *keep-data}
     - {text: "{?moved}Turn on PreVote, if your system has it.", reason: "Then a node raises the term only if a majority would vote for it. From etcd 3.4 on, the flag is `--pre-vote=true`."}
     - text: "Find out why {node} got no entries."
+      reason: A node misses entries while it is down or cut off, so check its log file and its network.
   votes-refused: [{text: "Add the log files of {others}. They show the reason.", reason: Often the candidate's log is behind.}]
   many-elections: [{text: Check that the election timeouts are random and much longer than a round trip.}]
   leader-lost:
