@@ -214,4 +214,4 @@ experiments:
     answer: n1 replaces `x=1`. This entry was never committed.
     finds: append-without-comparing
     hint: Compare entry 1 on n1 and on n3. Should n1 store entry 2 after it?
-    damage: Here, n1 would run `x=1` where n2 and n3 run `x=2`.
+    damage: Here, n1 would apply `x=1` where n2 and n3 apply `x=2`.

@@ -31,9 +31,10 @@ _IN_ASCII = {"→": "->", "←": "<-", "…": "...", "·": "-", "●": "*", "◐
 @contextmanager
 def in_one_message() -> Iterator[None]:
     """Turn a user's mistake inside the block into one message and an exit code."""
-    if sys.stdout is None:  # The shell has closed standard output, as in `raftlab lessons >&-`.
-        sys.stdout = open(os.devnull, "w", encoding="utf-8")  # noqa: SIM115 (the interpreter closes it)
-    sys.stdin = sys.stdin or open(os.devnull, encoding="utf-8")  # noqa: SIM115
+    # The shell can close a stream, as in `raftlab lessons >&-`.
+    sys.stdin = sys.stdin or open(os.devnull, encoding="utf-8")  # noqa: SIM115 (the interpreter closes it)
+    sys.stdout = sys.stdout or open(os.devnull, "w", encoding="utf-8")  # noqa: SIM115
+    sys.stderr = sys.stderr or open(os.devnull, "w", encoding="utf-8")  # noqa: SIM115
     _accept_every_letter()
     try:
         with _terminated_as_interrupted():

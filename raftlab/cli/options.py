@@ -34,9 +34,9 @@ class Number(click.IntRange):
             if self.min is None:
                 text = tr("{name} must be a whole number, not {value}")
             elif self.max is None:
-                text = tr("{name} must be at least {min}, not {value}")
+                text = tr("{name} must be a whole number, at least {min}, not {value}")
             else:
-                text = tr("{name} must be from {min} to {max}, not {value}")
+                text = tr("{name} must be a whole number from {min} to {max}, not {value}")
             raise click.UsageError(text.format(name=name, value=shown, min=self.min, max=self.max), ctx) from None
 
 

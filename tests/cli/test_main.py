@@ -79,6 +79,7 @@ def test_a_reader_who_leaves_is_no_error() -> None:
     ("command", "outcome"),
     [
         ("lessons >&-", (0, "")),
+        ("explore --limit terms=1 >/dev/null 2>&-", (0, "")),
         ("--help > /dev/full", (2, "raftlab: the disk is full: free some space, or write to another disk\n")),
     ],
 )

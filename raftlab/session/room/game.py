@@ -152,7 +152,7 @@ class Game:
                 return tr("If this rule were off, experiment {number} would go wrong in another way.", number=number)
             else:
                 return tr("If this rule were off, experiment {number} would go wrong. But it went well.", number=number)
-        return sentences(fits, tr("Another rule is off. Try more experiments to find it."))
+        return sentences(fits, tr("This rule is on. Try more experiments to find the rule that is off."))
 
     # -- what the player sees -----------------------------------------------------------------------------------------
 
