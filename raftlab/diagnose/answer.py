@@ -148,9 +148,9 @@ def diagnose(
         ends = "back" in cases[-1].marks, outcome.works_again, outcome.state is State.NO_SIGN_OF_AN_END
         alike.setdefault((headline, *ends) if headline else key, []).append(cases)
     findings = tuple(writer.with_changes(writer.joined(groups), groups[0][-1]) for groups in alike.values())
-    findings = _with_name_notes(findings, history.files)
     if timeline.header.has_unreliable_times:
         return _with_time_warning(findings, writer)
+    findings = _with_name_notes(findings, history.files)
     if findings:
         remarks = writer.last_state(findings), writer.remarks(), writer.owners(), writer.zone(findings)
         return Diagnosis(False, findings[0].headline, findings, sentences(*remarks), writer.surely_missing())
@@ -158,13 +158,18 @@ def diagnose(
 
 
 def _with_time_warning(findings: tuple[Finding, ...], writer: _Writer) -> Diagnosis:
-    """Return a diagnosis that begins with a warning about the times. Leave out the effects: they have durations."""
+    """Return a diagnosis that begins with a warning about the times. Leave out the effects: they have durations.
+
+    The only advice is to check the clocks, because the advice for a wrong finding can destroy data.
+    """
     warning = tr("raftlab can't trust the times in these files.")
     if not findings:
         found = writer.without_findings()
         return replace(found, healthy=None, headline=sentences(warning, found.headline))
     effect = tr("This finding can be wrong, because some times can be wrong.")
-    first, *rest = (replace(it, effect=effect) for it in findings)
+    advice = tuple(_action(it, {}) for it in system_of("etcd-log").advice["clock-difference"])
+    findings = tuple(replace(it, effect=effect, do_first=advice) for it in findings)
+    first, *rest = _with_name_notes(findings, writer.history.files)
     first = replace(first, headline=sentences(warning, first.headline))
     return Diagnosis(False, first.headline, (first, *rest), writer.remarks(), writer.surely_missing())
 

@@ -94,7 +94,11 @@ def undo_jumps(logs: Sequence[Log], links: Sequence[Link]) -> Corrections:
 
 
 def _unclear_gap(log: Log, logs: Sequence[Log], links: Sequence[Link], offsets: dict[str, int]) -> dict[str, int]:
-    """Return {clock: length} for the first long gap in `log` that looks like a jump forward, or {}."""
+    """Return {clock: length} for the first long gap in `log` that looks like a jump forward, or {}.
+
+    For example, n1's file ends at 10:05. n2's file has no line from 10:04 to 11:04, and ends at 11:05.
+    Without the gap, both files would end together. So the result for n2 is {"n2": one hour in microseconds}.
+    """
     gaps = [(place, gap_us) for place, gap_us in _gaps(log) if gap_us > _LONG_US]
     if not gaps:
         return {}

@@ -228,3 +228,35 @@ def test_contradicting_times_give_no_offsets_but_a_warning_even_with_json(tmp_pa
     assert read(files).clocks == {}
     assert "contradict each other" in result.stderr
     assert diagnosis(files).startswith("raftlab can't trust the times")
+
+
+@pytest.mark.parametrize("back_s", [20, 3600])
+def test_a_jump_back_at_a_rotation_gives_the_same_events_as_in_one_file(back_s: int, tmp_path: Path) -> None:
+    older = logs(COPY)[2].read_text().splitlines(keepends=True)
+    *others, log = shifted(tmp_path, {"n3": -back_s})
+    cut = len(older) // 2
+    newer = log.read_text().splitlines(keepends=True)[cut:]
+    log.write_text("".join(older[:cut] + newer))
+    whole = read([*others, log])
+    log.write_text("".join(newer))
+    (tmp_path / "n3.log.1").write_text("".join(older[:cut]))
+
+    rotated = read([*others, log, tmp_path / "n3.log.1"])
+
+    assert rotated.clock_jumps or rotated.times_contradict
+    assert rotated.events == whole.events
+
+
+def test_the_lines_after_a_jump_of_unknown_size_keep_their_intervals() -> None:
+    facts = [vote("a", "b", 2, at_us) for at_us in (HOUR_US, HOUR_US + 5, 10, 30, 29, 70)]
+
+    assert set_right([Stream(facts, "a", "a")]).times_contradict
+    assert [it.at_us - HOUR_US for it in facts] == [0, 5, 5, 25, 25, 65]
+
+
+def test_with_unreliable_times_the_only_advice_is_to_check_the_clocks(tmp_path: Path) -> None:
+    files = with_wrong_times(tmp_path, slice(180, 188), "T19:", "T20:")
+
+    findings = diagnose(open_traces(list(map(str, files))).timeline).findings
+
+    assert {it.text for finding in findings for it in finding.do_first} == {"Check the clocks."}

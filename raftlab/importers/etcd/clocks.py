@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
-from raftlab.importers.clock_jumps import Corrections, Link, Log, undo_jumps
+from raftlab.importers.clock_jumps import JUMP_US, Corrections, Link, Log, undo_jumps
 from raftlab.importers.etcd.pairing import arrived_key, sent_key
 from raftlab.importers.etcd.wire.joining import wire_key
 
@@ -32,8 +32,11 @@ def set_right(streams: Sequence[Stream]) -> Corrections:
     logs = [Log(it.node, it.facts) for it in streams if it.clock == it.node]
     corrections = undo_jumps(logs, links)
     for log in logs:
+        shift_us = 0
         for before, line in pairwise(log.lines):
-            line.at_us = max(before.at_us, line.at_us)
+            if line.at_us + shift_us < before.at_us - JUMP_US:
+                shift_us = before.at_us - line.at_us  # The lines after a jump back keep their intervals.
+            line.at_us = max(before.at_us, line.at_us + shift_us)
     for stream in streams:
         if offset := corrections.offsets.get(stream.clock or "", 0):
             for fact in stream.facts:

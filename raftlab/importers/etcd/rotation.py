@@ -1,6 +1,7 @@
 """Join the rotated files of one node (n1.log.2.gz, n1.log.1, n1.log), in the order of their times.
 
 Files that overlap in time stay apart: they can come from two processes with one id.
+But n1.log always follows n1.log.1, even if the clock jumped back between them.
 If n1.log.1 names no node, it belongs to the same node as n1.log.
 """
 
@@ -11,6 +12,7 @@ from itertools import combinations
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from raftlab.importers.clock_jumps import JUMP_US
 from raftlab.importers.fact import Fact, Stream
 from raftlab.language import stored
 
@@ -50,7 +52,7 @@ def join_rotated(streams: Sequence[Stream], reports: Sequence[FileReport]) -> li
     for parts in by_node.values():
         if len(parts) > 1:
             place = joined.index(parts[0])
-            joined[place : place + 1] = apart = _join(parts)
+            joined[place : place + 1] = apart = _join(_join_across_a_jump(parts, reports))
             for first, second in combinations(apart, 2):
                 if start := _second_start(first, second):
                     _note_second_process(first, second, start, reports[start.source])
@@ -86,6 +88,28 @@ def _log_of(stream: Stream, reports: Sequence[FileReport]) -> str:
 def unrotated(path: Path) -> Path:
     """Return the path that a log file had before its rotation, such as n1.log for n1.log.2.gz."""
     return path.with_name(_CUT.sub("", path.name) or path.name)
+
+
+def _join_across_a_jump(parts: list[Stream], reports: Sequence[FileReport]) -> list[Stream]:
+    """Append n1.log to its rotated files if it seems to begin before their end. Keep the times, so the jump shows.
+
+    This could be better, because it misses a jump between two rotated files. Tools number them in both directions.
+    """
+    for current in parts:
+        name = str(Path(reports[current.facts[0].source].file))
+        rotated = [it for it in parts if _log_of(it, reports) == name != str(Path(reports[it.facts[0].source].file))]
+        if len(rotated) != len(parts) - 1:
+            continue
+        first, last = current.facts[0], max(rotated, key=lambda it: it.facts[-1].at_us)
+        lines = {(it.at_us, it.args) for it in current.facts}
+        is_copy = any((it.at_us, it.args) in lines for part in rotated for it in part.facts)
+        if first.at_us < last.facts[-1].at_us - JUMP_US and not is_copy and not _second_start(last, current):
+            rotated = _join(rotated)
+            last = max(rotated, key=lambda it: it.facts[-1].at_us)
+            last.facts.extend(current.facts)
+            last.end_us, last.resolution_us = current.end_us, max(last.resolution_us, current.resolution_us)
+            return rotated
+    return parts
 
 
 def _join(parts: list[Stream]) -> list[Stream]:
