@@ -133,6 +133,10 @@ def command(
     finally:  # Print the result of the search even if the trace can't be written.
         with beside_trace(trace):
             (_print_document if form == "json" else _print_text)(result, written)
+    if trace and not written:
+        say(tr("The search found no run, so raftlab did not write {trace}.", trace=trace), err=True)
+    elif result.found and not trace and form == "text":
+        say(tr("To save the run as a trace, add `-o found.trace`."))
     if failure:
         raise failure
     if graph and isinstance(exploration, AllRuns):
@@ -197,5 +201,3 @@ def _print_text(result: Result, trace: str | None) -> None:
         say(ABOUT_STATES, result.progress.words())
     if trace:
         say(tr("To watch the run: raftlab show {trace}", trace=shlex.quote(trace)))
-    elif result.found:
-        say(tr("To save the run as a trace, add `-o found.trace`."))

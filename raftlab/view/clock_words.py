@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from raftlab.language import tr
 
 if TYPE_CHECKING:
-    from raftlab.trace.codec import TraceHeader
+    from raftlab.trace import TraceHeader
 
 _UNITS = ((86_400_000_000, "d"), (3_600_000_000, "h"), (60_000_000, "min"), (1_000_000, "s"), (1_000, "ms"))
 

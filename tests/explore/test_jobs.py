@@ -280,6 +280,11 @@ def test_the_first_guess_is_near_the_number_of_all_states() -> None:
     assert 0.5 < (guess or 0) / 122_295 < 2
 
 
+def test_the_command_says_when_it_writes_no_trace(tmp_path: Path) -> None:
+    assert "did not write" in run(f"explore --limit terms=1 -o {tmp_path}/found.trace").stderr
+    assert "add `-o" not in run("explore --off vote-twice -o /dev/full").output
+
+
 def test_a_search_that_never_stops_leaves_no_checkpoint(tmp_path: Path) -> None:
     run(f"explore --limit terms=1 --checkpoint {tmp_path}/saved")
 
