@@ -198,11 +198,17 @@ def check_writable(path: str) -> None:
 
     folder = output_target(path).parent
     if not is_stream(path):
+        _refuse_read_only(path)
         try:
             with TemporaryFile(dir=folder) as file:
                 file.write(b"x")  # A full disk can still have room for an empty file.
         except OSError as error:
             raise OSError(error.errno, error.strerror, path) from None
+
+
+def _refuse_read_only(path: Path | str) -> None:
+    if os.path.exists(path) and not os.access(path, os.W_OK):
+        raise PermissionError(errno.EACCES, os.strerror(errno.EACCES), str(path))
 
 
 @contextmanager
@@ -223,13 +229,11 @@ def whole_file(path: Path | str, check: Callable[[Path], None] | None = None) ->
         sys.stdout.buffer.flush()
         return
     target = output_target(path)
-    is_old = Path(path).exists()
-    if is_old and not Path(path).is_file():
+    if is_stream(str(path)):
         with open(path, "wb") as file:
             yield file
         return
-    if is_old and not os.access(target, os.W_OK):
-        raise PermissionError(errno.EACCES, os.strerror(errno.EACCES), str(path))
+    _refuse_read_only(path)
     _remove_abandoned(target)
     part = target.with_name(f"{_part_start(target)}{os.getpid()}-{os.urandom(4).hex()}.part")
     try:
@@ -253,7 +257,7 @@ def _rename(part: Path, target: Path, check: Callable[[Path], None] | None) -> N
     try:
         if check:
             check(target)
-    except RaftlabError:
+    except (RaftlabError, OSError):
         saved = part.rename(free_name(target, "other"))
         text = tr("{path} now has other data, so raftlab saved its output in {saved}", path=target, saved=saved)
         raise RaftlabError(text) from None

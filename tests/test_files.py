@@ -11,6 +11,7 @@ from threading import Thread
 
 import pytest
 
+from raftlab import files
 from raftlab.core.errors import RaftlabError, ScenarioError, TraceError
 from raftlab.files import (
     MOST_TEXT_BYTES,
@@ -199,3 +200,21 @@ def test_a_process_that_is_stopped_stops_nobody_else(tmp_path: Path, monkeypatch
 def test_a_file_that_is_too_large_is_not_a_full_disk(tmp_path: Path) -> None:
     with pytest.raises(OSError, match=r"File too large.*run\.trace"), whole_file(tmp_path / "run.trace"):
         raise OSError(errno.EFBIG, "File too large")
+
+
+def test_the_early_check_refuses_a_read_only_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "old").write_text("old")
+    monkeypatch.setattr(os, "access", lambda path, mode: False)  # The user root can write every file.
+
+    with pytest.raises(PermissionError):
+        files.check_writable(str(tmp_path / "old"))
+
+
+def test_an_output_is_kept_if_the_check_cannot_read_the_old_file(tmp_path: Path) -> None:
+    def check(path: Path) -> None:
+        raise PermissionError
+
+    with pytest.raises(RaftlabError, match="other-1"), files.whole_file(tmp_path / "out", check) as file:
+        file.write(b"new")
+
+    assert (tmp_path / "out.other-1").read_bytes() == b"new"

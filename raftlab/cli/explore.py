@@ -120,7 +120,7 @@ def command(
     if graph:
         _keep_other_than_graph(Path(graph))
     if trace:
-        keep_others(Path(trace))
+        keep_others(trace)
     failure = work(exploration, question, Means(max_seconds, max_memory, checkpoint, jobs, dask))
     result = exploration.result()
     written = None

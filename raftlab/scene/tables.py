@@ -187,7 +187,7 @@ class _Request(Struct):
 _NOT_DONE: Final = {"unknown": tr("result unknown"), "nobody": tr("reached no node")}
 _DONE: Final = {
     "done": tr_as("request", "done"), "else": tr("check failed"), "error": tr("error"),
-    "missing": tr("no such key"), "forgotten": tr("result unknown"),
+    "missing": tr("no such key"), "forgotten": tr("result unknown"), "deleted": tr_as("request", "done"),
 }  # fmt: skip
 
 

@@ -35,9 +35,10 @@ def is_ours(path: str) -> bool:
     return start == _BEGINNING
 
 
-def keep_others(path: Path) -> None:
+def keep_others(path: Path | str) -> None:
     """Raise RaftlabError if this file has content and isn't a trace. A typo must not overwrite a user's log file."""
-    if str(path) not in STANDARD_OUTPUT and path.is_file() and path.stat().st_size and not is_ours(str(path)):
+    file = Path(path).absolute()
+    if str(path) not in STANDARD_OUTPUT and file.is_file() and file.stat().st_size and not is_ours(str(file)):
         raise RaftlabError(
             tr("{path}: this file isn't a trace, so raftlab doesn't replace it. Choose another name", path=path)
         )
@@ -58,7 +59,7 @@ class TraceWriter:
         self._header = header
         self._can_go_back = str(path) not in STANDARD_OUTPUT
         if not is_checked:
-            keep_others(Path(path))
+            keep_others(path)
         self._whole = whole_file(path, keep_others)
         self._raw = self._file = self._whole.__enter__()
         self._packed = Path(path).suffix == ".gz"

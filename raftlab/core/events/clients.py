@@ -105,7 +105,7 @@ class ClientAnswered(Event, frozen=True, gc=False):
 
     @property
     def meaning(self) -> Literal["error", "else", "forgotten", "deleted", "missing", "value", "done"]:
-        """What the answer tells the client if `outcome` is "ok". Every screen chooses its words from this value."""
+        """What the answer tells the client if `outcome` is "ok"."""
         if self.result == "error":
             return "error"
         if self.result == "else":
