@@ -56,6 +56,10 @@ class LessonShow:
 
     `missed` has an error message for each run that lacks the step's beats. `stands_still` means that
     the animation stops before the try fails, so that the learner can still act.
+
+    The picture works in one of two ways. Usually the clusters have already run, and the picture shows what happened
+    (`_tell`). In a task, the learner can act during the animation. So the picture shows copies that run ahead of the
+    clusters (`_follow`), and `_is_ahead` is true.
     """
 
     def __init__(self, play: LessonPlay) -> None:
@@ -67,9 +71,9 @@ class LessonShow:
         self.stands_still = False
         self._queue: list[_Turn] = []
         self._later: list[_Turn] = []  # These beats wait while the picture pauses before a failure.
-        self._now: _Turn | None = None
-        self._in_step = False
-        self._from: list[int] = []
+        self._now: _Turn | None = None  # This beat is playing. The beats in `_queue` come next.
+        self._is_ahead = False
+        self._from: list[int] = []  # The animation of each cluster begins after this position.
         self._since_us = 0
         self._tables: dict[int, tuple[object, Rows]] = {}
         self.rest()
@@ -82,7 +86,7 @@ class LessonShow:
     @property
     def learners_turn(self) -> bool:
         """Return whether the picture has shown the result of the last action, and the task needs another action."""
-        return self._in_step and not self.telling and self.play.verdict is None
+        return self._is_ahead and not self.telling and self.play.verdict is None
 
     @property
     def board_tells(self) -> bool:
@@ -111,7 +115,7 @@ class LessonShow:
         # The clusters can be ahead of the last beat (see `AFTER_US`). One of two clusters can also run on without a
         # beat, while the other one finishes. Then its timers must stop with the clock of its picture.
         compares_timers = len(self.players) > 1 and any(it.kind == "timers" for it in tables)
-        if self._now is not None or self._in_step or compares_timers:
+        if self._now is not None or self._is_ahead or compares_timers:
             seen = player.beat - (player.at_ms < player.show.result_ms(player.beat))
             timeline = player.show.timeline
             position = player.show.last_of(seen) if seen >= 0 else self._first_positions()[cluster]
@@ -119,7 +123,7 @@ class LessonShow:
                 # One step of a node can make two beats, such as a confirmation and the commit.
                 # The tables must not show the second beat early.
                 position = min(position, max(beats[seen].position, beats[seen + 1].position - 1))
-            position = position if self._in_step else min(position, lane.position)
+            position = position if self._is_ahead else min(position, lane.position)
         wanted = (tables, timeline, position, headings)
         # The screen calls this method for every frame, so cache the rows.
         if cluster not in self._tables or self._tables[cluster][0] != wanted:
@@ -136,7 +140,7 @@ class LessonShow:
 
     def rest(self) -> None:
         """Stop the animation, and show the step's clusters as they are now."""
-        self.paused = self.stands_still = self._in_step = False
+        self.paused = self.stands_still = self._is_ahead = False
         self._queue, self._now = [], None
         self.players = [self._still(lane) for lane in self.play.session.lanes]
         self._from = [lane.position for lane in self.play.session.lanes]
@@ -210,11 +214,11 @@ class LessonShow:
         """Pause while the learner chooses an action. The clusters run only up to the current beat."""
         self.paused = True
         # A command can't interrupt a node's step. So go on to the beat that shows the end of this step.
-        while self._in_step and self._now and self._queue:
+        while self._is_ahead and self._now and self._queue:
             if not self.players[self.front].show.is_inside_step(self._now.beat):
                 break
             self._next()
-        if self._in_step and self._now is not None:
+        if self._is_ahead and self._now is not None:
             self._catch_up()
             self._from = [lane.position for lane in self.play.session.lanes]
             # The learner's command will act on the state after this beat, so the picture must show that state.
@@ -254,7 +258,7 @@ class LessonShow:
         """Animate the new events, and the board's states after state number `seen`."""
         self._tell_board(seen)
         lanes = self.play.session.lanes
-        self._in_step = False
+        self._is_ahead = False
         self._begin(
             [
                 self._part(lane, first) if lane.position > first else None
@@ -291,7 +295,7 @@ class LessonShow:
             self.watch()  # The learner can't act again, so the clusters need not wait for the picture.
             return
         now_us = self.play.session.now_us
-        self._in_step = True
+        self._is_ahead = True
         shows, aheads = [], []
         for lane, first in zip(self.play.session.lanes, self._first_positions(), strict=True):
             ahead = Lane.forked(lane.timeline, lane.position, lane.title)
@@ -351,15 +355,15 @@ class LessonShow:
         has_result = False
         for place, beat in enumerate(show.beats):
             is_lost = beat.is_about("elect.") and (beat.facts.get("node"), beat.facts.get("term")) not in won
-            if not (is_brief and has_result and is_lost) and not (self._in_step and beat.kind == "stays"):
+            if not (is_brief and has_result and is_lost) and not (self._is_ahead and beat.kind == "stays"):
                 yield place
             has_result |= beat.is_about("elect.lost", "elect.split", "entry.wait", "entry.commit")
 
     def _next(self) -> None:
         """Begin the next beat, or end the animation."""
-        if self._now is not None and self._in_step:
+        if self._now is not None and self._is_ahead:
             self._catch_up()
-        if self._in_step and self._now is not None and self.play.verdict is not None:
+        if self._is_ahead and self._now is not None and self.play.verdict is not None:
             # The verdict is already known. Show the beats up to now, and drop the later beats.
             self._queue = [beat for beat in self._queue if beat.at_us <= self.play.session.now_us]
         if not self._queue:
@@ -378,11 +382,11 @@ class LessonShow:
 
     def _end(self) -> None:
         """End the animation. If the try has no verdict yet, the clusters can run a little longer (see `AFTER_US`)."""
-        if self._in_step and self._now is not None and self.play.verdict is None and not self.stands_still:
+        if self._is_ahead and self._now is not None and self.play.verdict is None and not self.stands_still:
             self.play.let_pass(AFTER_US)
             if self.play.verdict is None:
                 self._show_new_terms()
-        if self._in_step and self._now is not None and self.play.verdict is not None:
+        if self._is_ahead and self._now is not None and self.play.verdict is not None:
             # The verdict may mention a commit that no beat has shown. So the last picture must show the newest commit.
             still = self._still(self.play.session.lanes[self.front])
             if _last_committed(still) > _last_committed(self.players[self.front]):
@@ -422,7 +426,7 @@ class LessonShow:
         player.at_ms += elapsed_ms
         # After the last beat, the verdict appears at once. But if newer terms will replace the picture, people need
         # time to read the beat.
-        has_more = self._queue or (self._in_step and player.show.terms[place] < player.show.terms[-1])
+        has_more = self._queue or (self._is_ahead and player.show.terms[place] < player.show.terms[-1])
         end_ms = player.show.duration_ms(place) if has_more else player.show.result_ms(place)
         if player.at_ms >= end_ms:
             self._next()
