@@ -64,5 +64,5 @@ def test_refuses_what_is_no_predicate(text: str) -> None:
 def test_unknown_names_are_said(lane: Lane) -> None:
     with pytest.raises(QueryError, match="n9"):
         Query("n9.term == 1").holds(lane.state())
-    with pytest.raises(QueryError, match="It has after, applied"):
+    with pytest.raises(QueryError, match="Its fields are after, applied"):
         Query("n1.colour == 1").holds(lane.state())
