@@ -121,7 +121,7 @@ class Builder:
         self.reports = reports
         self.members: dict[str, Member] = {}
         self.last_us: dict[str, int] = {}
-        self.failing: set[str] = set()  # These ids log a fatal error.
+        self.places: dict[str, str] = {}  # These notes about data directories wait for a node's fatal error.
         self.first_leaders: dict[Fact, int] = {}
         self.knows_commits = False
         self.observer: Observer | None = None

@@ -43,17 +43,13 @@ def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> st
         values = (builder.names.settings.get((text[2:].partition("=")[0], it), ()) for it in ("", member.id))
         if not text.startswith("--") or max(map(len, values)) > 1:
             builder.trace.emit(e.SourceNoted, member.name, text=text.replace("--etcd-version", "etcd-version"))
-        if text.startswith("--data-dir=") and _needs_its_place(builder, member, fact):
+        if text.startswith("--data-dir="):  # A repair can need the node's data directory and URL.
             place = f"data-dir: {text.partition('=')[2]}, first-known-peer-urls: {builder.names.urls(member.id)}"
-            builder.trace.emit(e.SourceNoted, member.name, text=place)
+            if not member.introduced:  # A note would show the node before its start.
+                builder.places[member.id] = place
+            elif fact.form == "settings" or f"--initial-advertise-peer-urls={DEFAULT_PEER_URL}" in fact.args:
+                builder.trace.emit(e.SourceNoted, member.name, text=place)
     return stored("a process starts (Raft reports its start in another line)")
-
-
-def _needs_its_place(builder: Builder, member: Member, fact: Fact) -> bool:
-    """Return whether a repair can need the node's data directory and URL, and no other note has both."""
-    if not member.introduced:
-        return member.id in builder.failing
-    return fact.form == "settings" or f"--initial-advertise-peer-urls={DEFAULT_PEER_URL}" in fact.args
 
 
 def process_ended(builder: Builder, member: Member, fact: Fact) -> str | None:
@@ -230,6 +226,8 @@ def removed(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 def note(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit a line as a note. After a fatal error, also emit the end of the process."""
+    if fact.form == "fatal" and (place := builder.places.pop(member.id, None)):
+        builder.trace.emit(e.SourceNoted, member.name, text=place)
     text = builder.readable(fact.args[0])
     member.got_signal |= member.up and text.startswith("received signal")  # not for people
     if fact.form == "fatal":

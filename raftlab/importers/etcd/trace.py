@@ -89,7 +89,6 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
     joining.join(ordered)
     builder = Builder(names, leaders, reports)
     builder.first_leaders = roles.first_leaders(ordered)
-    builder.failing = {fact.node for facts in ordered for fact in facts if fact.form == "fatal"}
     add_observer(builder, ordered)
     has_clock = any(stream.clock is not None and stream.facts for stream in streams)
     for wal in wals:
