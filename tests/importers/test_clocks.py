@@ -20,6 +20,7 @@ from raftlab.importers.etcd.clocks import set_right
 from raftlab.importers.fact import Fact, Stream
 from raftlab.importers.text_log import Line, correct_clocks
 from raftlab.session import open_traces
+from tests.importers.lines import A, write, zap34
 from tests.importers.recordings import COPY, logs
 
 if TYPE_CHECKING:
@@ -231,20 +232,57 @@ def test_contradicting_times_give_no_offsets_but_a_warning_even_with_json(tmp_pa
 
 
 @pytest.mark.parametrize("back_s", [20, 3600])
-def test_a_jump_back_at_a_rotation_gives_the_same_events_as_in_one_file(back_s: int, tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    "names",
+    [
+        "n3.log.1 n3.log",
+        "n3.log.2 n3.log.1 n3.log",
+        "n3.log.10 n3.log.9",
+        "n3.log.1 n3.log.2 n3.log.3 n3.log",
+        "n3.log-20261121 n3.log-20261122 n3.log",
+    ],
+)
+def test_a_jump_back_at_a_rotation_gives_the_same_events_as_in_one_file(
+    names: str, back_s: int, tmp_path: Path
+) -> None:
     older = logs(COPY)[2].read_text().splitlines(keepends=True)
     *others, log = shifted(tmp_path, {"n3": -back_s})
     cut = len(older) // 2
     newer = log.read_text().splitlines(keepends=True)[cut:]
-    log.write_text("".join(older[:cut] + newer))
-    whole = read([*others, log])
-    log.write_text("".join(newer))
-    (tmp_path / "n3.log.1").write_text("".join(older[:cut]))
+    whole = read([*others, write(log, *older[:cut], *newer)])
+    oldest, *rest = (tmp_path / name for name in names.split())
+    write(oldest, *older[:cut])
+    for place, path in enumerate(rest):
+        write(path, *newer[place * len(newer) // len(rest) : (place + 1) * len(newer) // len(rest)])
 
-    rotated = read([*others, log, tmp_path / "n3.log.1"])
+    rotated = read([*others, *rest, oldest])
 
     assert rotated.clock_jumps or rotated.times_contradict
     assert rotated.events == whole.events
+
+
+@pytest.mark.parametrize(
+    ("seconds", "terms", "names", "warns"),
+    [
+        ((10, 20, 30), (1, 2, 3), "a.log.1 a.log.2 a.log", False),
+        ((10, 9), (1, 2), "a.log.2 a.log.1", False),  # A small jump needs no warning.
+        ((10, 20), (5, 0), "a.log.2 a.log.1", False),  # The node has lost its data.
+        ((50, 10), (2, 2), "a.log.2 a.log.1", True),  # Nothing shows the direction.
+        ((50, 10, 20), (2, 2, 2), "a.log.1 a.log.2 a.log", True),  # Only the gap before a.log shows the direction.
+    ],
+)
+def test_rotated_files_keep_the_order_in_which_the_node_wrote_them(
+    seconds: tuple[int, ...], terms: tuple[int, ...], names: str, warns: bool, tmp_path: Path
+) -> None:
+    files = [
+        write(tmp_path / name, *(zap34(1000 * at_s + it, f"{A} became follower at term {term}") for it in (0, 1)))
+        for at_s, term, name in zip(seconds, terms, names.split(), strict=True)
+    ]
+    whole = read([write(tmp_path / "whole.log", *(it.read_text() for it in files))])
+
+    rotated = read(files[::-1])
+
+    assert (rotated.events, rotated.times_contradict) == (whole.events, warns)
 
 
 def test_the_lines_after_a_jump_of_unknown_size_keep_their_intervals() -> None:

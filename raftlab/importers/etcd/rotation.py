@@ -1,34 +1,27 @@
 """Join the rotated files of one node (n1.log.2.gz, n1.log.1, n1.log), in the order of their times.
 
 Files that overlap in time stay apart: they can come from two processes with one id.
-But n1.log always follows n1.log.1, even if the clock jumped back between them.
+But if the clock jumped back between the files of one log, we join them in the order of their names.
 If n1.log.1 names no node, it belongs to the same node as n1.log.
 """
 
 from __future__ import annotations
 
 import re
-from itertools import combinations
+from itertools import combinations, pairwise
+from math import inf
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from raftlab.importers.clock_jumps import JUMP_US
-from raftlab.importers.fact import Fact, Stream
+from raftlab.importers.etcd.second_process import SLACK_US, note_second_process, second_start
 from raftlab.language import stored
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
+    from raftlab.importers.fact import Stream
     from raftlab.importers.imported import FileReport
-
-_SLACK_US: Final = 10_000
-"""We allow two rotated files to overlap by this much, because threads can write their lines out of order."""
-
-_START_US: Final = 1_000_000
-"""The first lines of one start can be this far apart."""
-
-_STARTS: Final = ("process_started", "settings", "new_raft")
-_RUNS: Final = ("new_raft", "leader_learned", "became_leader")
 
 NO_OWNER: Final = stored("a line that doesn't show which node wrote it")
 
@@ -51,27 +44,32 @@ def join_rotated(streams: Sequence[Stream], reports: Sequence[FileReport]) -> li
         joined.append(stream)
     for parts in by_node.values():
         if len(parts) > 1:
+            logs: dict[Path, list[Stream]] = {}
+            for part in parts:
+                logs.setdefault(unrotated(_path(part, reports)), []).append(part)
             place = joined.index(parts[0])
-            joined[place : place + 1] = apart = _join(_join_across_a_jump(parts, reports))
+            apart = _join_by_time([it for log in logs.values() for it in _join_across_jumps(log, reports)])
+            joined[place : place + 1] = apart
             for first, second in combinations(apart, 2):
-                if start := _second_start(first, second):
-                    _note_second_process(first, second, start, reports[start.source])
+                if start := second_start(first, second):
+                    note_second_process(first, second, start, reports[start.source])
     return joined
 
 
 def _owned(streams: Sequence[Stream], reports: Sequence[FileReport]) -> Iterable[Stream]:
-    owners: dict[str, set[str]] = {}
+    owners: dict[Path, set[str]] = {}
     for stream in streams:
         if stream.facts and stream.node:
-            owners.setdefault(_log_of(stream, reports), set()).add(stream.node)
+            owners.setdefault(unrotated(_path(stream, reports)), set()).add(stream.node)
     for stream in streams:
         if stream.clock == "" and stream.facts:
-            found = owners.get(_log_of(stream, reports), set())
+            log = unrotated(_path(stream, reports))
+            found = owners.get(log, set())
             notes = [fact.args[0] for fact in stream.facts if fact.form in ("note", "fatal")]
             # A panic alone is no reason to keep the file: Go only repeats it on standard error, without a time.
             if not found and any(not (owners and note.startswith("panic: ")) for note in notes):
                 named = (fact.args[0] for fact in reversed(stream.facts) if fact.form == "process_started")
-                found = owners[_log_of(stream, reports)] = {next(named, "") or f"unnamed-{stream.facts[0].source + 1}"}
+                found = owners[log] = {next(named, "") or f"unnamed-{stream.facts[0].source + 1}"}
             if len(found) != 1:
                 reports[stream.facts[0].source].skip(NO_OWNER, len(stream.facts))
                 continue
@@ -81,8 +79,8 @@ def _owned(streams: Sequence[Stream], reports: Sequence[FileReport]) -> Iterable
         yield stream
 
 
-def _log_of(stream: Stream, reports: Sequence[FileReport]) -> str:
-    return str(unrotated(Path(reports[stream.facts[0].source].file)))
+def _path(stream: Stream, reports: Sequence[FileReport]) -> Path:
+    return Path(reports[stream.facts[0].source].file)
 
 
 def unrotated(path: Path) -> Path:
@@ -90,34 +88,52 @@ def unrotated(path: Path) -> Path:
     return path.with_name(_CUT.sub("", path.name) or path.name)
 
 
-def _join_across_a_jump(parts: list[Stream], reports: Sequence[FileReport]) -> list[Stream]:
-    """Append n1.log to its rotated files if it seems to begin before their end. Keep the times, so the jump shows.
-
-    This could be better, because it misses a jump between two rotated files. Tools number them in both directions.
-    """
-    for current in parts:
-        name = str(Path(reports[current.facts[0].source].file))
-        rotated = [it for it in parts if _log_of(it, reports) == name != str(Path(reports[it.facts[0].source].file))]
-        if len(rotated) != len(parts) - 1:
-            continue
-        first, last = current.facts[0], max(rotated, key=lambda it: it.facts[-1].at_us)
-        lines = {(it.at_us, it.args) for it in current.facts}
-        is_copy = any((it.at_us, it.args) in lines for part in rotated for it in part.facts)
-        if first.at_us < last.facts[-1].at_us - JUMP_US and not is_copy and not _second_start(last, current):
-            rotated = _join(rotated)
-            last = max(rotated, key=lambda it: it.facts[-1].at_us)
-            last.facts.extend(current.facts)
-            last.end_us, last.resolution_us = current.end_us, max(last.resolution_us, current.resolution_us)
-            return rotated
-    return parts
+def _rank(path: Path) -> tuple[float, bool]:
+    """Return a key for the usual order of a log's files: high numbers or early dates come first, and n1.log last."""
+    digits = re.sub(r"\D", "", "".join(_CUT.findall(path.name)))
+    if not digits:
+        return inf, path == unrotated(path)
+    return int(digits) if len(digits) >= len("20240131") else -int(digits), False
 
 
-def _join(parts: list[Stream]) -> list[Stream]:
+def _join_across_jumps(files: list[Stream], reports: Sequence[FileReport]) -> list[Stream]:
+    """Return the files of one log as one stream if the clock jumps back between them. Otherwise return `files`."""
+    order = sorted(files, key=lambda it: _rank(_path(it, reports)))
+    if _jumps(order):  # Some tools number the files in the other direction. In a tie, keep the usual direction.
+        rotated = [it for it in order if _rank(_path(it, reports))[0] != inf]
+        current = order[len(rotated) :]
+        order = min(rotated, rotated[::-1], key=lambda it: _misfit(it, current)) + current
+    jumps = _jumps(order)
+    if not jumps or any(_is_copy(*it) or second_start(*it) for it in jumps):
+        return files
+    for part in order[1:]:
+        _append(order[0], part)
+    return order[:1]
+
+
+def _jumps(order: list[Stream]) -> list[tuple[Stream, Stream]]:
+    """Return each pair of neighbours in which the second file begins before the first file ends."""
+    return [(a, b) for a, b in pairwise(order) if b.facts[0].at_us < a.facts[-1].at_us - SLACK_US]
+
+
+def _misfit(rotated: list[Stream], current: list[Stream]) -> tuple[int, int]:
+    """Return how often the term falls with this order of the rotated files, and the gap before n1.log."""
+    terms = [int(it.args[0]) for part in rotated + current for it in part.facts if it.form.startswith("became_")]
+    gap_us = abs(current[0].facts[0].at_us - rotated[-1].facts[-1].at_us) if rotated and current else 0
+    return sum(later < term for term, later in pairwise(terms)), gap_us
+
+
+def _is_copy(first: Stream, second: Stream) -> bool:
+    lines = {(it.at_us, it.args) for it in first.facts}
+    return any((it.at_us, it.args) in lines for it in second.facts)
+
+
+def _join_by_time(parts: list[Stream]) -> list[Stream]:
     whole: list[Stream] = []
     for part in sorted(parts, key=lambda it: (it.facts[0].at_us, it.facts[-1].at_us)):
         for before in whole:
-            slack_us = max(_SLACK_US, before.resolution_us, part.resolution_us)
-            if part.facts[0].at_us >= before.facts[-1].at_us - slack_us and not _second_start(before, part):
+            slack_us = max(SLACK_US, before.resolution_us, part.resolution_us)
+            if part.facts[0].at_us >= before.facts[-1].at_us - slack_us and not second_start(before, part):
                 _append(before, part)
                 break
         else:
@@ -126,47 +142,12 @@ def _join(parts: list[Stream]) -> list[Stream]:
 
 
 def _append(before: Stream, part: Stream) -> None:
+    """Add `part` to `before`. Correct a small overlap, but keep a jump, so that `clocks` can undo or report it."""
     latest_us = before.facts[-1].at_us
     for fact in part.facts:
-        if fact.at_us >= latest_us:
+        if not latest_us - JUMP_US <= fact.at_us < latest_us:
             break
         fact.at_us = latest_us
     before.facts.extend(part.facts)
     before.end_us = part.end_us
     before.resolution_us = max(before.resolution_us, part.resolution_us)
-
-
-def _second_start(first: Stream, second: Stream) -> Fact | None:
-    """Return the start of Raft in `second`, if the process of `first` runs before and after this start."""
-    start = next((it for it in second.facts if it.form == "new_raft"), None)
-    if not start or first.end_us <= start.at_us + max(_SLACK_US, first.resolution_us, second.resolution_us):
-        return None
-    # If the process runs at another node's address, its own warning about the id explains more.
-    if any(it.form == "note" and "ID mismatch" in it.args[0] for it in second.facts):  # not for people
-        return None
-    states = [it for it in first.facts if it.at_us <= start.at_us and (it.form in _RUNS or _is_an_end(it))]
-    later = next((it for it in first.facts if it.at_us > start.at_us), None)
-    if later and any((it.at_us, it.args) == (later.at_us, later.args) for it in second.facts):
-        return None  # Both files have the lines of one process.
-    until_us = (later.at_us if later else first.end_us) + _START_US
-    restarts = any(it.form in _STARTS and start.at_us - _START_US <= it.at_us <= until_us for it in first.facts)
-    return start if states and states[-1].form in _RUNS and not restarts else None
-
-
-def _is_an_end(fact: Fact) -> bool:
-    is_signal = fact.form == "note" and fact.args[0].startswith("received signal")  # not for people
-    return is_signal or fact.form in ("fatal", "process_ended")
-
-
-def _note_second_process(first: Stream, second: Stream, start: Fact, report: FileReport) -> None:
-    """Add a note about the second process. If this process ends first, its other lines don't describe the node."""
-    text = "a second process starts with the same ID"  # not for people
-    note = Fact(start.source, start.line, start.at_us, start.stamp, start.node, "note", (text,))
-    end = next((it for it in reversed(second.facts) if _is_an_end(it) or it.form == "new_raft"), start)
-    if not _is_an_end(end) or end.at_us >= first.end_us:
-        second.facts.insert(second.facts.index(start) + 1, note)
-        return
-    if error := next((it for it in second.facts if it.form == "fatal"), None):
-        note.args = (f"{text}, and stops (error: {error.args[0]})",)  # not for people
-    report.skip(stored("from a second process with the same ID"), len(second.facts) - 1)
-    second.facts = [note]

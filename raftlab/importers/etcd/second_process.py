@@ -1,0 +1,68 @@
+"""Find out whether two log files come from two processes that use one id at the same time."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from raftlab.importers.fact import Fact, Stream
+from raftlab.language import stored
+
+if TYPE_CHECKING:
+    from raftlab.importers.imported import FileReport
+
+SLACK_US: Final = 10_000
+"""Two files of one process can overlap by this much, because threads can write their lines out of order."""
+
+_START_US: Final = 1_000_000
+"""The first lines of one start can be this far apart."""
+
+_STARTS: Final = ("process_started", "settings", "new_raft")
+_RUNS: Final = ("new_raft", "leader_learned", "became_leader")
+
+
+def second_start(first: Stream, second: Stream) -> Fact | None:
+    """Return the start of Raft in `second`, if the process of `first` runs before and after this start."""
+    start = next((it for it in second.facts if it.form == "new_raft"), None)
+    if not start or not _runs_at(first, start.at_us):
+        return None
+    if first.end_us <= start.at_us + max(SLACK_US, first.resolution_us, second.resolution_us):
+        return None
+    # If the process runs at another node's address, its own warning about the id explains more.
+    if any(it.form == "note" and "ID mismatch" in it.args[0] for it in second.facts):  # not for people
+        return None
+    return None if _shows_the_same_start(first, second, start) else start
+
+
+def _runs_at(stream: Stream, at_us: int) -> bool:
+    """Return whether the lines up to this time show a process that runs and has not ended."""
+    states = [it for it in stream.facts if it.at_us <= at_us and (it.form in _RUNS or _is_an_end(it))]
+    return bool(states) and states[-1].form in _RUNS
+
+
+def _shows_the_same_start(first: Stream, second: Stream, start: Fact) -> bool:
+    """Return whether the next line of `first` is also in `second`, or `first` has a start around this time."""
+    later = next((it for it in first.facts if it.at_us > start.at_us), None)
+    if later and any((it.at_us, it.args) == (later.at_us, later.args) for it in second.facts):
+        return True
+    until_us = (later.at_us if later else first.end_us) + _START_US
+    return any(it.form in _STARTS and start.at_us - _START_US <= it.at_us <= until_us for it in first.facts)
+
+
+def _is_an_end(fact: Fact) -> bool:
+    is_signal = fact.form == "note" and fact.args[0].startswith("received signal")  # not for people
+    return is_signal or fact.form in ("fatal", "process_ended")
+
+
+def note_second_process(first: Stream, second: Stream, start: Fact, report: FileReport) -> None:
+    """Add a note about the second process. If this process ends first, its other lines don't describe the node."""
+    # A trace stores each note as a text. The sign `second-process` in diagnose/playbook/etcd.yaml matches this text.
+    text = "a second process starts with the same ID"  # not for people
+    note = Fact(start.source, start.line, start.at_us, start.stamp, start.node, "note", (text,))
+    end = next((it for it in reversed(second.facts) if _is_an_end(it) or it.form == "new_raft"), start)
+    if not _is_an_end(end) or end.at_us >= first.end_us:
+        second.facts.insert(second.facts.index(start) + 1, note)
+        return
+    if error := next((it for it in second.facts if it.form == "fatal"), None):
+        note.args = (f"{text}, and stops (error: {error.args[0]})",)  # not for people
+    report.skip(stored("from a second process with the same ID"), len(second.facts) - 1)
+    second.facts = [note]
