@@ -199,5 +199,6 @@ def _print_text(result: Result, trace: str | None) -> None:
         say(result.progress.words())
     elif not result.found:
         say(ABOUT_STATES, result.progress.words())
-    if trace:
-        say(tr("To watch the run: raftlab show {trace}", trace=shlex.quote(trace)))
+    if trace and not is_stream(trace):
+        name = f"./{trace}" if trace.startswith(("-", "=")) else trace  # "-" begins an option, and zsh expands "=".
+        say(tr("To watch the run: raftlab show {trace}", trace=shlex.quote(name)))

@@ -122,7 +122,7 @@ from_option = click.option("--from", "first", metavar="AT", help=tr("Begin at th
 to_option = click.option("--to", "last", metavar="AT", help=tr("End at this event number or time."))
 
 
-def _fits_json(context: click.Context, option: click.Parameter, trace: str | None) -> str | None:
+def _check_name_for_json(context: click.Context, option: click.Parameter, trace: str | None) -> str | None:
     """Return the name of the trace. If the JSON output can't contain this name, raise UnicodeEncodeError."""
     if trace and context.params.get("form") == "json":
         trace.encode()
@@ -132,7 +132,9 @@ def _fits_json(context: click.Context, option: click.Parameter, trace: str | Non
 def trace_option(*, required: bool = False) -> Callable[[Any], Any]:
     """Return the option `-o`, which names the trace file that a command writes."""
     words = tr("Write the trace to this file. If the name ends in .gz, raftlab compresses the file.")
-    return click.option("-o", "--output", "trace", required=required, metavar="TRACE", callback=_fits_json, help=words)
+    return click.option(
+        "-o", "--output", "trace", required=required, metavar="TRACE", callback=_check_name_for_json, help=words
+    )
 
 
 def _known_variants(context: click.Context, option: click.Parameter, off: tuple[str, ...]) -> tuple[str, ...]:

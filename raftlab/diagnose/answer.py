@@ -219,10 +219,14 @@ def fill(choices: Sentences, values: dict[str, Any]) -> str:
     def choose(found: re.Match[str]) -> str:
         return found[2 if len(values[found[1]]) == 1 else 3]
 
+    def insert(found: re.Match[str]) -> str:
+        text = "" if found[1] else _words(values[found[2]])
+        is_quoted = found.string.count("`", 0, found.start()) % 2
+        return text.replace("`", "'") if is_quoted else text  # A backtick would end the quotation.
+
     for sentence in (choices,) if isinstance(choices, str) else choices:
         if all(values.get(key) for _, key in _VALUE.findall(sentence)):
-            text = _VALUE.sub(lambda it: "" if it[1] else _words(values[it[2]]), _CHOICE.sub(choose, tr(sentence)))
-            return _tidy(text)
+            return _tidy(_VALUE.sub(insert, _CHOICE.sub(choose, tr(sentence))))
     return ""
 
 
@@ -286,7 +290,7 @@ def _times(count: int) -> str:
 
 
 class _Writer:
-    """This class writes the sentences of the diagnosis for one trace."""
+    """Writes the sentences of the diagnosis for one trace."""
 
     def __init__(self, timeline: Timeline, name: str, history: History, system: System) -> None:
         self.timeline, self.name, self.history, self.system = timeline, name, history, system

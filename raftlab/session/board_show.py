@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class BoardShow:
-    """This class shows the states of a board one by one.
+    """Shows the states of a board one by one.
 
     It skips the first state, which the learner has already seen.
     """

@@ -32,7 +32,6 @@ if TYPE_CHECKING:
     from raftlab.trace.postings import Alternatives
 
 _NOBODY: Final = frozenset[int]()
-_NO_LEADER: Final = "leader is None"  # not for people
 
 
 class Condition:
@@ -62,8 +61,7 @@ class Condition:
         known = tuple(dict.fromkeys(nodes))
         self._meant = _spelled_out(self.text, known)
         # The typed predicate `leader is None` asks only about the state. The words "no leader" also mean the losses.
-        is_in_plain_words = self._meant != self.text
-        self._losses = losses if is_in_plain_words and self._meant == _NO_LEADER else _NOBODY
+        self._losses = losses if _says_no_leader(text) else _NOBODY
         criteria, predicate = _parts(self._meant, known)
         self._criteria = parse_criteria(criteria, known) if criteria else None
         self._query = _query(predicate, known) if predicate else None
@@ -139,7 +137,7 @@ class Breakpoint:
 
 
 class Breakpoints:
-    """This class keeps the breakpoints in the order of their numbers.
+    """Keeps the breakpoints in the order of their numbers.
 
     As in gdb, a new breakpoint never gets an old number.
     """
@@ -190,7 +188,7 @@ class Breakpoints:
         """Let "no leader" also stop at these positions. Only the diagnosis knows that the leader is lost there."""
         self._losses = positions
         for it in self.all:
-            if _spelled_out(it.condition.text, ()) == _NO_LEADER:
+            if _says_no_leader(it.condition.text):
                 self.change(it, it.condition.text)
 
     def remove(self, breakpoint: Breakpoint) -> None:
@@ -222,10 +220,14 @@ class Breakpoints:
         )
 
 
+def _says_no_leader(text: str) -> bool:
+    return text.lower().split() == ["no", "leader"]
+
+
 def _spelled_out(text: str, nodes: Collection[str]) -> str:
     """Translate plain words, such as "no leader" or "n2 crashes", into a condition. Return other texts unchanged."""
-    if text.lower().split() == ["no", "leader"]:
-        return _NO_LEADER
+    if _says_no_leader(text):
+        return "leader is None"  # not for people
     found = re.fullmatch(r"(\S+)(?:\.| +| +is +)(?:down|crash(?:e[sd])?|stops|stopped)", text)
     return f"kind NodeCrashed node {found[1]}" if found and found[1] in nodes else text  # not for people
 

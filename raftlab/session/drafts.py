@@ -14,7 +14,7 @@ _WAYS: Final = (None, "joint", "single")
 
 
 class Cut:
-    """This class holds the two sides of a planned partition. `places` has the column of each node."""
+    """The two sides of a planned partition. `places` has the column of each node."""
 
     COLUMNS: Final = (tr("one side"), tr("other side"))
 
@@ -34,7 +34,7 @@ class Cut:
 
 
 class Membership:
-    """This class holds the planned voters and learners.
+    """The planned voters and learners.
 
     If `stays` is true, the cluster will stay in joint consensus.
     """

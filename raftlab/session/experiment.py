@@ -38,7 +38,7 @@ Action = tuple[int, c.AnyCommand | None]
 
 
 class Experiment:
-    """This class runs a scenario that comes with raftlab. `options` come from a link: `seed` and `off`.
+    """Runs a scenario that comes with raftlab. `options` come from a link: `seed` and `off`.
 
     Raises:
         RaftlabError: the name or an option is wrong.
@@ -71,7 +71,7 @@ class Experiment:
 
 
 class Replay:
-    """This class repeats a web link's actions one at a time, so the page doesn't freeze.
+    """Repeats a web link's actions one at a time, so the page doesn't freeze.
 
     Then it shows the beat in `step`.
     """

@@ -31,7 +31,7 @@ _REST: Final = 4
 
 
 class Following:
-    """This class reads files again when they grow, and keeps the result.
+    """Reads files again when they grow, and keeps the result.
 
     Args:
         paths: the files and folders that the user named.

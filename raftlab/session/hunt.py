@@ -33,7 +33,7 @@ def _lines_with(text: str, path: str, place: Callable[[str, int], str]) -> set[i
 
 
 class Hunt:
-    """This class looks for the next (`way` 1) or previous (`way` -1) event that matches a text or a predicate.
+    """Looks for the next (`way` 1) or previous (`way` -1) event that matches a text or a predicate.
 
     A predicate about the state matches the event that makes it true. `found` is the position of the match. `over` means
     that the search has ended. If the trace is still loading, the search waits.

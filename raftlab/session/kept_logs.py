@@ -39,7 +39,7 @@ If these bytes change, a rotation has happened.
 
 
 class KeptLogs:
-    """This class keeps copies of the text files in `logs`, and of new log files.
+    """Keeps copies of the text files in `logs`, and of new log files.
 
     The copies exist only as long as this object. `kind` is the format of the log files. With None, raftlab detects the
     format.
@@ -198,7 +198,7 @@ def _is_text(path: Path) -> bool:
 
 
 class _Copy:
-    """This class appends the new lines of the file `log` to the file `path`.
+    """Appends the new lines of the file `log` to the file `path`.
 
     After a rotation, this class calls `mark_end(path)`. `copied_lines` returns the hashes of old lines.
     """

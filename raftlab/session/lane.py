@@ -44,7 +44,7 @@ def continuing(timeline: Timeline) -> Iterator[None]:
 
 
 class Simulated:
-    """This class wraps a `Simulation`, so that it has the interface `core.live.Live`."""
+    """Wraps a `Simulation`, so that it has the interface `core.live.Live`."""
 
     def __init__(self, simulation: Simulation) -> None:
         self._simulation = simulation

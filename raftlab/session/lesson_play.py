@@ -44,7 +44,7 @@ class Choice(Struct, frozen=True):
 
 
 class LessonPlay:
-    """This class plays a lesson.
+    """Plays a lesson.
 
     Play begins at the step with the id `at`. Without `at`, play continues where the learner stopped, or starts a
     finished lesson again.

@@ -22,7 +22,7 @@ _LONGEST_US = 120_000_000  # `finish_script` and `conclude` each simulate at mos
 
 
 class LessonRunner:
-    """This class runs the clusters of the step that `session` shows.
+    """Runs the clusters of the step that `session` shows.
 
     `problems` lists the mistakes that the runner has found in the lesson, such as an impossible command in a script.
     """

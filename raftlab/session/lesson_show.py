@@ -23,6 +23,7 @@ from raftlab.scene.sheet import Box
 from raftlab.scene.story import status
 from raftlab.session.board_show import BoardShow
 from raftlab.session.lane import Lane
+from raftlab.session.played_step import fold_in_order
 from raftlab.session.player import Player
 from raftlab.tutor.goals import WatchedGoal
 
@@ -52,7 +53,7 @@ class _Turn(NamedTuple):
 
 
 class LessonShow:
-    """This class controls the picture beside a lesson's text. It has a player for each cluster, and animates the board.
+    """Controls the picture beside a lesson's text. It has a player for each cluster, and animates the board.
 
     `missed` has an error message for each run that lacks the step's beats. `stands_still` means that
     the animation stops before the try fails, so that the learner can still act.
@@ -311,18 +312,15 @@ class LessonShow:
         step, lanes = self.play.step, self.play.session.lanes
         clusters = {name: lane.state() for name, lane in zip(step.show, lanes, strict=True)}
         fails = [WatchedGoal(fail.goal, clusters, self.play.session.now_us) for fail in step.fails]
-        news = [
-            (event.at_us, number, event)
-            for number, (lane, ahead) in enumerate(zip(lanes, aheads, strict=True))
-            for event in ahead.timeline.events(lane.position + 1, len(ahead.timeline))
-        ]
-        for at_us, number, event in sorted(news, key=lambda new: new[:2]):
-            name = step.show[number]
-            clusters[name].fold((event,))
+        news = {
+            name: ahead.timeline.events(lane.position + 1)
+            for name, lane, ahead in zip(step.show, lanes, aheads, strict=True)
+        }
+        for name, event in fold_in_order(clusters, news):
             for fail in fails:
                 fail.see(name, event, clusters[name])
                 if fail.met:
-                    return at_us
+                    return event.at_us
         return None
 
     def _begin(self, shows: Sequence[Show | None], lost_us: int | None = None) -> None:

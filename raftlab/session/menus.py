@@ -29,7 +29,7 @@ class Option(Struct, frozen=True):
 
 
 class Choice(Struct, frozen=True):
-    """This class asks the user to choose an option.
+    """Asks the user to choose an option.
 
     The callback `then` gets the option's value. The cursor starts at `place`.
     """
@@ -41,7 +41,7 @@ class Choice(Struct, frozen=True):
 
 
 class Field(Struct):
-    """This class asks for a text.
+    """Asks for a text.
 
     `check` raises a RaftlabError if the text is not valid. The callback `then` gets the text.
     """
@@ -54,7 +54,7 @@ class Field(Struct):
 
 
 class Writing(Struct):
-    """This class asks for a client's command, and for the node that gets it.
+    """Asks for a client's command, and for the node that gets it.
 
     If `node` is None, the leader gets the command.
     """
@@ -68,7 +68,7 @@ Question = Choice | Field | Writing | Cut | Membership
 
 
 class Display(Protocol):
-    """This class shows a cluster, and asks questions about it."""
+    """Shows a cluster, and asks questions about it."""
 
     def cluster(self) -> Cluster:
         """Return the cluster that the display shows."""
@@ -104,7 +104,7 @@ def node_label(cluster: Cluster, name: str) -> str:
 
 
 class Menus:
-    """This class asks one series of questions. The series can end in a command for the display."""
+    """Asks one series of questions. The series can end in a command for the display."""
 
     def __init__(self, display: Display, *, with_delays: bool = False) -> None:
         self._with_delays = with_delays
@@ -195,7 +195,7 @@ class Menus:
     def _propose(self, command: Propose) -> None:
         if command.node is None and self._cluster.leader() is None:
             self._display.refused(
-                tr("There is no leader now, so no node can store the value. If time is stopped, let it run.")
+                tr("There is no leader now, so no node can store the value. Elections happen only while time runs.")
             )
         else:
             self._display.give(command)

@@ -62,7 +62,7 @@ class Note(Struct, frozen=True):
 
 
 class Notes:
-    """This class keeps the notes of a trace, by position.
+    """Keeps the notes of a trace, by position.
 
     Args:
         trace: the trace's first file. With None, the notes are lost when the user leaves the debugger.

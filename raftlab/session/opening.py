@@ -36,7 +36,7 @@ MOST_INPUT_BYTES: Final = 4 << 30
 
 
 class Opened(Struct):
-    """This class holds a timeline and facts about its files.
+    """A timeline and facts about its files.
 
     `broken` has the broken invariants that an import found.
     """

@@ -13,6 +13,8 @@ from raftlab.tutor.judge import Judge
 from raftlab.tutor.script import Script
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator, Mapping
+
     from raftlab.boards.board import Board
     from raftlab.core.events import Event
     from raftlab.core.model import Cluster
@@ -23,7 +25,7 @@ if TYPE_CHECKING:
 
 
 class PlayedStep:
-    """This class holds one step and its clusters.
+    """One step and its clusters.
 
     - `clusters` has the state of each cluster after the last event that the judge has seen.
     - `boards` has the states that the step's board has had in this try.
@@ -115,20 +117,12 @@ class PlayedStep:
 
     def look(self, now_us: int) -> None:
         """Pass the new events to the judge and the script, in the order of time."""
-        news: list[tuple[int, int, Event]] = []
+        news = {}
         for number, lane in enumerate(self.lanes):
-            seen = self._seen[number]
-            if lane.position > seen:
-                fresh = lane.timeline.events(seen + 1, lane.position + 1)
-                news.extend((event.at_us, number, event) for event in fresh)
+            if lane.position > self._seen[number]:
+                news[self.names[number]] = lane.timeline.events(self._seen[number] + 1, lane.position + 1)
                 self._seen[number] = lane.position
-        if len(self.lanes) > 1:
-            news.sort(key=lambda new: new[:2])
-        for index, (_, number, event) in enumerate(news):
-            name = self.names[number]
-            self.clusters[name].fold((event,))
-            if index + 1 < len(news) and _same_network_change(event, news[index + 1][2]):
-                continue  # A command changes its links one by one. A goal must see only the final network.
+        for name, event in fold_in_order(self.clusters, news):
             self.judge.see(name, event, self.clusters[name])
             self.script.see(name, event, self.clusters[name])
         self.judge.pass_time(now_us)
@@ -155,6 +149,14 @@ class PlayedStep:
         return min((due for due in dues if due is not None), default=None)
 
 
-def _same_network_change(event: Event, following: Event) -> bool:
-    """Return whether both events change a link, and come from the same command."""
-    return isinstance(event, LinkChanged) and isinstance(following, LinkChanged) and event.cause == following.cause
+def fold_in_order(clusters: dict[str, Cluster], news: Mapping[str, Iterable[Event]]) -> Iterator[tuple[str, Event]]:
+    """Fold each cluster's new events into its state, in the order of time. Yield the name and the event for goals."""
+    merged = [(name, event) for name, events in news.items() for event in events]
+    if len(news) > 1:
+        merged.sort(key=lambda it: it[1].at_us)
+    for index, (name, event) in enumerate(merged, 1):
+        after = merged[index][1] if index < len(merged) else None
+        clusters[name].fold((event,))
+        # A command changes its links one by one. A goal must see only the final network.
+        if not (isinstance(event, LinkChanged) and isinstance(after, LinkChanged) and event.cause == after.cause):
+            yield name, event

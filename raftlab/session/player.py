@@ -54,7 +54,7 @@ def _why_repeated(cluster: Cluster) -> str:
 
 
 class Player:
-    """This class plays the beats of one cluster.
+    """Plays the beats of one cluster.
 
     `beat` is the number of the current beat, and `at_ms` is the time within this beat. If `playing` is true, the beats
     play automatically. Otherwise the player stops at the result of each beat.

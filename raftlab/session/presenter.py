@@ -74,7 +74,7 @@ class Part(Struct):
 
 
 class Presenter:
-    """This class presents a lecture, or a few scenes to choose from.
+    """Presents a lecture, or a few scenes to choose from.
 
     `act` passes the teacher's commands to a `Player`.
     """

@@ -27,7 +27,7 @@ _LISTED: Final = (
 
 
 class RealGuide:
-    """This class follows a timeline that grows. Call `catch_up` before you read `history` or call `next_try`."""
+    """Follows a timeline that grows. Call `catch_up` before you read `history` or call `next_try`."""
 
     def __init__(self, timeline: Timeline) -> None:
         self.history: list[tuple[int, str]] = []

@@ -40,7 +40,7 @@ def _show(timeline: Timeline, start: int) -> Show:
 
 
 class RealPlayer(Player):
-    """This class plays the events from `_start` to `_stop`.
+    """Plays the events from `_start` to `_stop`.
 
     After an action or the last beat, it goes on with newer events.
     """

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 class Looker(Protocol):
-    """This class decides which events are hits.
+    """Decides which events are hits.
 
     If `needs_state` is false, `sees` gets an empty cluster. If `state_alone` is true, the search can skip events that
     don't change the state. `required` has groups of index keys (see `trace.postings`). A hit has one key of each group.
@@ -45,7 +45,7 @@ class Looker(Protocol):
 
 
 class Track:
-    """This class stores the hits (matching events) that a `Looker` has found so far.
+    """Stores the hits (matching events) that a `Looker` has found so far.
 
     `blocks[number]` has the positions of the hits in one block, and `times[number]` has their times. `count` is the
     number of hits, and `looked_at` is the number of checked events.
@@ -90,7 +90,7 @@ class Track:
 
 
 class Tracks:
-    """This class holds the `Track` of each breakpoint and watch. `catch_up` checks the remaining events."""
+    """Holds the `Track` of each breakpoint and watch. `catch_up` checks the remaining events."""
 
     def __init__(self, timeline: Timeline) -> None:
         self.timeline = timeline

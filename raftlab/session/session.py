@@ -23,7 +23,7 @@ SPEEDS = (1 / 64, 1 / 32, 1 / 16, 1 / 8, 1 / 4, 1 / 2, 1.0, 2.0, 4.0, 8.0, 16.0)
 
 
 class Session:
-    """This class holds the runs on the screen.
+    """The runs on the screen.
 
     `now_us` is the simulated time that the user sees. Steps and commands go to `lanes[focus]`. While `playing` is true,
     `advance` moves the time forward at `speed`.

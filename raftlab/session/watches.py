@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 
 class Changing:
-    """This class finds where an expression's value changes. It implements `search.Looker`.
+    """Finds where an expression's value changes. It implements `search.Looker`.
 
     The value is unknown before the first event, so the first value counts as a change.
     """
@@ -76,7 +76,7 @@ class Watch:
 
 
 class Watches:
-    """This class keeps the watches in the order in which the user added them."""
+    """Keeps the watches in the order in which the user added them."""
 
     def __init__(self, tracks: Tracks, nodes: Iterable[str] = ()) -> None:
         self.tracks = tracks

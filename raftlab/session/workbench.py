@@ -26,7 +26,7 @@ _MOST_MARKS = 2000
 
 
 class Workbench:
-    """This class holds the settings for a timeline.
+    """The settings for a timeline.
 
     `mark` is a position to compare with. `criteria` filters the list of events. With None, there is no such filter.
     """

@@ -78,7 +78,7 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
 
 
 class _WithOrigin(Struct, frozen=True):
-    """This class reads only "origin" from an event's line. A ReadStarted uses this key for a follower's name."""
+    """Reads only "origin" from an event's line. A ReadStarted uses this key for a follower's name."""
 
     origin: Origin | str | None = None
 

@@ -19,7 +19,7 @@ _CANDIDATES: Final = 3000
 
 
 class Past:
-    """This class searches the events that come before one position of a timeline."""
+    """Searches the events that come before one position of a timeline."""
 
     def __init__(self, timeline: Timeline, position: int) -> None:
         self.timeline = timeline

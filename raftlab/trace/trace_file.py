@@ -24,7 +24,7 @@ _SEAL = 64
 
 
 class TraceFile:
-    """This class reads an open trace file. It recognizes gzip by the file's first bytes, not by its name.
+    """Reads an open trace file. It recognizes gzip by the file's first bytes, not by its name.
 
     `size` is the number of readable bytes. For gzip, `size` counts only the bytes that are already unpacked.
     `damage` describes an error in a gzip file.

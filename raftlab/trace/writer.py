@@ -45,7 +45,7 @@ def keep_others(path: Path | str) -> None:
 
 
 class TraceWriter:
-    """This class writes a trace file inside a `with` block. It packs the file with gzip if the name ends in .gz.
+    """Writes a trace file inside a `with` block. It packs the file with gzip if the name ends in .gz.
 
     If the file exists already, the new trace replaces it when the `with` block ends. After an error, the old file is
     still there. `is_checked` means that the caller has called `keep_others` before its own long work.

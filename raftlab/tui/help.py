@@ -12,7 +12,7 @@ from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.scene.cells.canvas import CROWN
 from raftlab.tui.fitting import right_aligned
-from raftlab.tui.keys import bindings_of, hidden, key_words
+from raftlab.tui.keys import bindings_of, hidden, is_enabled, key_words
 from raftlab.tui.modal import Modal
 from raftlab.tui.pane import Line, Said
 
@@ -56,7 +56,7 @@ class KeyHelp(Modal[None]):
         for owner in self._owners:
             for binding in bindings_of(owner):
                 words = binding.tooltip or binding.description
-                if not words or binding.key in said or binding.key in getattr(owner, "unused_keys", ()):
+                if not words or binding.key in said or not is_enabled(owner, binding):
                     continue
                 said.add(binding.key)
                 title = binding.group.description if binding.group is not None else ""

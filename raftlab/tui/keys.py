@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
 from rich.cells import cell_len
+from textual.actions import parse
 from textual.binding import Binding
 
 from raftlab.scene.cells import BOLD
@@ -63,6 +64,11 @@ def bindings_of(node: DOMNode) -> list[Binding]:
     return list(found.values())
 
 
+def is_enabled(owner: DOMNode, binding: Binding) -> bool:
+    """Return whether the key does something now."""
+    return bool(owner.check_action(*parse(binding.action)[1:]))
+
+
 def key_words(binding: Binding) -> str:
     """Return the keys of a binding as the user sees them, such as "→" or "n p"."""
     if binding.key_display:
@@ -88,7 +94,7 @@ class KeyLine(Cells):
         yield from getattr(self.screen, "changing_keys", list)()
         for owner in (self.screen, self.app):
             for binding in bindings_of(owner):
-                if binding.show and owner.check_action(*_parsed(binding.action)):
+                if binding.show and is_enabled(owner, binding):
                     yield binding
 
     async def on_click(self, event: events.Click) -> None:
@@ -118,7 +124,7 @@ class KeyLine(Cells):
         for hint in rest[len(fitting) :]:
             if hint[2] == "do('hint')":
                 last[0] = hint  # In a hard task, a learner needs `h` more than `q`.
-        more = _fitting(rest, room - cell_len(f"{last[-1][0]} {last[-1][1]}") - 1) if last else []
+        more = _fitting(rest, room - cell_len(f"{last[-1][0]} {last[-1][1]}")) if last else []
         if "do('reset')" in [hint[2] for hint in more[len(fitting) :]]:
             fitting, last = more, last[-1:]  # The text of a task often says "press `t`".
         x = 1
@@ -141,10 +147,3 @@ def _fitting(hints: list[tuple[str, str, str]], room: int) -> list[tuple[str, st
             break
         found.append(hint)
     return found
-
-
-def _parsed(action: str) -> tuple[str, tuple[object, ...]]:
-    from textual.actions import parse
-
-    _, name, parameters = parse(action)
-    return name, parameters

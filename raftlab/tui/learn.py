@@ -68,7 +68,7 @@ class LearnScreen(Acting):
         shown("g", "game", tr_as("key", "game"), tr("play a game: find the broken rule")),
         shown("d", "demo", tr("real etcd"), tr("see a demonstration on a real etcd")),
         shown("tab", "tab", tr("other picture"), tr("show the other cluster, or switch between text and picture")),
-        shown("t", "do('reset')", tr("try again"), tr("start this step again")),
+        shown("t", "do('reset')", tr("retry"), tr("start this step again")),
         shown("s", "do('solve')", tr("show the solution"), tr("show the solution")),
         shown("b", "do('back')", tr_as("key", "back"), tr("go back to the previous step")),
         hidden("n", "do('next')", tr("go to the next step, and skip the animation")),

@@ -137,7 +137,6 @@ class _Growing(Following):
 class RealEtcdScreen(WatchScreen):
     """Shows a real cluster. It has the keys of WatchScreen, except those that work only in a simulation."""
 
-    unused_keys: Final = ("e", "o", "u")
     SIGNS: Final = (
         ("–", tr("an empty entry")),
         ("n1 addr", tr("an entry with the address of n1")),  # not for people

@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, ClassVar, Final
 
 from rich.cells import cell_len
-from textual.actions import parse
 from textual.binding import Binding, BindingType
 from textual.containers import Container
 
@@ -18,7 +17,7 @@ from raftlab.session.room.game import ALLOWED
 from raftlab.tui.acting import Acting
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.cells import REVERSE
-from raftlab.tui.keys import KeyLine, bindings_of, hidden, shown
+from raftlab.tui.keys import KeyLine, hidden, shown
 from raftlab.tui.pane import Line, Pane, Said
 from raftlab.tui.playing import Clock
 from raftlab.tui.prose import ProsePane, flow, prose
@@ -146,11 +145,6 @@ class RoomScreen(Acting):
             shown("enter", "press('enter')", tr_as("key", "choose")),
         ]
         return keys if self.room.panel().options else []
-
-    @property
-    def unused_keys(self) -> list[str]:
-        """The keys that are disabled now. The help window leaves them out."""
-        return [it.key for it in bindings_of(self) if not self.check_action(*parse(it.action)[1:])]
 
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
         if action == "ask_for":

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class WatchedGoal:
-    """This class checks one goal, beginning at `now_us`.
+    """Checks one goal, beginning at `now_us`.
 
     Args:
         goal: the goal to check.

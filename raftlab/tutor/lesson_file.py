@@ -55,7 +55,9 @@ def read_lesson(text: str, name: str, file: str, folder: Path | None = None) -> 
     skips = "skip-lost-elections" in fields and fields["skip-lost-elections"].boolean()
     is_simple = "simple-commits" in fields and fields["simple-commits"].boolean()
     document.finish()
-    return Lesson(name, minutes, clusters, steps, file, boards, folder, skips, is_simple)
+    return Lesson(
+        name, minutes, clusters, steps, file, boards, folder, skips_lost_elections=skips, has_simple_commits=is_simple
+    )
 
 
 def _check_name(reader: Reader, name: str, problem: str) -> None:
@@ -149,7 +151,7 @@ def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Boar
 
 
 class StepFields:
-    """This class reads the values of one step. Each kind of step calls the methods that it needs.
+    """Reads the values of one step. Each kind of step calls the methods that it needs.
 
     `show` names the clusters and the board of this step, and `focus` names the cluster or board that gets the commands.
     Both default to the values of the previous step.

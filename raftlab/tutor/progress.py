@@ -27,7 +27,7 @@ _VERSION = 1
 
 
 class StepRecord(Struct):
-    """This class records a finished step.
+    """A finished step.
 
     `shown` means that the learner asked for the solution. `credit` is 0 to 3 points.
     """
@@ -39,7 +39,7 @@ class StepRecord(Struct):
 
 
 class FirstTry(Struct, frozen=True):
-    """This class records the first answer to a question of an exam.
+    """The first answer to a question of an exam.
 
     `answer` is "" if the learner asked for the solution.
     """
@@ -49,7 +49,7 @@ class FirstTry(Struct, frozen=True):
 
 
 class LessonRecord(Struct):
-    """This class records one lesson. `steps` has the finished steps by id. `at` is the id of the learner's last step.
+    """The progress in one lesson. `steps` has the finished steps by id. `at` is the id of the learner's last step.
 
     An exam also has `first_tries`. `hinted` has the questions for which the learner took a hint before the first try.
     `was_reset` means that a reset has deleted first tries or hints.
@@ -101,19 +101,19 @@ Change = Callable[[LessonRecord], object]
 
 
 class _Version(Struct):
-    """This class holds only the file's version number. Every version of the file has this field."""
+    """The file's version number. Every version of the file has this field."""
 
     raftlab_progress: int
 
 
 class _Kept(_Version):
-    """This class holds the content of a progress file."""
+    """The content of a progress file."""
 
     lessons: dict[str, LessonRecord] = {}
 
 
 class Progress:
-    """This class keeps the records of all lessons.
+    """Keeps the records of all lessons.
 
     Args:
         path: the progress file. With None, the records are only in memory.

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class Script:
-    """This class holds the actions that are not done yet."""
+    """The actions that are not done yet."""
 
     def __init__(self, actions: Iterable[Action] = ()) -> None:
         self._left = deque(actions)

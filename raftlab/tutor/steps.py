@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 class Step(Struct, frozen=True, kw_only=True):
-    """This class holds the data that all kinds of steps have. Each kind fills in the fields that it needs.
+    """The data that all kinds of steps have. Each kind fills in the fields that it needs.
 
     `line` is the step's line in lesson.yaml. `show` names the clusters beside the text. `board` names the step's board,
     if it has one. `focus` names the cluster or board that gets the commands. The actions in `setup` run before the

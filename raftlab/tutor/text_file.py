@@ -39,7 +39,7 @@ _CLUSTERS = "clusters"
 
 
 class StepWords(Struct):
-    """This class holds the texts of one step.
+    """The texts of one step.
 
     `goal` is the goal or the question. `wrong` and `options` map names to texts.
     """
@@ -53,7 +53,7 @@ class StepWords(Struct):
 
 
 class Words(Struct):
-    """This class holds the texts of a lesson in one language.
+    """The texts of a lesson in one language.
 
     `clusters` maps the name of each cluster or board in the lesson to its title.
     """
@@ -87,7 +87,7 @@ def read_words(text: str, lesson: Lesson, file: str) -> Words:
 
 
 class _Check:
-    """This class reads the sections, and collects their mistakes."""
+    """Reads the sections, and collects their mistakes."""
 
     def __init__(self, lesson: Lesson, file: str) -> None:
         self._lesson = lesson

@@ -45,6 +45,11 @@ def test_a_printed_command_quotes_its_file():
     assert "raftlab show 'my run.trace'" in output(f"{SEARCH} -o 'my run.trace'")
 
 
+def test_a_printed_command_names_only_a_trace_that_it_can_open():
+    assert "raftlab show ./-y.trace" in output(f"{SEARCH} --output=-y.trace")
+    assert "raftlab show" not in output(f"{SEARCH} -o /dev/null")
+
+
 def test_a_file_named_like_standard_output_is_no_obstacle():
     Path("-").write_text("mine")
     assert "raftlab_trace" in output("run healthy-cluster --until 1s -o -")

@@ -6,7 +6,7 @@ from raftlab.core.commands import Propose
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.tui.learn import LearnScreen
 from raftlab.tutor import Progress, open_lesson
-from tests.tui.screens import given, showing, watching, words_in
+from tests.tui.screens import given, showing, watching, words_in, words_on
 
 
 def screen_at(name: str, number: int) -> LearnScreen:
@@ -70,8 +70,16 @@ async def test_m_says_why_its_only_command_is_impossible() -> None:
 
 
 async def test_the_key_to_try_again_is_more_important_than_the_key_to_leave() -> None:
-    async with showing(lambda: screen_at("partition-recovery", 5), (96, 24)) as (app, _):
-        assert "t try again" in words_in(app, "KeyLine")
+    async with showing(lambda: screen_at("partition-recovery", 5), (80, 24)) as (app, _):
+        assert words_in(app, "KeyLine").strip().endswith("t retry   ? keys")
+
+
+async def test_help_lists_only_the_keys_that_the_step_allows() -> None:
+    async with showing(lambda: screen_at("partition-recovery", 5), (100, 50)) as (app, pilot):
+        await pilot.press("question_mark")
+
+        assert "crash a node" in words_on(app)
+        assert "pause a node" not in words_on(app)
 
 
 def test_figure_8_says_that_the_old_entry_stays_only_after_the_commit() -> None:

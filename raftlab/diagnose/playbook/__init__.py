@@ -47,7 +47,7 @@ class Advice(Action, frozen=True):
 
 
 class Kind(Struct, frozen=True, forbid_unknown_fields=True):
-    """This class describes one kind of trouble. The top of kinds.yaml explains the fields."""
+    """One kind of trouble. The top of kinds.yaml explains the fields."""
 
     headline: Sentences
     steps: dict[str, Sentences]
@@ -65,7 +65,7 @@ class Kind(Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class System(Struct, frozen=True, forbid_unknown_fields=True):
-    """This class has the log patterns and the advice for one system, such as etcd."""
+    """The log patterns and the advice for one system, such as etcd."""
 
     signs: dict[str, tuple[str, ...]] = {}
     advice: dict[str, tuple[Advice, ...]] = {}

@@ -17,7 +17,7 @@ __all__ = ["Button", "Panel", "Room"]
 
 
 class Room:
-    """This class holds the state of Break Raft.
+    """The state of Break Raft.
 
     A display draws `panel()`, and calls `take` with the button that the user chose. While `is_moving()` is true, the
     display also calls `tick`.

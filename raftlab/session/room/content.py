@@ -37,7 +37,7 @@ class Safe(Struct, frozen=True):
 
 
 class Famous(Struct, frozen=True):
-    """This class describes a well-known mistake, and names the variant that makes this mistake."""
+    """A well-known mistake, and the variant that makes this mistake."""
 
     title: str
     variant: str
@@ -64,7 +64,7 @@ class Experiment(Struct, frozen=True, eq=False):
 
 
 class Content(Struct, frozen=True):
-    """This class holds the content of break-raft.yaml.
+    """The content of break-raft.yaml.
 
     `words` explains the words of Raft. `symptoms` says for each guarantee what the user sees when it breaks.
     `rules` has a switch for each variant's name. `groups` lists these names under headings.

@@ -58,7 +58,7 @@ def moves_of(experiment: Experiment) -> list[tuple[str, AnyCommand]]:
 
 
 class Game:
-    """This class runs the guessing game. `secrets` has the name of the secret variant for each round."""
+    """Runs the guessing game. `secrets` has the name of the secret variant for each round."""
 
     run: SecretRun
 

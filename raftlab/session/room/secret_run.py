@@ -31,7 +31,7 @@ _CLUSTER: Final = Scenario("game", nodes=NODES, parameters=_TIMERS, link=LinkMod
 
 
 class SecretRun:
-    """This class simulates the commands on a cluster that has the mistake `variant`.
+    """Simulates the commands on a cluster that has the mistake `variant`.
 
     `player` starts at the last command. `broken` names the first broken guarantee, or is "".
 

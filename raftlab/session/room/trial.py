@@ -24,7 +24,7 @@ _LEAVE: Final = Button(tr("All rules"), "", "escape")
 
 
 class Trial:
-    """This class guides the user through one broken variant. At the end, the same search can run with the rule on."""
+    """Guides the user through one broken variant. At the end, the same search can run with the rule on."""
 
     def __init__(self, variant: str, title: str, about: str = "") -> None:
         self._variant, self._rule, self._title, self._about = variant, content().rules[variant], title, about
