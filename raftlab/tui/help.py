@@ -79,6 +79,7 @@ def _signs(of_screen: Iterable[tuple[str, str]]) -> list[Line]:
         ("║", tr("paused")),
         ("┆n4  2┆", tr("a node that is not a voter")),
         ("3 x=5", tr("an entry from term 3")),
+        ("x=6", tr("an entry from the same term as the entry before it")),
         *of_screen,
         (tr("filled"), tr("a committed entry: it is safe for ever")),
         (tr("dashed"), tr("an entry that isn't committed yet")),

@@ -202,12 +202,14 @@ class LearnScreen(Acting):
         both = self.beside and self.size.height - below >= 2 * LEAST_PICTURE + 4
         focus = "board" if self.controls.on_board else f"cluster{self.play.session.focus}"
         self._front = self._in_front()
+        titles = {name: self.play.words.clusters[it].replace("`", "") for name, it in pictures.items()}
         for name in ("board", "cluster0", "cluster1"):
             view = self.query_one(f"#{name}")
             view.display = self._with_picture and name in pictures and (both or name == self._front)
             if name in pictures:
-                title = self.play.words.clusters[pictures[name]].replace("`", "")
-                title = title if both else tr("{title} (tab: the other picture)", title=title)
+                title = titles[name]
+                if not both and (others := [it for key, it in titles.items() if key != name]):
+                    title = tr("{title} (press tab to see: {other})", title=title, other=others[0])
                 view.border_title = Content(f"{'▸ ' if name == focus else ''}{title}")
             view.set_class(len(pictures) > 1, "one-of-two")
         self._show_scenes()

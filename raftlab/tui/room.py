@@ -235,13 +235,8 @@ def _words(panel: Panel, *, is_wide: bool) -> list[Line]:
             lines += [(Said(f" {key} {it.label.replace('`', '')}", "ink", BOLD | REVERSE),), ()]
         else:
             others.append((Said(f" {key} ", "ink", BOLD), Said(f"{it.label}  ", "muted")))
+    legend = prose(tr("An entry begins with its term: `2 x=1` is from term 2."), "muted") if panel.player else []
     if is_wide:
-        return (
-            lines
-            + others
-            + (
-                [(), *prose(tr("You can also change the cluster with the keys in the last line."), "muted")]
-                * panel.can_act
-            )
-        )
-    return [line for line in (*lines, tuple(said for it in others for said in it)) if line]
+        keys = prose(tr("You can also change the cluster with the keys in the last line."), "muted") * panel.can_act
+        return lines + others + [line for it in (*legend, *keys) for line in ((), it)]
+    return [line for line in (*lines, tuple(said for it in others for said in it), *legend) if line]

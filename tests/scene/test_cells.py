@@ -313,6 +313,16 @@ def looks(picture: Picture, letters: str, **more: Any) -> list[tuple[str, int]]:
     return list(dict.fromkeys((cell[1], cell[3]) for row in canvas.rows for cell in row if cell[0] in letters))
 
 
+@pytest.mark.parametrize("state", ["committed", "waiting"])
+@pytest.mark.parametrize(("command", "words"), [("x=2", "7 x=2"), ("x=200", "x=200")])
+def test_each_entry_shows_its_term_if_its_command_still_fits(state: str, command: str, words: str) -> None:
+    log = (Cell(1, 7, "x=1", state), Cell(2, 7, command, state, starts_term=False))
+
+    lines = CellDrawing(80, 13, DARK).draw(still(Picture((Row("n1", log=log),), columns=(1, 2, 3)))).lines()
+
+    assert words in "\n".join(lines)
+
+
 def test_the_line_of_a_majority_is_gold_when_it_is_reached() -> None:
     full = replace(VOTING, counted=("n1", "n2"))
 

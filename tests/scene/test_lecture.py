@@ -84,7 +84,7 @@ def test_an_entry_disappears_only_in_a_beat_that_says_so(number: int) -> None:
             if cell.index in end.columns and (cell.index, cell.term) not in {(it.index, it.term) for it in after.log}
         }
         assert all("delete" in words and node in words and text in words for node, text in gone), words
-        if beat.kind == "log.drop" and number != 12:  # The log files of scene 12 show no entries.
+        if beat.kind == "log.drop":
             assert {node for node, _ in gone} == set(beat.facts["nodes"]), words
 
 

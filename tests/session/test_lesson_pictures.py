@@ -44,7 +44,7 @@ def pictures(name: str, step: int) -> list[str]:
         ("why-logs", 3, "1 shop="),
         ("uses", 4, "missing"),
         ("snapshots", 1, "1–4 5 6 7 8"),
-        ("final-exam", 5, "+n4 +n5"),
+        ("final-exam", 5, "1 +n4 1 +n5"),
         ("single-server-changes", 8, "-n1"),
         ("partition-recovery", 1, "Alice ┈"),
     ],

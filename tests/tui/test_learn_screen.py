@@ -10,12 +10,14 @@ import pytest
 from textual.pilot import Pilot
 from textual.screen import Screen
 
+from raftlab.session.lesson_play import LessonPlay
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.chooser import Chooser
 from raftlab.tui.home import HomeScreen
 from raftlab.tui.keys import KeyLine
 from raftlab.tui.learn import LearnScreen
 from raftlab.tutor import Progress
+from raftlab.tutor.library import open_lesson
 from tests.tui.screens import SMALL, picture_on, showing, words_in
 from tests.tutor.small import TEXT, play
 
@@ -267,3 +269,9 @@ async def test_a_damaged_progress_file_gets_one_whole_message(
         assert ["progress.json.damaged-1" in it.message for it in app._notifications] == [True]
 
     assert not app.unsaved
+
+
+async def test_a_small_terminal_names_the_cluster_that_it_hides() -> None:
+    course, words = open_lesson("odd-node-sizing")
+    async with showing(lambda: LearnScreen(LessonPlay(course, words, Progress())), SMALL) as (app, _):
+        assert "Three nodes (press tab to see: Four nodes)" in str(app.screen.query_one("#cluster0").border_title)

@@ -317,7 +317,8 @@ def refusal_matters(case: Case) -> bool:
         return False  # The log of a new node is always behind.
     failures = case.history.all("unreachable", "", case.start_us - 10 * SECOND, case.end_us)
     unreached = sorted({it.peer for it in failures} - {"", case.node, *case.others})
-    case.values |= {"unreached": unreached, "all_reached": not unreached and not new}
+    callers = sorted({it.node for it in failures if it.peer in unreached})
+    case.values |= {"unreached": unreached, "callers": callers, "all_reached": not unreached and not new}
     return all(it.node != case.node for it in (leader, new) if it) and (len(case.others) > 1 or not new)
 
 

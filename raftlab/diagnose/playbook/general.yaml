@@ -114,7 +114,7 @@ advice:
       reason: Use the other node's ADDRESS. This tests an MTU of 1500 bytes. With a wrong MTU, heartbeats arrive but large entries don't.
     - *proxy
   log-behind:
-    - text: "If there is no leader, start each node that is down. A node could not reach {unreached}, so look there first."
+    - text: "If there is no leader, start each node that is down. The files also name the <unreached:node|nodes> {unreached}. Look there first, because {callers} could not reach <unreached:it|them>."
       reason: &keep-data "Don't delete the data of {others}: it can be the only copy of some entries."
     - {text: "{?all_reached}If there is no leader, start the nodes that are down.", reason: *keep-data}
     - {text: "{?moved}Turn on PreVote, if your system has it.", reason: "Then a node raises the term only if a majority would vote for it. From etcd 3.4 on, the flag is `--pre-vote=true`."}

@@ -122,8 +122,10 @@ class Painting:
     def _entry(self, cell: Cell, x: int, y: int, palette: Palette) -> None:
         """Draw an entry: filled if it is committed, dashed if it isn't, and with a cross if it will be deleted."""
         canvas, term, high, width = self.canvas, hue(cell.term), self.places.high, self.places.column - 1
-        tag = str(cell.term)[-2:] if cell.starts_term or cell.text == "–" or cell.index == self.columns[0] else ""
         text, filled, lost = cell.command or cell.text, cell.state == "committed", cell.state == "lost"
+        tag = str(cell.term)[-2:]
+        if len(tag) + 1 + cells(text) > width and not cell.starts_term and cell.index != self.columns[0]:
+            tag = ""  # The text needs the room, and an entry to the left already shows this term.
         if len(self.picture.columns) > COLUMNS:
             tag, text = "", str(cell.term)
         start = len(tag) + 1 if tag else int(not filled)
