@@ -236,8 +236,9 @@ def whole_file(path: Path | str, check: Callable[[Path], None] | None = None) ->
     _refuse_read_only(path)
     _remove_abandoned(target)
     part = target.with_name(f"{_part_start(target)}{os.getpid()}-{os.urandom(4).hex()}.part")
+    mode = target.stat().st_mode & 0o777 if target.exists() else 0o666  # A private file's new data is private, too.
     try:
-        with part.open("xb") as file:
+        with open(part, "xb", opener=lambda name, flags: os.open(name, flags, mode)) as file:
             yield file
             file.flush()
             os.fsync(file.fileno())

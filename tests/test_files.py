@@ -56,10 +56,10 @@ def test_the_next_write_removes_what_a_killed_process_has_left(tmp_path: Path) -
 
 
 def test_an_error_names_the_file_that_the_user_has_named(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    def refuse(path: Path, *_: object) -> None:
-        raise PermissionError(errno.EACCES, "Permission denied", str(path))
+    def refuse(path: str, *_: object) -> None:
+        raise PermissionError(errno.EACCES, "Permission denied", path)
 
-    monkeypatch.setattr(Path, "open", refuse)
+    monkeypatch.setattr(os, "open", refuse)
 
     with pytest.raises(PermissionError) as caught, whole_file(tmp_path / "a.trace"):
         pass
@@ -218,3 +218,11 @@ def test_an_output_is_kept_if_the_check_cannot_read_the_old_file(tmp_path: Path)
         file.write(b"new")
 
     assert (tmp_path / "out.other-1").read_bytes() == b"new"
+
+
+def test_the_temporary_file_of_a_private_file_is_private(tmp_path: Path) -> None:
+    path = tmp_path / "private"
+    path.touch(0o600)
+
+    with whole_file(path):
+        assert [it.stat().st_mode & 0o777 for it in tmp_path.iterdir()] == [0o600, 0o600]

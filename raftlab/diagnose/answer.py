@@ -506,7 +506,9 @@ class _Writer:
         lost = {"node": broke.node, "peer": broke.peer} if broke and broke.peer not in named else {}
         loss = fill(tr("At the very end, {node} loses its connection to {peer}."), lost)
         same_term = fill(SAME_TERM, leaders_of_one_term(history))
-        state = fill(SENTENCES, self.ending | {"has_lost": findings[0].kind in ("log-behind", "votes-refused")})
+        # The main finding can say that a node lost elections. Then the sentence speaks of "another node".
+        lost_elections = findings[0].kind in ("log-behind", "votes-refused")
+        state = fill(SENTENCES, self.ending | {"lost_elections": lost_elections})
         leader = fill(LAST_LEADER, self.ending | {"is_first": not state})
         return sentences(same_term, state, leader, self._last_stop(), loss, removal)
 

@@ -21,7 +21,7 @@ SENTENCES: Final = (
     tr("At the end of these files, a node of another cluster answers at {replaced}'s address."),
     tr("{?shutdown}Before the shutdown at the end, {down} <down:is|are> down."),
     tr("At the end of these files, {down} <down:is|are> down."),
-    tr("{?no_leader}{?has_lost}raftlab can't tell if another node is the leader at the end."),
+    tr("{?no_leader}{?lost_elections}raftlab can't tell if another node is the leader at the end."),
     tr("{?no_leader}raftlab can't tell if the cluster has a leader at the end."),
 )
 LAST_LEADER: Final = (

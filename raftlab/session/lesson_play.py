@@ -248,7 +248,7 @@ class LessonPlay:
         """Go to the step with this number, but not past `last_open`. Skipped steps earn no points."""
         if self.reached < index <= self.last_open:
             self._solve_up_to(index)
-        self._current.keep(self.session)
+        self._current.save_view(self.session)
         self._index = max(0, min(index, self.reached))
         self._current.show(self.session)
         if not self._silent:
@@ -372,7 +372,7 @@ class LessonPlay:
     def _enter(self, step: Step) -> None:
         """Begin a step for the first time. The step gets the clusters of the earlier steps, and runs its setup."""
         if self._played:
-            self._current.keep(self.session)
+            self._current.save_view(self.session)
             now_us = self.session.now_us
             for name, lane in self._current.hand_over().items():
                 self._living[name] = (lane, max(now_us, lane.timeline.end_us))
@@ -385,7 +385,7 @@ class LessonPlay:
         self._index = self.reached
         played.show(self.session)
         self.session.move_to(now_us)  # A hidden cluster doesn't run, so it must catch up now.
-        played.remember()
+        played.skip_to_now()
         played.script.add(step.setup)
         self._runner.finish_script(played)
         played.begin(self.session.now_us)
@@ -423,7 +423,7 @@ class LessonPlay:
             played.judge.solution_shown = True  # Don't save this answer as the learner's own.
             self.follow(played.step.solution)
             self.conclude()
-        played.kept = True
+        played.result_saved = True
         self._silent = silent
 
     def _hurry(self) -> bool:
@@ -441,11 +441,11 @@ class LessonPlay:
         played.passed = played.passed or played.judge.done
         if self._silent:
             return
-        if played.step.taught_in and played.judge.chosen is not None and not played.kept:
+        if played.step.taught_in and played.judge.chosen is not None and not played.result_saved:
             answer = "" if played.judge.solution_shown else played.judge.chosen
             self.progress.note_try(self.lesson.name, played.step.id, FirstTry(answer, answer == played.step.answer))
-        if played.judge.done and not played.kept:
-            played.kept = True
+        if played.judge.done and not played.result_saved:
+            played.result_saved = True
             tutor = played.judge
             record = StepRecord(tutor.tries, tutor.hints_shown, tutor.solution_shown, tutor.credit)
             self.progress.finish_step(self.lesson.name, played.step.id, record)

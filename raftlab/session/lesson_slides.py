@@ -106,7 +106,7 @@ def _repeats_nodes(table: Sheet, act: Act | None) -> bool:
 
 def paragraphs(text: str) -> tuple[str, ...]:
     """Split a lesson's text into paragraphs, list items and lines of code. Remove the words about keyboard keys."""
-    text = re.sub(r"(?s)```\w*\n(.*?)```", lambda it: indent(it[1], "    ") + "\n", text)
+    text = re.sub(r"(?s)(```+|~~~+)\w*\n(.*?)\1", lambda it: indent(it[2], "    ") + "\n", text)
     parts = re.split(r"\n\n+|\n(?= {4}|- |\d\. )", text)
     found = (it if it.startswith("    ") else plain(it) for it in parts)
     return tuple(it for it in found if it)

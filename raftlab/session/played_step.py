@@ -32,7 +32,7 @@ class PlayedStep:
     - `passed` means that the learner can go on from here.
     - `begun` means that the step's setup has run.
     - `showing` means that the learner only watches, while the clusters run until there is a verdict.
-    - `kept` means that `LessonPlay` doesn't need to save the step's result any more.
+    - `result_saved` means that `LessonPlay` doesn't need to save the step's result any more.
     """
 
     def __init__(self, step: Step, words: StepWords, lanes: dict[str, Lane], now_us: int, board: Board | None) -> None:
@@ -44,12 +44,12 @@ class PlayedStep:
         self.boards = [] if board is None else [board]
         self.judge = Judge(step, words)
         self.script = Script()
-        self.passed = self.begun = self.showing = self.kept = False
+        self.passed = self.begun = self.showing = self.result_saved = False
         self.clusters: dict[str, Cluster] = {}
         self._seen: list[int] = []
         self._start: list[tuple[Timeline, int, str]] = []
         self._start_us = now_us
-        self.remember()
+        self.skip_to_now()
 
     # -- coming and going ------------------------------------------------------------------------------------
 
@@ -59,7 +59,7 @@ class PlayedStep:
         session.focus, session.now_us = self.focus, self.now_us
         session.end_us = None
 
-    def keep(self, session: Session) -> None:
+    def save_view(self, session: Session) -> None:
         """Save the session's focus and time, so that `show` can restore them."""
         self.focus, self.now_us = session.focus, session.now_us
 
@@ -91,13 +91,13 @@ class PlayedStep:
         """Begin another try from the start of the step."""
         self.lanes = [Lane.forked(*start) for start in self._start]
         self.boards = [self.boards[-1].again(start) for start in self.boards[:1]]
-        self.keep(session)
+        self.save_view(session)
         self.now_us = self._start_us
         self.show(session)
         self._begin_try(self._start_us)
 
     def _begin_try(self, now_us: int) -> None:
-        self.remember()
+        self.skip_to_now()
         self.script = Script(() if self.step.answer else self.step.script)
         self.judge.begin(self.clusters, now_us)
         self.look_at_board(now_us)
@@ -108,7 +108,7 @@ class PlayedStep:
         if self.boards:
             self.judge.see_board(self.boards[-1], now_us)
 
-    def remember(self) -> None:
+    def skip_to_now(self) -> None:
         """Copy the current states into `clusters`. The judge will see only the events that come later."""
         self._seen = [lane.position for lane in self.lanes]
         self.clusters = {name: lane.state() for name, lane in zip(self.names, self.lanes, strict=True)}

@@ -16,11 +16,6 @@ if TYPE_CHECKING:
 MISFITS: Final = (ArithmeticError, AssertionError, AttributeError, LookupError, TypeError, ValueError)
 """An impossible event or state in a trace file can make our code raise any of these errors."""
 
-_NEED_NO_NODE: Final = frozenset({
-    e.ClusterCreated, e.CommandGiven, e.CommandLeftOut, e.ParameterSet, e.LinkChanged, e.SourceNoted, e.InvariantBroken,
-    e.ClientAsked, e.ClientAnswered, e.RetryScheduled, e.RetryDue, e.TurnSkipped,
-})  # fmt: skip
-
 
 def checked_fold(before: Cluster, events: Sequence[e.Event], file: str, *, names_its_nodes: bool) -> Cluster:
     """Apply events from a file to a copy of `before`, and return this copy.
@@ -29,7 +24,7 @@ def checked_fold(before: Cluster, events: Sequence[e.Event], file: str, *, names
     """
     names = {event.node for event in events}
     for place, event in enumerate(() if all(names) else events, before.position):
-        if not event.node and type(event) not in _NEED_NO_NODE:
+        if not event.node and event.needs_node:
             raise TraceError(
                 tr("event {place} has no node. Use an unchanged copy of the trace", place=place), file=file
             )
@@ -53,6 +48,6 @@ def _refuse_unknown_nodes(state: Cluster, events: Sequence[e.Event], file: str) 
         state.fold([event])
         if isinstance(event, e.ClusterCreated | e.NodeJoined):
             continue
-        if state.nodes.keys() != known or (event.node not in known and type(event) not in _NEED_NO_NODE):
+        if state.nodes.keys() != known or (event.node not in known and event.needs_node):
             text = tr("event {place} is impossible in this cluster. Use an unchanged copy of the trace", place=place)
             raise TraceError(text, file=file)

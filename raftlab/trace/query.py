@@ -37,13 +37,25 @@ A query can use only a small part of Python's syntax. So a query in a lesson or 
 from __future__ import annotations
 
 import ast
-from typing import TYPE_CHECKING, Protocol
+from inspect import signature
+from typing import TYPE_CHECKING
 
 from raftlab.core.errors import QueryError
 from raftlab.language import tr
 from raftlab.trace.query_keys import required_keys
 from raftlab.trace.query_values import check_values, quoted_nodes
-from raftlab.trace.scope import AS_NODE, CLUSTER_NAMES, EVENT_NAMES, FUNCTIONS, METHODS, NODE_NAMES, Scope
+from raftlab.trace.scope import (
+    AS_NODE,
+    CLUSTER_NAMES,
+    EITHER,
+    EVENT_NAMES,
+    FUNCTIONS,
+    METHODS,
+    NODE_NAMES,
+    NodeView,
+    Scope,
+    either,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping
@@ -51,16 +63,6 @@ if TYPE_CHECKING:
     from raftlab.core.events import Event
     from raftlab.core.model import Cluster
     from raftlab.trace.scope import Describe
-
-
-class Source(Protocol):
-    """A query can read any object that has events and states, such as a timeline."""
-
-    def event(self, position: int) -> Event:
-        """Return the event at a position."""
-
-    def state(self, position: int) -> Cluster:
-        """Return the state after the event at a position."""
 
 
 # These operators can't make a huge value. `*` is left out, because "x" * 10000000000 would fill the memory.
@@ -103,7 +105,12 @@ class Query:
             tree = ast.parse(self.text, mode="eval")
             _check(tree, self.text)
             check_values(tree)
-            self._code = compile(_with_nodes_for_names(self.text), "<query>", "eval")
+            compiled = _with_nodes_for_names(self.text)
+            self._code = compile(compiled, "<query>", "eval")
+            self._codes = [self._code]
+            if any(isinstance(it, ast.Or) for it in ast.walk(tree)):
+                self._code = compile(ast.fix_missing_locations(_Either().visit(compiled)), "<query>", "eval")
+                self._codes.append(self._code)
         except (RecursionError, MemoryError):
             raise QueryError(tr("this search has too many parts: make it shorter")) from None
         except SyntaxError as error:
@@ -162,10 +169,6 @@ class Query:
         }
         return sorted(fields.difference(NODE_NAMES))
 
-    def matches(self, source: Source, position: int) -> bool:
-        """Return whether the query is true at a position."""
-        return self.asker()(source.event(position), source.state(position) if self.needs_state else None)
-
     def holds(self, cluster: Cluster, event: Event | None = None) -> bool:
         """Return whether the query is true for a state and the event that led to that state.
 
@@ -187,7 +190,9 @@ class Query:
     def holds_with(self, facts: Mapping[str, object]) -> bool:
         """Return whether the query is true when its names have the values in `facts`."""
         try:
-            return bool(eval(self._code, {"__builtins__": {}, AS_NODE: lambda it: it, **FUNCTIONS, **facts}))
+            return bool(
+                eval(self._code, {"__builtins__": {}, AS_NODE: lambda it: it, EITHER: either, **FUNCTIONS, **facts})
+            )
         except (TypeError, AttributeError):
             return False
         except FAILURES as error:
@@ -198,23 +203,24 @@ class Query:
 
         The state can be None if `needs_state` is False. The function raises the same errors as `holds`.
         """
-        scope, code = Scope(self._describe), self._code
+        scope, codes = Scope(self._describe), self._codes
         clear, builtins = scope.clear, scope["__builtins__"]
 
         def ask(event: Event | None, cluster: Cluster | None) -> bool:
             clear()
             scope["__builtins__"] = builtins
             scope.event, scope.cluster = event, cluster
-            try:
-                return bool(eval(code, scope))
-            except (TypeError, AttributeError):
-                return False  # A comparison with None or with an unknown value is false.
-            except NameError as error:
-                if error.name in self._nodes:
-                    return False
-                raise QueryError(f"{self.text!r}: {error}") from None
-            except FAILURES as error:
-                raise self._failed(error) from None
+            for code in codes:  # Python's own `or` is faster than `either`, so try it first.
+                try:
+                    return bool(eval(code, scope))
+                except (TypeError, AttributeError):
+                    pass  # A comparison with None or with an unknown value is false.
+                except NameError as error:
+                    if code is codes[-1] and error.name not in self._nodes:
+                        raise QueryError(f"{self.text!r}: {error}") from None
+                except FAILURES as error:
+                    raise self._failed(error) from None
+            return False
 
         return ask
 
@@ -233,6 +239,17 @@ def _with_nodes_for_names(text: str) -> ast.Expression:
         if isinstance(it, ast.Attribute) and (not isinstance(it.value, ast.Name) or it.value.id in names):
             it.value = ast.Call(ast.Name(AS_NODE, ast.Load()), [it.value], [])
     return ast.fix_missing_locations(tree)
+
+
+class _Either(ast.NodeTransformer):
+    """Replaces each `or` with a call of `either`, so that a missing value in one part can't hide a true part."""
+
+    def visit_BoolOp(self, node: ast.BoolOp) -> ast.expr:
+        self.generic_visit(node)
+        if isinstance(node.op, ast.And):
+            return node
+        nothing = ast.arguments(posonlyargs=[], args=[], kwonlyargs=[], kw_defaults=[], defaults=[])
+        return ast.Call(ast.Name(EITHER, ast.Load()), [ast.Lambda(nothing, it) for it in node.values], [])
 
 
 def _check(tree: ast.AST, text: str) -> None:
@@ -285,8 +302,22 @@ def _check(tree: ast.AST, text: str) -> None:
                         methods=", ".join(sorted(METHODS)),
                     )
                 )
+            _check_arguments(found, text)
     if _work(tree, {}) > _MOST_WORK:
         raise QueryError(tr("{text!r} could take too long. Use fewer loops inside each other", text=text))
+
+
+def _check_arguments(call: ast.Call, text: str) -> None:
+    """Raise QueryError if a call has too few or too many arguments. Such a query would always be false."""
+    owner, _, name = ast.unparse(call.func).rpartition(".")
+    try:
+        if owner:
+            signature(getattr(NodeView, name)).bind(owner, *call.args)
+        else:
+            signature(FUNCTIONS[name]).bind(*call.args)
+    except TypeError:
+        problem = tr("{text!r} is not a valid search: `{name}` has the wrong number of arguments", text=text, name=name)
+        raise QueryError(problem) from None
 
 
 def _have_new_names(loops: list[ast.comprehension]) -> bool:

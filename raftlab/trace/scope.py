@@ -24,8 +24,8 @@ FUNCTIONS: dict[str, Any] = {
     "any": any,
     "all": all,
     "len": len,
-    "max": lambda values: max(values, default=0),
-    "min": lambda values: min(values, default=0),
+    "max": lambda first, *more: max(first, *more) if more else max(first, default=0),
+    "min": lambda first, *more: min(first, *more) if more else min(first, default=0),
     "sum": sum,
     "sorted": sorted,
     "abs": abs,
@@ -38,6 +38,8 @@ CLUSTER_NAMES = frozenset(
 )
 AS_NODE: Final = "_as_node"
 """A compiled query calls `Scope.as_node` by this name. A user can't type a name that begins with `_`."""
+EITHER: Final = "_either"
+"""A compiled query calls `either` by this name."""
 
 UNASKED_KINDS: Final = frozenset(
     {
@@ -49,6 +51,20 @@ UNASKED_KINDS: Final = frozenset(
 
 So such an event can change a query's answer only by adding a new node to the cluster.
 """
+
+
+def either(*parts: Callable[[], Any]) -> Any:
+    """Work like Python's `or`. If a part needs a missing value, raise its error only if no other part is true."""
+    value = missing = None
+    for part in parts:
+        try:
+            if value := part():
+                return value
+        except (TypeError, AttributeError, NameError) as error:
+            missing = error
+    if missing:
+        raise missing
+    return value
 
 
 class Scope(dict[str, Any]):
@@ -77,6 +93,8 @@ class Scope(dict[str, Any]):
     def _find(self, name: str) -> Any:
         if name in FUNCTIONS:
             return FUNCTIONS[name]
+        if name == EITHER:
+            return either
         if name in EVENT_NAMES:
             return self._of_event(name)
         cluster = self.cluster

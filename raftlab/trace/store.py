@@ -103,7 +103,7 @@ class FileStore:
     After that, `grow` checks the file again, and `index_some` adds the new lines.
 
     Raises:
-        TraceError: The file isn't a trace.
+        TraceError: The file is missing or unreadable, or isn't a trace.
     """
 
     def __init__(self, path: Path) -> None:
@@ -148,6 +148,7 @@ class FileStore:
 
         Raises:
             TraceError: A new line of the last block isn't an event. The store leaves out the new lines.
+                A huge line, too many empty lines, or too little room to unpack the file also raise this error.
         """
         for _ in range(blocks):
             wanted = BLOCK - self._length % BLOCK
@@ -272,7 +273,7 @@ class FileStore:
         """Check whether the file has grown. Return whether `index_some` has more lines to read.
 
         Raises:
-            TraceError: The file was replaced or got shorter. Loaded events stay readable if the file still has them.
+            TraceError: See `TraceFile.grow`. Loaded events stay readable if the file still has them.
         """
         self._unread = self._file.grow(self._end, self._seal) or self._unread
         return self._unread

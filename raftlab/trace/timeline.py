@@ -74,7 +74,8 @@ class Timeline:
         """Open a trace file and load its first events. `load` reads the rest.
 
         Raises:
-            TraceError: The file isn't a trace, or its first event is bad. A later bad event only sets `failure`.
+            TraceError: The file is unreadable or isn't a trace, or its first event is bad. A later bad event only
+                sets `failure`.
         """
         store = FileStore(Path(path))
         timeline = cls(store.header, store)
@@ -203,7 +204,7 @@ class Timeline:
         sets `cut_short`.
 
         Raises:
-            TraceError: The file was replaced or got shorter, or a new line isn't an event. Loaded events stay.
+            TraceError: `TraceFile.grow` refuses the file, or a new line isn't an event. Loaded events stay.
         """
         store, before = self.store, self._length
         if not self._complete or not isinstance(store, FileStore):

@@ -41,7 +41,7 @@ class TraceFile:
         self.packed = self._raw.read(2) == _PACKED
         self._raw.seek(0)
         self._whole = os.fstat(self._raw.fileno()).st_size
-        self._unpacked = 0  # The reader has unpacked this many bytes of the gzip file.
+        self._packed_read = 0  # The reader has read this many bytes of the gzip file.
         self._stream: IO[bytes] | None = None
         if self.packed:
             import tempfile  # Import late: the web site starts faster without this module.
@@ -63,7 +63,11 @@ class TraceFile:
         return piece
 
     def unpack_more(self) -> bool:
-        """Unpack the next piece of a packed file. Return False if there is no more."""
+        """Unpack the next piece of a packed file. Return False if there is no more.
+
+        Raises:
+            TraceError: The disk has no room for the piece, or the unpacked file grows too much.
+        """
         stream = self._stream
         if stream is None:
             return False
@@ -96,7 +100,7 @@ class TraceFile:
                     ),
                     file=str(self.path),
                 ) from None
-        self._unpacked = self._raw.tell()
+        self._packed_read = self._raw.tell()
         self.size += len(piece)
         check_unpacked(self.size, self._whole, str(self.path))
         return True
@@ -104,7 +108,7 @@ class TraceFile:
     def part(self, offset: int) -> float:
         """Return the fraction of the file that lies before an offset, from 0 to 1. For gzip, this is an estimate."""
         if self._stream is not None:
-            return min(0.99, self._unpacked / max(1, self._whole))
+            return min(0.99, self._packed_read / max(1, self._whole))
         return min(1.0, offset / max(1, self.size))
 
     def seal(self, end: int) -> bytes:

@@ -51,8 +51,8 @@ class TraceWriter:
     still there. `is_checked` means that the caller has called `keep_others` before its own long work.
 
     Raises:
-        RaftlabError: There is no such directory, or the disk is full.
-        OSError: raftlab can't write the file.
+        RaftlabError: The file has content, and isn't a trace.
+        OSError: raftlab can't write the file. For example, the folder is missing or the disk is full.
     """
 
     def __init__(self, path: Path | str, header: TraceHeader, *, is_checked: bool = False) -> None:

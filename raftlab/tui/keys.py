@@ -47,20 +47,18 @@ def group(title: str, *bindings: Binding) -> list[Binding]:
 
 
 def bindings_of(node: DOMNode) -> list[Binding]:
-    """Return the bindings of a screen or widget, without Textual's own. No action and no key appears twice."""
+    """Return the bindings of a screen or widget, without Textual's own. No action appears twice.
+
+    A subclass's key hides the same key of a base class. But one class can give a key several actions.
+    """
     found: dict[str, Binding] = {}
-    taken: set[str] = set()
     for kind in type(node).__mro__:
         if not kind.__module__.startswith("raftlab."):
             continue
+        taken = {key for binding in found.values() for key in binding.key.split(",")}
         for binding in kind.__dict__.get("BINDINGS", ()):
-            if (
-                isinstance(binding, Binding)
-                and binding.action not in found
-                and taken.isdisjoint(binding.key.split(","))
-            ):
-                found[binding.action] = binding
-                taken.update(binding.key.split(","))
+            if isinstance(binding, Binding) and taken.isdisjoint(binding.key.split(",")):
+                found.setdefault(binding.action, binding)
     return list(found.values())
 
 

@@ -26,6 +26,7 @@ from raftlab.trace.query import Query
 from raftlab.trace.scope import NODE_NAMES
 from raftlab.tutor.lesson import LATE, NOT_YET, Fail, Give, Goal, Lesson, Move, Until, Wait, WrongPath
 from raftlab.tutor.steps import KINDS
+from raftlab.tutor.text_file import CLUSTERS
 
 if TYPE_CHECKING:
     from raftlab.boards.board import Board
@@ -137,6 +138,10 @@ def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Boar
         _check_name(found[kind.kind], identifier, tr("a step's id must be lower-case words with hyphens, not {name!r}"))
         if any(step.id == identifier for step in steps):
             found[kind.kind].wrong(tr("two steps have the id {identifier!r}: change one", identifier=identifier))
+        if identifier == CLUSTERS:
+            found[kind.kind].wrong(
+                tr("a step can't have the id 'clusters', because the lesson's text needs this name: choose another id")
+            )
         setup = fields.actions("do")
         beats = read_story(found["beats"]) if "beats" in found else ()
         if all(name in found for name in kind.required):
@@ -154,7 +159,8 @@ class StepFields:
     """Reads the values of one step. Each kind of step calls the methods that it needs.
 
     `show` names the clusters and the board of this step, and `focus` names the cluster or board that gets the commands.
-    Both default to the values of the previous step.
+    Both default to the values of the previous step. But in a step with its own `show`, `focus` defaults to the first
+    name there.
     """
 
     def __init__(
@@ -169,9 +175,10 @@ class StepFields:
         self._clusters, self._boards = clusters, boards
         self.show, self.focus = show, focus
         if "show" in fields:
-            names = tuple(each.choice([*clusters, *boards]) for each in fields["show"].items())
-            if not 1 <= len(set(names)) == len(names) <= 2:
-                fields["show"].wrong(tr("a step can show one or two clusters, not more"))
+            items = fields["show"].items()
+            names = tuple(each.choice([*clusters, *boards]) for each in items)
+            if not 1 <= len({each.text() for each in items}) == len(names) <= 2:
+                fields["show"].wrong(tr("'show' needs one name, or two different names"))
             elif len(names) == 2 and set(names) <= set(boards):
                 fields["show"].wrong(tr("a step can show only one board: leave one out"))
             self.show = names or show

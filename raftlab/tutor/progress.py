@@ -210,7 +210,7 @@ class Progress:
         return self.path is not None and not self._unsaved
 
     def keep_copy(self, before: str) -> Path | None:
-        """Write a backup beside the progress file, and return its path. Return None if there is no progress file."""
+        """Write a backup beside the progress file, and return its path. Return None if `path` is None."""
         return None if self.path is None else _keep_copy(self.lessons, self.path, before)
 
     def reset(self, lessons: Iterable[str]) -> None:

@@ -34,8 +34,9 @@ if TYPE_CHECKING:
     from raftlab.tutor.lesson import Lesson
     from raftlab.tutor.steps import Step
 
-_HEADING = re.compile(r"(#{1,3})\s+(.*?)\s*#*")
-_CLUSTERS = "clusters"
+_HEADING = re.compile(r"(#{1,3})\s+(.*?)(?:\s+#+)?\s*")
+_FENCE = re.compile(r"\s*(`{3,}(?!.*`)|~{3,})")
+CLUSTERS = "clusters"
 
 
 class StepWords(Struct):
@@ -104,8 +105,8 @@ class _Check:
         if not top.text:
             self._wrong(top.line, tr("the title needs one sentence below it, for the list of lessons"))
         known = {step.id: step for step in self._lesson.steps}
-        found = self._by_name(top.parts, [*known, _CLUSTERS])
-        clusters = self._clusters(found.pop(_CLUSTERS, None))
+        found = self._by_name(top.parts, [*known, CLUSTERS])
+        clusters = self._clusters(found.pop(CLUSTERS, None))
         steps = {}
         for name, step in known.items():
             if name in found:
@@ -123,10 +124,11 @@ class _Check:
         """Return the sections as a tree."""
         tops: list[_Section] = []
         open_: list[_Section] = []
-        fenced = False
+        fence = ""  # These characters began the open code block.
         for number, line in enumerate(text.splitlines(), 1):
-            fenced ^= line.lstrip().startswith("```")
-            heading = None if fenced else _HEADING.fullmatch(line)
+            if (found := _FENCE.match(line)) and found[1].startswith(fence):
+                fence = "" if fence else found[1]
+            heading = None if fence else _HEADING.fullmatch(line)
             if heading is None:
                 if open_:
                     open_[-1].lines.append(line)
@@ -177,7 +179,7 @@ class _Check:
                 1,
                 tr(
                     "add a section '## {clusters}' with a title for each of {names}",
-                    clusters=_CLUSTERS,
+                    clusters=CLUSTERS,
                     names=", ".join(names),
                 ),
             )
@@ -187,7 +189,7 @@ class _Check:
             if name not in parts:
                 self._wrong(
                     section.line,
-                    tr("'## {clusters}' needs '### {name}', with the cluster's title", clusters=_CLUSTERS, name=name),
+                    tr("'## {clusters}' needs '### {name}', with the cluster's title", clusters=CLUSTERS, name=name),
                 )
         return {name: self._filled(part) for name, part in parts.items()}
 

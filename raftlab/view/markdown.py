@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from typing import Final, Literal, NamedTuple
 
 _MARKS: Final = re.compile(r"(\*\*.+?\*\*|`.+?`|(?<!\w)[*_](?=\S).+?(?<=\S)[*_](?!\w))", re.ASCII)
+_FENCE: Final = re.compile(r"\s*(`{3,}(?!.*`)|~{3,})")
 _ITEM: Final = re.compile(r"\s*([-*]|\d+[.)])\s+(.*)")
 
 
@@ -21,12 +22,12 @@ class Block(NamedTuple):
 def blocks(text: str) -> list[Block]:
     """Split a Markdown text into paragraphs, list items, lines of code and gaps."""
     found: list[Block] = []
-    is_fenced = False
+    fence = ""  # These characters began the open code block.
     for line in text.strip().splitlines():
         before = found[-1].kind if found else "gap"
-        if line.lstrip().startswith("```"):
-            is_fenced = not is_fenced
-        elif is_fenced:
+        if (marks := _FENCE.match(line)) and marks[1].startswith(fence):
+            fence = "" if fence else marks[1]
+        elif fence:
             found.append(Block("code", line))
         elif not line.strip():
             found += [] if before == "gap" else [Block("gap")]

@@ -66,3 +66,28 @@ def test_unknown_names_are_said(lane: Lane) -> None:
         Query("n9.term == 1").holds(lane.state())
     with pytest.raises(QueryError, match="Its fields are after, applied"):
         Query("n1.colour == 1").holds(lane.state())
+
+
+@pytest.mark.parametrize(
+    ("text", "holds"),
+    [
+        ("max(n1.term, 7) == 7 and min(n1.term, n2.term, 7) == 1", True),
+        ("max([]) == min([]) == 0", True),
+        ("sum([1, 2]) == abs(-3) and sorted([n2, n1]) == [n1, n2] and all(n.up for n in nodes)", True),
+        ('n1.after(0, "x=1", "x=2").value("x") == "2"', True),
+        ("n1.transfer_to.term > 9 or n1.up", True),
+        ("n1.up and any(n.transfer_to.term > 9 or n == n2 for n in [n2])", True),
+        ("n4.up or n1.up", True),
+        ("n1.transfer_to.term > 9 or cut", False),
+        ("not (n1.transfer_to.term > 9 or cut)", False),
+        ("(0 or 5) == 5 and (0 or None) is None", True),
+    ],
+)
+def test_functions_work_and_one_true_part_of_an_or_is_enough(lane: Lane, text: str, holds: bool) -> None:
+    assert Query(text, nodes=["n4"]).holds(lane.state()) is holds
+
+
+@pytest.mark.parametrize("text", ["max()", "count(n1.up, n2.up)", "len()", "n1.log_has()", "n1.entry(1, 2)"])
+def test_a_wrong_number_of_arguments_is_refused(text: str) -> None:
+    with pytest.raises(QueryError, match="wrong number of arguments"):
+        Query(text)

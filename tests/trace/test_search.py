@@ -139,7 +139,7 @@ def test_a_predicate_about_the_state_matches_where_it_holds(text: str, events: l
     holds = []
     for at in range(len(timeline)):
         try:
-            holds.append(query.matches(timeline, at))
+            holds.append(query.holds(timeline.state(at), timeline.event(at)))
         except QueryError:
             holds.append(False)  # of a node that no event has spoken of yet
     first = 1  # once the cluster is there

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from raftlab.core.commands import Propose
 from raftlab.session.lesson_play import LessonPlay
+from raftlab.tui.keys import bindings_of
 from raftlab.tui.learn import LearnScreen
 from raftlab.tutor import Progress, open_lesson
 from tests.tui.screens import given, showing, watching, words_in, words_on
@@ -89,3 +90,9 @@ def test_figure_8_says_that_the_old_entry_stays_only_after_the_commit() -> None:
 
     assert screen.play.verdict is not None
     assert screen.play.session.state().nodes["n1"].commit_index == 3
+
+
+def test_a_key_with_two_actions_keeps_both() -> None:
+    actions = [it.action for it in bindings_of(screen_at("final-exam", 1)) if it.key == "e"]
+
+    assert actions == ["ask_for('timer')", "report"]

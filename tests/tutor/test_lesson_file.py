@@ -97,8 +97,8 @@ MISTAKES = [
     ("leads-to: no-leader}", "leads-to: no-leeder}", "30:45", "can't be 'no-leeder'. Did you mean 'no-leader'?"),
     ("hints: 1\n", "hints: 0\n", "25:12", "'steps[4].hints' must be from 1 to 9, not 0"),
     ("  - read: hello\n", "  - read: hello\n    focus: four\n", "6:12", "can't be 'four'"),
-    ("  - read: hello\n", "  - read: hello\n    show: []\n", "6:11", "a step can show one or two clusters"),
-    ("  - read: hello\n", "  - read: hello\n    show: [three, three]\n", "6:11", "a step can show one or two clusters"),
+    ("  - read: hello\n", "  - read: hello\n    show: []\n", "6:11", "or two different names"),
+    ("  - read: hello\n", "  - read: hello\n    show: [three, three]\n", "6:11", "or two different names"),
     ("options: [stops, goes-on]", "options: [Stops, goes-on]", "14:15", "an option's name must be lower-case words"),
     ("answer: 2\n", "answer: a\n    options: [a, b]\n", "12:12", "wrong answers are already in"),
     (STRUCTURE[STRUCTURE.index("    wrong:\n") :], "    wrong: []\n", "27:12", "a step needs at least one wrong path"),
@@ -242,3 +242,17 @@ def test_a_command_names_the_nodes_of_its_own_cluster() -> None:
     with pytest.raises(LessonError, match="there is no node 'n4'"):
         read_lesson(FULL.replace("{heal: , in: a}", "{crash: n4, in: a}"), "x", "f")
     read_lesson(FULL.replace("focus: b", "focus: a").replace("{crash: n4}", "{crash: n4, in: b}"), "x", "f")
+
+
+@pytest.mark.parametrize(
+    ("step", "message"),
+    [
+        ("read: clusters", "a step can't have the id 'clusters'"),
+        ("{read: hello, show: [three, four]}", "four"),
+    ],
+)
+def test_one_mistake_in_a_step_gives_one_message(step: str, message: str) -> None:
+    with pytest.raises(LessonError, match=message) as caught:
+        small(STRUCTURE.replace("read: hello", step))
+
+    assert "\n" not in str(caught.value)

@@ -60,3 +60,15 @@ def test_an_empty_file_says_all_that_is_missing() -> None:
 
     assert "a lesson needs one title" in str(caught.value)
     assert str(caught.value).count("add a section") == 6
+
+
+@pytest.mark.parametrize("code", ["~~~\n# code\n~~~", "~~~\n```\n# code\n~~~", "````\n```\n# code\n````"])
+def test_a_code_block_has_no_headings(code: str) -> None:
+    _, words = small(text=TEXT.replace("Good morning.", code))
+
+    assert words.steps["hello"].text.startswith(code)
+
+
+@pytest.mark.parametrize("line", ["# Raft in C#", "# Raft in C# ##"])
+def test_a_title_can_end_with_a_number_sign(line: str) -> None:
+    assert small(text=TEXT.replace("# A small lesson", line))[1].title == "Raft in C#"

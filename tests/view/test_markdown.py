@@ -2,7 +2,7 @@
 
 import pytest
 
-from raftlab.view.markdown import spans
+from raftlab.view.markdown import Block, blocks, spans
 
 
 @pytest.mark.parametrize("line", ["**open", "`open", "**", "`", "a **b"])
@@ -13,3 +13,7 @@ def test_a_mark_that_is_not_closed_stays_in_the_text(line: str) -> None:
 def test_only_closed_marks_are_removed() -> None:
     assert list(spans("`a`**b")) == [("code", "a"), ("", "**b")]
     assert list(spans("**a*")) == [("em", "*a")]
+
+
+def test_a_code_block_can_begin_with_tildes() -> None:
+    assert blocks("~~~\n```\n~~~\nwords") == [Block("code", "```"), Block("words", "words")]

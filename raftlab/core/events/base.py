@@ -23,13 +23,15 @@ election, a commit or a fault is a TURN. A broken invariant is an ALARM.
 class Event(Struct, frozen=True, gc=False, tag_field="kind", tag=True, omit_defaults=True):
     """The base of all events.
 
-    Each subclass can set three class variables. `weight` is the importance, from NOISE to ALARM. `section` is the
-    section in the paper. If only one rule can cause the event, `follows` names that rule.
+    Each subclass can set four class variables. `weight` is the importance, from NOISE to ALARM. `section` is the
+    section in the paper. If only one rule can cause the event, `follows` names that rule. If `node` can be None,
+    set `needs_node` to False. Otherwise raftlab refuses a trace file with such an event.
     """
 
     weight: ClassVar[int] = DETAIL
     section: ClassVar[str] = ""
     follows: ClassVar[str] = ""
+    needs_node: ClassVar[bool] = True
 
     at_us: int
     node: str | None

@@ -20,6 +20,7 @@ class ClientAsked(Event, frozen=True, gc=False):
     """
 
     weight = STEP
+    needs_node = False
 
     client: str
     sequence: int
@@ -92,6 +93,8 @@ class ClientAnswered(Event, frozen=True, gc=False):
     A repeated request gets the same `result` and `answer` as the first time.
     """
 
+    needs_node = False
+
     client: str
     sequence: int
     outcome: str
@@ -128,6 +131,7 @@ class RetryScheduled(Event, frozen=True, gc=False):
     """A client will ask again at `due_us`, unless it has an answer by then (dissertation 6.3)."""
 
     weight = NOISE
+    needs_node = False
     section = "dissertation 6.3"
 
     client: str
@@ -144,6 +148,7 @@ class RetryDue(Event, frozen=True, gc=False):
     """A client has waited long enough and asks again."""
 
     weight = STEP
+    needs_node = False
     section = "dissertation 6.3"
 
     client: str
@@ -166,6 +171,7 @@ class TurnSkipped(Event, frozen=True, gc=False):
     """
 
     weight = NOISE
+    needs_node = False
     section = "dissertation 6.3"
 
     client: str

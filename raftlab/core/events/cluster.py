@@ -48,6 +48,7 @@ class ClusterCreated(Event, frozen=True, gc=False):
     """
 
     weight = STEP
+    needs_node = False
 
     nodes: tuple[str, ...] = ()
     seed: int = 0
@@ -128,6 +129,7 @@ class CommandGiven(Event, frozen=True, gc=False):
     """
 
     weight = TURN
+    needs_node = False
 
     command: AnyCommand
     scripted: bool = False
@@ -146,6 +148,7 @@ class CommandLeftOut(Event, frozen=True, gc=False):
     """The run skips a command of the scenario, to show what happens without this command."""
 
     weight = TURN
+    needs_node = False
 
     command: AnyCommand
 
@@ -161,6 +164,7 @@ class ParameterSet(Event, frozen=True, gc=False):
     """One of the cluster's parameters has a new value."""
 
     weight = STEP
+    needs_node = False
 
     name: str
     value: int | bool | str
@@ -263,6 +267,7 @@ class LinkChanged(Event, frozen=True, gc=False):
     """One direction of a link is cut or repaired, or its delays and losses change."""
 
     weight = NOISE
+    needs_node = False
 
     source: str
     target: str

@@ -61,6 +61,7 @@ class SourceNoted(Event, frozen=True, gc=False):
     """
 
     weight = STEP
+    needs_node = False
 
     text: str
     ends_request: bool = False
@@ -75,6 +76,7 @@ class InvariantBroken(Event, frozen=True, gc=False):
     """
 
     weight = ALARM
+    needs_node = False
 
     invariant: str
     text: str

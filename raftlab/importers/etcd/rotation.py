@@ -57,6 +57,7 @@ def join_rotated(streams: Sequence[Stream], reports: Sequence[FileReport]) -> li
 
 
 def _owned(streams: Sequence[Stream], reports: Sequence[FileReport]) -> Iterable[Stream]:
+    """Yield the streams. Find the node of each stream that names none, or else skip this stream."""
     owners: dict[Path, set[str]] = {}
     for stream in streams:
         if stream.facts and stream.node:
@@ -65,11 +66,8 @@ def _owned(streams: Sequence[Stream], reports: Sequence[FileReport]) -> Iterable
         if stream.clock == "" and stream.facts:
             log = unrotated(_path(stream, reports))
             found = owners.get(log, set())
-            notes = [fact.args[0] for fact in stream.facts if fact.form in ("note", "fatal")]
-            # A panic alone is no reason to keep the file: Go only repeats it on standard error, without a time.
-            if not found and any(not (owners and note.startswith("panic: ")) for note in notes):
-                named = (fact.args[0] for fact in reversed(stream.facts) if fact.form == "process_started")
-                found = owners[log] = {next(named, "") or f"unnamed-{stream.facts[0].source + 1}"}
+            if not found and _is_worth_keeping(stream, knows_a_node=bool(owners)):
+                found = owners[log] = {_own_name(stream)}
             if len(found) != 1:
                 reports[stream.facts[0].source].skip(NO_OWNER, len(stream.facts))
                 continue
@@ -77,6 +75,20 @@ def _owned(streams: Sequence[Stream], reports: Sequence[FileReport]) -> Iterable
             for fact in stream.facts:
                 fact.node = stream.node
         yield stream
+
+
+def _is_worth_keeping(stream: Stream, *, knows_a_node: bool) -> bool:
+    """Return whether a stream without a node has warnings or errors that the user must see."""
+    notes = [fact.args[0] for fact in stream.facts if fact.form in ("note", "fatal")]
+    # A panic alone is no reason to keep one more file: Go only repeats it on standard error, without a time.
+    only_panics = all(note.startswith("panic: ") for note in notes)
+    return not only_panics if knows_a_node else bool(notes)
+
+
+def _own_name(stream: Stream) -> str:
+    """Return the node's name from the last start in the stream, or else a name such as "unnamed-2"."""
+    names = (fact.args[0] for fact in reversed(stream.facts) if fact.form == "process_started")
+    return next(names, "") or f"unnamed-{stream.facts[0].source + 1}"
 
 
 def _path(stream: Stream, reports: Sequence[FileReport]) -> Path:
