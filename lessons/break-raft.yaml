@@ -20,6 +20,14 @@ symptoms:
   Linearizable Read: A client reads an old value.
   Liveness: The data stays correct, but many commands fail.
 
+# Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
+harms:
+  Election Safety: Followers refuse a leader of a lower term, but accept both leaders of one term. So nodes can apply different commands.
+  Leader Completeness: A command can get lost after its client has heard that it is done.
+  Log Matching: The nodes don't notice the difference, so they can apply different commands.
+  State Machine Safety: The nodes can then have different data, and give different answers.
+  Linearizable Read: The client can't tell that the value is old, and can make a wrong decision.
+
 # With one of the `rules` off, no run breaks the `guarantees`. Each claim needs an argument: a search has limits.
 safe:
   - rules: [vote-without-comparing, append-without-comparing, truncate-without-conflict, commit-past-message, acknowledge-past-message, commit-old-term-by-counting]
@@ -185,8 +193,9 @@ experiments:
     purposes:
       write n1: The next step gives `x` its first value.
       cut n1: The next step cuts off n1, so that n1 misses the next election.
+      elect n2: The next step gives n2 and n3 a leader that they can reach.
       write n2: The next step changes `x` while n1 is cut off.
-    answer: n1 reaches no majority, so it doesn't answer.
+    answer: n1 reaches no majority, so it doesn't answer. Raft allows these two leaders, because their terms differ.
     finds: read-at-once
     hint: n1 reaches no other node. Should n1 answer the client?
   - title: A second election
@@ -194,6 +203,7 @@ experiments:
     moves: [elect n1, cut n1, elect n2, heal all, write n2]
     purposes:
       cut n1: The next step cuts off n1, so that n1 misses the next election.
+      elect n2: The next step gives n2 and n3 a leader that they can reach.
       heal all: The next step lets the new leader reach n1.
       write n2: The next step makes n2 send a message to n1.
     answer: n1 sees the higher term, and becomes a follower.
@@ -206,9 +216,10 @@ experiments:
       cut n1: The next step cuts off n1, so that only n1 stores the next command.
       elect n2: The next step gives n2 and n3 a leader that they can reach.
       write n2: The next step gives n2 and n3 a different entry 1 than n1 has.
-      crash n2: The next step crashes n2, so that n2 is no longer the leader.
-      restart n2: The next step restarts n2 as a follower, because n3 will need its vote.
-      elect n3: The next step elects n3, because a new leader assumes that n1 already has `x=2`.
+      # Without the crash, "Step down" would decide this election: with that rule off, n2 stays the leader.
+      crash n2: To test n1, a leader must send it entry 2 without entry 1. A new leader does that, so the next step crashes the leader n2.
+      restart n2: A new leader needs 2 of 3 votes, but n1 is cut off. So the next step restarts n2, as a follower.
+      elect n3: The next step elects n3. As a new leader, n3 assumes that n1 already has entry 1.
       heal all: The next step lets the new leader reach n1.
       write n3: The next step makes n3 send entry 2 to n1, without entry 1.
     answer: n1 replaces `x=1`. This entry was never committed.

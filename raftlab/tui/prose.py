@@ -57,7 +57,7 @@ def flow(line: Line, room: int) -> list[Line]:
     inset = len(mark[0]) if mark else len(text) - len(text.lstrip(" "))
     rows: list[Line] = []
     start = stop = 0
-    for word in re.finditer(f"(?:← )?{WORD}", text):  # An arrow stays in the same row as its word.
+    for word in re.finditer(f"(?:← |esc )?{WORD}", text):  # These keys stay in the same row as their word.
         room_here = room - inset if start else room
         if cell_len(text[start : word.end()]) > room_here and word.start() > (start or inset):
             rows.append(_part(line, start, stop))

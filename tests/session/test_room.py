@@ -150,7 +150,7 @@ def test_a_hint_skips_what_the_player_has_found(key: str, hint: str) -> None:
 @pytest.mark.parametrize(
     ("secret", "key", "values"),
     [
-        ("read-at-once", "4", "n2 told a client that `x=2` was done"),
+        ("read-at-once", "4", "`x=1` is old. Before this read, n2 told a client that `x=2` was done"),
         ("append-without-comparing", "6", "`x=1` on n1 and `x=2` on n3"),
     ],
 )
@@ -300,11 +300,11 @@ async def test_experiment_6_explains_its_moves_its_end_and_the_damage_in_a_small
     room = game_with("append-without-comparing")
     async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
         await pilot.press("6")
-        while "elects n3" not in room.panel().text:
+        while "crashes" not in room.panel().text:
             press(room, "enter")
         app.screen.update_views()
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("a new leader assumes", "esc Experiments"))
+        assert all(it in words_on(app) for it in ("To test n1", "esc Experiments"))
         while not room.panel().news:
             press(room, "enter")
         app.screen.update_views()
@@ -418,3 +418,60 @@ def test_an_experiment_says_the_purpose_of_a_move_before_the_move(number: int) -
 
     assert seen == experiment.purposes
     assert all(it in seen for it in experiment.moves if it.startswith(("cut", "crash", "heal")))
+
+
+@pytest.mark.parametrize("secret", suspects())
+async def test_both_endings_of_the_game_name_the_harm_in_a_small_terminal(secret: str) -> None:
+    room = after_experiment(secret, str([it.finds for it in content().experiments].index(secret) + 1))
+    harm = content().harms[room.game.run.broken]
+    async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
+        for keys in ([], ["n", str(suspects().index(secret) + 1)]):
+            await pilot.press(*keys)
+            await pilot.pause()
+            assert harm in room.panel().news + room.panel().more
+            assert "Previous picture" in words_on(app)
+
+
+def test_the_end_of_a_found_run_names_the_harm() -> None:
+    room = at_the_end("lead-on-in-higher-term", "1")
+    press(room, "enter")
+    assert content().harms["Election Safety"] in room.panel().more
+
+
+@pytest.mark.parametrize(("key", "name"), [("5", "n1"), ("6", "n1")])
+def test_a_leader_gets_a_higher_term_in_the_picture_whose_caption_says_so(key: str, name: str) -> None:
+    show = after_experiment("lead-on-in-higher-term", key).game.run.player.show
+    last = show.timeline.state(show.beats[-1].position).nodes[name].current_term
+
+    beat = next(it for it in show.beats if show.timeline.state(it.position).nodes[name].current_term == last)
+
+    assert beat.sentence.startswith(f"{name} gets a message")
+    assert f"{name} sees the higher term {last}" in beat.reason
+
+
+def test_the_site_keeps_the_button_for_the_previous_picture_in_the_card() -> None:
+    reader = Reader("#/break/game")
+    reader.use("Two candidates")
+    reader.use("Cut off only")
+
+    card = next(it for it in reader.view.walk() if "playing" in it.attributes.get("class", ""))
+
+    assert "Previous picture" in card.text
+    assert reader.view.text.count("Previous picture") == 1
+
+
+def test_each_hint_differs_from_the_hint_before() -> None:
+    room = after_experiment("vote-twice", "2")
+    press(room, "n")
+    for _ in range(5):
+        before = room.panel().news
+        press(room, "h")
+        assert room.panel().news != before
+
+
+def test_the_player_can_step_through_the_run_after_a_win() -> None:
+    room = after_experiment("vote-twice", "2")
+    press(room, "n", "1", "left")
+    assert room.game.run.player.beat == len(room.game.run.player.show.beats) - 2
+    press(room, "enter")
+    assert room.panel().buttons[0].label == "Play again"

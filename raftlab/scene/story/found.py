@@ -64,8 +64,14 @@ def broken_reason(timeline: Timeline, position: int, broken: e.InvariantBroken) 
 
 def _old_answer(timeline: Timeline, position: int) -> str:
     """Return a text that says why the last read got an old value. If possible, name a command that the read missed."""
-    events, missed = timeline.events(0, position + 1), ""
+    events, answer = timeline.events(0, position + 1), ""
+    missed = tr("A client knew newer data before this read began.")
     for read in [it for it in events if isinstance(it, e.ReadAnswered)][-1:]:
+        answer = (
+            tr("The answer `{key}={value}` is old.", key=read.key, value=read.value)
+            if read.value
+            else tr('The answer "no `{key}`" is old.', key=read.key)
+        )
         reader = timeline.state(position).nodes.get(read.node or "")
         for at, event in enumerate(events):
             if isinstance(event, e.ClientAsked) and (event.client, event.sequence) == (read.client, read.sequence):
@@ -74,11 +80,11 @@ def _old_answer(timeline: Timeline, position: int) -> str:
                 entry = timeline.state(at).nodes[event.node].log.entry(event.index)
                 if entry and reader and entry.index > reader.last_applied:
                     missed = tr(
-                        "The answer is old. Before this read, {name} told a client that {entry} was done.",
+                        "Before this read, {name} told a client that {entry} was done.",
                         name=event.node,
                         entry=entry_name(entry),
                     )
-    return missed or tr("The answer is old. A client knew newer data before this read began.")
+    return sentences(answer, missed)
 
 
 def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[str]:
@@ -151,6 +157,10 @@ class NodeStep:
         """Return the events of one kind."""
         return [event for event in self.events if isinstance(event, kind)]
 
+    def leads_on(self) -> bool:
+        """Return whether a leader takes a higher term and stays the leader. Only a broken rule allows this."""
+        return self.before.role is self.after.role is LEADER and self.after.current_term > self.before.current_term
+
     def new_entries(self) -> list[Entry]:
         """Return the entries that the node stores."""
         several = [entry for event in self.all(e.EntriesAppended) for entry in event.entries]
@@ -172,7 +182,7 @@ def _tell(step: NodeStep, beats: list[Beat], *, is_on_time: bool) -> None:
     else:
         notes, cause = list(_effects(step)), first.cause or 0
         is_copy = isinstance(step.timeline.event(cause), e.MessageDuplicated)
-        if beats and cause in beats[-1].facts.get("sends", ()) and not is_copy:
+        if beats and cause in beats[-1].facts.get("sends", ()) and not is_copy and not step.leads_on():
             beats[-1].position, beats[-1].at_us = step.last, step.at_us
             beats[-1].facts["arrivals"].append(step.start)
             beats[-1].facts["notes"] += notes
@@ -300,6 +310,8 @@ def _effects(step: NodeStep) -> Iterator[str]:
     steps_down = old.role is LEADER and new.role is not LEADER
     if steps_down and new.current_term > old.current_term:
         yield tr("{name} steps down.", name=name)
+    if step.leads_on():
+        yield tr("{name} sees the higher term {term} in the message, and takes it.", name=name, term=new.current_term)
     if old.role is CANDIDATE and step.all(e.BecameFollower) and new.current_term == old.current_term and new.leader:
         yield tr("{name} hears that {leader} leads this term, and gives up.", name=name, leader=new.leader)
     for vote in step.all(e.VoteGranted):

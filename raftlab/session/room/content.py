@@ -8,7 +8,7 @@ import msgspec
 from msgspec import Struct
 
 from raftlab.content import data_path
-from raftlab.language import tr
+from raftlab.language import sentences, tr
 
 
 class Switch(Struct, frozen=True):
@@ -67,16 +67,24 @@ class Content(Struct, frozen=True):
     """The content of break-raft.yaml.
 
     `words` explains the words of Raft. `symptoms` says for each guarantee what the user sees when it breaks.
-    `rules` has a switch for each variant's name. `groups` lists these names under headings.
+    `harms` says why this is bad. `rules` has a switch for each variant's name.
+    `groups` lists these names under headings.
     """
 
     words: list[str]
     symptoms: dict[str, str]
+    harms: dict[str, str]
     safe: list[Safe]
     groups: dict[str, list[str]]
     rules: dict[str, Switch]
     famous: dict[str, Famous]
     experiments: list[Experiment]
+
+
+def harm_of(guarantee: str) -> str:
+    """Return Markdown that says how a guarantee breaks and why this is bad, or "" if the room has no such text."""
+    harm = sentences(content().symptoms.get(guarantee, ""), content().harms.get(guarantee, ""))
+    return harm and tr("**The danger without the rule:** {harm}", harm=harm)
 
 
 @cache
@@ -89,6 +97,7 @@ def content() -> Content:
     for item in found["experiments"]:
         item["purposes"] = {move: tr(text) for move, text in item.get("purposes", {}).items()}
     found["words"] = [tr(text) for text in found["words"]]
-    found["symptoms"] = {name: tr(text) for name, text in found["symptoms"].items()}
+    for key in ("symptoms", "harms"):
+        found[key] = {name: tr(text) for name, text in found[key].items()}
     found["groups"] = {tr(it["title"]): it["rules"] for it in found["groups"]}
     return msgspec.convert(found, Content)

@@ -10,8 +10,8 @@ from raftlab.core.commands import AnyCommand, Crash, Heal, Partition, Propose, R
 from raftlab.core.errors import CommandError
 from raftlab.core.model import Cluster
 from raftlab.explore import GUARANTEES
-from raftlab.language import sentences, shown, tr
-from raftlab.session.room.content import Experiment, content
+from raftlab.language import listed, sentences, shown, tr
+from raftlab.session.room.content import Experiment, content, harm_of
 from raftlab.session.room.panel import ABOUT_RAFT, Button, Panel, is_last, paragraphs, step_on
 from raftlab.session.room.secret_run import NODES, SecretRun
 
@@ -116,10 +116,13 @@ class Game:
     def _hint(self) -> None:
         number, experiment = _experiment_for(self._secret)
         guarantee = content().rules[self._secret].protects
+        pair = suspects().index(self._secret) // 2 * 2
+        titles = [f"**{content().rules[name].title}**" for name in suspects()[pair : pair + 2]]
         hints = (
             tr("**Hint:** Look for this problem. {symptom}", symptom=content().symptoms[guarantee]),
             tr("**Hint:** Try experiment {number}.", number=number),
             tr("**Hint:** Watch the end of experiment {number}. {hint}", number=number, hint=experiment.hint),
+            tr("**Hint:** One of these rules is off: {rules}.", rules=listed(titles)),
         )
         first_useful = 2 if self._results.get(experiment) else int(guarantee in self._results.values())
         position = max(self._hints % len(hints), first_useful)
@@ -165,6 +168,9 @@ class Game:
     def _back_button(self) -> Button:
         return Button(tr("Experiments"), partial(self._show, self._experiments), "escape")
 
+    def _previous_button(self) -> Button:
+        return Button(tr("Previous picture"), self.run.player.back, "left", look="previous")
+
     def _experiments(self) -> Panel:
         options = []
         for number, experiment in enumerate([*content().experiments, _OWN], 1):
@@ -203,7 +209,7 @@ class Game:
             news = tr("**Nothing went wrong.** {answer}", answer=experiment.answer)
             buttons = [Button(tr("Try another experiment"), self._back_button().then, "enter"), guess]
         if self.run.commands:
-            buttons += [Button(tr("Back"), player.back, "left"), Button(tr("Undo"), self._undo, "u")]
+            buttons += [self._previous_button(), Button(tr("Undo step"), self._undo, "u")]
         buttons += [self._hint_button(), self._back_button()]
         return Panel(
             "running",
@@ -234,8 +240,11 @@ class Game:
 
     def _won(self) -> Panel:
         rule, (number, experiment) = content().rules[self._secret], _experiment_for(self._secret)
+        player, main, damage = self.run.player, Button(tr("Play again"), self._begin, "enter"), experiment.damage
+        if not is_last(player):
+            main, damage = Button(tr("Next"), partial(step_on, player), "enter"), ""
         if self.run.commands == [command for _, command in moves_of(experiment)]:
-            picture = sentences(tr("The picture shows experiment {number}.", number=number), experiment.damage)
+            picture = sentences(tr("The picture shows experiment {number}.", number=number), damage)
         else:
             picture = tr("The picture shows your last run that went wrong.")
         return Panel(
@@ -243,20 +252,22 @@ class Game:
             title=tr("You found it!"),
             text=tr("The rule **{title}** was off. It says: {sentence}", title=rule.title, sentence=rule.sentence),
             news=sentences(tr("**Why the rule exists:** {why}", why=rule.why), picture),
-            buttons=[Button(tr("Play again"), self._begin, "enter"), _LEAVE],
-            player=self.run.player,
+            more=harm_of(rule.protects),
+            buttons=[main, self._previous_button(), _LEAVE],
+            player=player,
         )
 
 
 def _explained(guarantee: str) -> str:
-    """Say in plain words what a broken guarantee means."""
+    """Say in plain words what a broken guarantee means, and what harm follows."""
     if guarantee not in content().symptoms:
         return tr("**{name}** means: {meaning}", name=shown(guarantee), meaning=GUARANTEES[guarantee])
-    return tr(
-        "**{symptom}** Raft guarantees that this never happens. The guarantee is called {name}.",
+    problem = tr(
+        "**{symptom}** Raft's guarantee {name} forbids this.",
         symptom=content().symptoms[guarantee],
         name=shown(guarantee),
     )
+    return sentences(problem, content().harms.get(guarantee, ""))
 
 
 def _why_harmless(variant: str, experiment: Experiment) -> str:

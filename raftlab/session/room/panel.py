@@ -26,7 +26,7 @@ class Button(Struct, frozen=True):
     key: str = ""
     note: str = ""
     badge: str = ""
-    look: Literal["plain", "switch", "famous", "game", "good", "bad"] = "plain"
+    look: Literal["plain", "switch", "famous", "game", "good", "bad", "previous"] = "plain"
     group: str = ""
 
 
@@ -35,7 +35,8 @@ class Panel(Struct, frozen=True):
 
     When `id` changes, a display resets its cursor. `text`, `news` and `page` are Markdown. `news` has the latest result
     or hint. `switch` has a rule's sentence, and says whether the rule is on. `heading` is above the options.
-    With `can_act`, the user can give commands to the cluster.
+    With `can_act`, the user can give commands to the cluster. `more` is Markdown that follows `news`.
+    A narrow terminal shows `more` below the buttons, so that they stay visible.
     """
 
     id: str
@@ -49,6 +50,7 @@ class Panel(Struct, frozen=True):
     page: str = ""
     player: Player | None = None
     can_act: bool = False
+    more: str = ""
 
     @property
     def goes_on(self) -> bool:

@@ -13,7 +13,7 @@ from raftlab.scene.scene import Show
 from raftlab.session.experiment import VARIANTS
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
-from raftlab.session.room.content import content
+from raftlab.session.room.content import content, harm_of
 from raftlab.session.room.panel import Button, Panel, is_last, paragraphs, step_on
 
 SLICE_S: Final = 0.04
@@ -132,7 +132,8 @@ class Trial:
             if needs_clocks(self._variant):
                 main = Button(tr("Break another rule"), "", "enter")
         buttons = [main, Button(tr("Back"), self._toggle_why if self._shows_why else player.back, "left"), _LEAVE]
-        return Panel("why" if news else "story", self._title, text, news, buttons, self._switch(), player=player)
+        stage, more = ("why", harm_of(self._broken)) if news else ("story", "")
+        return Panel(stage, self._title, text, news, buttons, self._switch(), player=player, more=more)
 
     def _judged(self, prediction: str) -> str:
         """Return the prediction, what raftlab knows about it, and what the run shows."""

@@ -11,6 +11,7 @@ from raftlab.scene.colours import term_colour
 from raftlab.session.player import Player
 from raftlab.session.room import Button, Panel, Room
 from raftlab.session.room.game import ALLOWED
+from raftlab.session.room.panel import paragraphs
 from raftlab.web.acting import Acting
 from raftlab.web.elements import Child, Element, header, marked, menu, tag
 from raftlab.web.page import Address, Browser, Page
@@ -55,9 +56,11 @@ class RoomPage(Page):
         has_main = any("enter" in it.key for it in panel.buttons)
         title = tag("h1", panel.title, tabindex=-1, data_focus=not has_main and panel.id)
         intro = (title, panel.switch and _switch(*panel.switch), prose(panel.text))
-        buttons = tag("div.row", (self._button(it, panel) for it in panel.buttons))
+        buttons = tag("div.row", (self._button(it, panel) for it in panel.buttons if it.look != "previous"))
         if panel.id != "entrance":
-            news = tag("div.news", prose(panel.news), role="status", data_reveal=panel.news or None)
+            news = tag(
+                "div.news", prose(paragraphs(panel.news, panel.more)), role="status", data_reveal=panel.news or None
+            )
             own = panel.can_act and (tag("h2", tr("Act on your own")), self._acting.view())
             body = tag("main.trial", tag("div.intro", intro), self._card(panel), tag("div.onward", buttons, news, own))
         else:
@@ -91,16 +94,16 @@ class RoomPage(Page):
 
     def _card(self, panel: Panel) -> Element | None:
         if panel.player:
-            return self._story(panel.player, can_act=panel.can_act)
+            return self._story(panel.player, panel)
         if panel.page:
             return tag("div.card.words", prose(panel.page), id=f"card-{panel.id}")
         if panel.options:
             return tag("div.card", tag("h2", panel.heading), self._options(*panel.options), id=f"card-{panel.id}")
         return None
 
-    def _story(self, player: Player, *, can_act: bool) -> Element:
+    def _story(self, player: Player, panel: Panel) -> Element:
         scene = player.scene()
-        picture = self._acting.picture(self._stage, player.scene) if can_act else self._stage.view(player.scene)
+        picture = self._acting.picture(self._stage, player.scene) if panel.can_act else self._stage.view(player.scene)
         marks = (
             tag(
                 "button", on_click=partial(player.go, place), style=f"--term:{term_colour(term)}", tabindex=-1,
@@ -109,7 +112,10 @@ class RoomPage(Page):
             )
             for place, term in enumerate(scene.terms)
         )  # fmt: skip
-        return tag("div.card.playing", caption(scene), tag("div.floor", picture), tag("div.beat-marks", marks))
+        # The other buttons move when the text changes. This one must stay under the mouse for a second click.
+        previous = (self._button(it, panel) for it in panel.buttons if it.look == "previous")
+        bar = tag("div.beat-bar", previous, tag("div.beat-marks", marks))
+        return tag("div.card.playing", caption(scene), tag("div.floor", picture), bar)
 
 
 def _switch(sentence: str, is_on: bool) -> Element:
