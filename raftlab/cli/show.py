@@ -26,7 +26,10 @@ if TYPE_CHECKING:
 @click.argument("what", required=False, metavar="[PATH | SCENARIO | LESSON | lecture]")
 @click.option("--export", "target", metavar="FILE.{png,gif,mp4}", help=tr("Write a film or a picture to this file."))
 @click.option(
-    "--storyboard", "board", metavar="FILE.{png,pdf}", help=tr("Write all pictures to this file, for a handout.")
+    "--storyboard",
+    "board",
+    metavar="FILE.{png,pdf}",
+    help=tr("Write a picture of each step to this file, for a handout."),
 )
 @click.option("--size", default="1920x1080", show_default=True, metavar="WxH", help=tr("The size of the picture."))
 @click.option(
@@ -90,9 +93,8 @@ def command(
         if path is not None:
             check_export(Path(path), endings)
         refuse_input(path, (what, kind))
-    shows = [
-        part.begin().whole_show() for part in find_parts(what or "healthy-cluster", kind, first, last, short=short)
-    ]
+    found = find_parts(what or "healthy-cluster", kind, first, last, short=short)
+    shows = [part.begin().whole_show() for part in found]
     if (moment := shows[0].moment(0)) and moment[0].cut_short:
         say(tr("note: {text}", text=shown(moment[0].cut_short)), err=True)
     if target is not None:
@@ -106,7 +108,7 @@ def command(
                 tr("For a film of one scenario, use `raftlab show SCENARIO --export FILE.mp4`."),
             )
     if board is not None:
-        storyboard(shows, Path(board), THEMES[theme])
+        storyboard(shows, Path(board), THEMES[theme], [part.rule for part in found if part.rule])
         say(tr("written to {file}", file=board))
 
 

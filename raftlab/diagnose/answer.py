@@ -16,7 +16,7 @@ from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.core.times import format_us
 from raftlab.diagnose.advice import advice_for, nodes_with_data, placeholder_notes
 from raftlab.diagnose.chains import find_cases
-from raftlab.diagnose.changes import Change, changes_before, is_correction
+from raftlab.diagnose.changes import Change, changes_before, is_added_again, is_correction
 from raftlab.diagnose.ending import LAST_LEADER, SAME_TERM, SENTENCES, has_left, leaders_of_one_term, state_at_the_end
 from raftlab.diagnose.history import MOMENT, UNNAMED, History
 from raftlab.diagnose.outcome import Outcome, State, outcome_of
@@ -408,7 +408,7 @@ class _Writer:
         steps = [self.step(fill(it.text, it.values), it.sign, it.sign.at_us) for it in changes[:MOST_STEPS]]
         if not self.outcomes[last].works_again and (suspected := self._suspects(finding, changes)):
             suspects = [fill(it.text, it.values) for it in suspected]
-            text = tr("Ask if this change was a mistake: {change}", change=suspects[0])
+            text = tr("Ask your team if this change was a mistake: {change}", change=suspects[0])
             if _TLS_FLAG.search(suspected[0].values.get("flag", "")):
                 text = sentences(text, tr("If it was, undo it and restart the node."))
             reason = sentences(*suspects[1:], tr("The files don't prove that a change caused the trouble."))
@@ -581,6 +581,8 @@ class _Writer:
         rest = {*case.voters} - {case.node}
         values["is_needed"] = bool(rest) and not too_few and 2 * len(rest.intersection(running)) <= len(rest)
         values["not_needed"] = not values["is_needed"]
+        if back := case.marks.get("back"):
+            values["added_again"] = is_added_again(history, case.node, case.first.at_us, back.at_us)
         values["never_a_leader"] = history.never_has_a_leader()
         values.setdefault("group", self.timeline.header.group)
         values["no_other_way"] = not (too_few and values["several"])

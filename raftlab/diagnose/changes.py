@@ -33,6 +33,7 @@ _ODD_FLAG: Final = (
     tr("{node} starts with the flag `--{flag}={new}`. At the time of the trouble, {others} lack it."),
     tr("{node} starts without the flag `--{flag}={old}`. At the time of the trouble, {others} have it."),
 )
+_REMOVAL: Final = tr("Somebody removes {node} from the cluster.")
 _COMMANDS: Final = {
     "address-updated": tr("Somebody sets the peer URL of {peer} to {url}."),
     "auth-enabled": tr("Somebody turns on authentication."),
@@ -64,6 +65,16 @@ def changes_before(history: History, start_us: int, end_us: int) -> list[Change]
     found = [*_of_settings(history, since_us, end_us)]
     found += (it for it in _commands(history) if since_us <= it.sign.at_us <= end_us if _leads(history, it.sign))
     return sorted(found, key=lambda it: -it.sign.at_us)
+
+
+def is_added_again(history: History, node: str, start_us: int, end_us: int) -> bool:
+    """Return whether somebody removed the node, and then added it again between these times."""
+    found = (it for it in _commands(history) if it.values.get("node") == node and it.sign.at_us <= end_us)
+    changes = sorted((it for it in found if _leads(history, it.sign)), key=lambda it: it.sign.at_us)
+    return any(
+        one.text is _REMOVAL and other.text is not _REMOVAL and other.sign.at_us >= start_us
+        for one, other in pairwise(changes)
+    )
 
 
 def is_correction(history: History, change: Change) -> bool:
@@ -140,7 +151,7 @@ def _commands(history: History) -> Iterator[Change]:
                 (tr("Somebody adds {node} as a voter."), voters - old_voters - old_learners),
                 (tr("Somebody adds {node} as a learner."), learners - old_learners),
                 (tr("Somebody promotes {node} to a voter."), voters & old_learners),
-                (tr("Somebody removes {node} from the cluster."), (old_voters | old_learners) - voters - learners),
+                (_REMOVAL, (old_voters | old_learners) - voters - learners),
             ):
                 yield from (Change(sign, text, {"node": it}) for it in sorted(names))
 

@@ -71,7 +71,7 @@ class Hall:
         if view.black:
             return Frame([], [])
         if view.rules:
-            return Frame([], self._rules(view.rules))
+            return Frame([], [*self._rules(view.rules), *self._keys(view)])
         if view.scene is None:
             if self._list is None or self._list[0] != view:
                 self._list = (view, Frame(self._titles(view), []))
@@ -172,7 +172,7 @@ class Hall:
     def _rules(self, rules: tuple[str, ...]) -> list[Shape]:
         """Draw the summary at the end of a lecture: a numbered list of all its rules."""
         theme = self.theme
-        step = min(96.0, 860 / len(rules))
+        step = min(96.0, 800 / len(rules))
         found: list[Shape] = [Text("sentence", 1, 72, 114, tr("What to remember"), 60, theme.ink, bold=True)]
         for place, rule in enumerate(rules):
             y, size = 214 + place * step, min(44.0, step * 0.55)

@@ -48,6 +48,8 @@ _WATCHING_KEYS: Final[tuple[Key, ...]] = (
     *KEYS[-2:],
 )
 """The help lists these keys if the teacher can't change the picture."""
+_LAST_KEYS: Final = _WATCHING_KEYS[1:-1]
+"""The help lists these keys in the last picture."""
 
 
 class Part(Struct):
@@ -155,7 +157,7 @@ class Presenter:
 
     def _play(self, key: str) -> None:
         player = self.player
-        if self._last and key not in (*NEXT, *BACK, "home", "escape"):
+        if self._last and key not in (*NEXT, *BACK, "home", "escape", "?", "h"):
             return  # The last picture lists all rules. Only the keys above work in this picture.
         if key in NEXT:
             self._next()
@@ -420,7 +422,7 @@ class Presenter:
                 titles=titles, pictures=pictures, first=first, total=len(found), chosen=self._chosen, typed=self._typed
             )
         if self._last:
-            return View(rules=self._rules, scene=self.player.scene())
+            return View(rules=self._rules, scene=self.player.scene(), keys=_LAST_KEYS if self._helping else ())
         scene = self.player.scene()
         if self._cut is not None:
             keys: tuple[Key, ...] = (("↑ ↓", tr("move the line")), ("enter", tr_as("action", "cut")))

@@ -11,7 +11,6 @@ from typing import TYPE_CHECKING, ClassVar, Final
 from msgspec import Struct
 from rich.cells import cell_len
 from textual.binding import BindingType
-from textual.containers import Vertical
 
 from raftlab.core.widths import padded
 from raftlab.language import tr, tr_as
@@ -19,7 +18,7 @@ from raftlab.scene.cells import BOLD
 from raftlab.session.menus import Option as Option
 from raftlab.tui.fitting import join, key_rows, wrap
 from raftlab.tui.keys import hidden, shown
-from raftlab.tui.modal import Modal
+from raftlab.tui.modal import Box, Modal
 from raftlab.tui.pane import Line, Pane, Said
 
 if TYPE_CHECKING:
@@ -89,7 +88,7 @@ class Chooser(Modal[str]):
         self._current = current if current in possible else next(iter(possible), 0)
 
     def compose(self) -> ComposeResult:
-        with Vertical(classes="box") as box:
+        with Box(classes="box") as box:
             box.border_title = self._title
             yield self.pane
             yield self._foot_pane

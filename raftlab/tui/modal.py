@@ -52,6 +52,14 @@ class Window(ModalScreen[Result | None], Generic[Result]):
         self.dismiss(None)
 
 
+class Box(Vertical):
+    """The frame of a dialog."""
+
+    def on_resize(self) -> None:
+        # Textual redraws only the frame's old area. The edge of this area can cut a Chinese character in half.
+        self.screen.refresh()
+
+
 class Modal(Window[Result]):
     """A dialog with a frame and a title, in the middle of the screen. A subclass overrides `lines`."""
 
@@ -61,7 +69,7 @@ class Modal(Window[Result]):
         self.pane = Pane(id="box-lines")
 
     def compose(self) -> ComposeResult:
-        with Vertical(classes="box") as box:
+        with Box(classes="box") as box:
             box.border_title = self._title
             yield self.pane
 

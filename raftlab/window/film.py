@@ -16,6 +16,7 @@ from typing import IO, TYPE_CHECKING, Final
 from raftlab.core.errors import RaftlabError
 from raftlab.files import whole_file
 from raftlab.language import tr
+from raftlab.scene.hall import Hall, View
 from raftlab.scene.slide_drawing import SlideDrawing
 from raftlab.window.paint import Painter
 
@@ -185,24 +186,32 @@ def _write_mp4(frames: Iterator[pygame.Surface], file: IO[bytes], path: Path, si
         )
 
 
-def storyboard(shows: Sequence[Show], path: Path, theme: Theme) -> None:
+def storyboard(shows: Sequence[Show], path: Path, theme: Theme, rules: Sequence[str] = ()) -> None:
     """Write a handout with the final picture of each beat of these shows, two pictures in each row.
+
+    A question gets a second picture with its answer. If there are `rules`, the last picture lists them.
 
     Raises:
         RaftlabError: The file can't be written.
     """
     check_export(path, STORYBOARDS)
     width, height, gap = 960, 540, 40
-    films = [Film(show, theme, (width, height)) for show in shows]
-    beats = [(film, number) for film in films for number in range(len(film.show.beats))]
-    pages, count = [], len(beats)
+    views = [
+        View(show.scene(number, show.result_ms(number), is_revealed=is_revealed))
+        for show in shows
+        for number, beat in enumerate(show.beats)
+        for is_revealed in ((False, True) if beat.question and beat.question.options else (None,))
+    ]
+    views += [View(rules=tuple(rules))] if rules else []
+    hall, painter, surface = Hall(theme), Painter((width, height), theme.ground), pygame.Surface((width, height))
+    pages, count = [], len(views)
     on_a_page = _ON_A_PAGE if path.suffix.lower() == ".pdf" else count + count % 2
     for first in range(0, count, on_a_page):
         rows = (min(on_a_page, count - first) + 1) // 2 if path.suffix.lower() == ".png" else _ON_A_PAGE // 2
         page = Image.new("RGB", (2 * width + 3 * gap, rows * (height + gap) + gap), "white")
-        for place, (film, number) in enumerate(beats[first : first + on_a_page]):
-            picture = _image(film.picture(number, film.show.result_ms(number)))
-            page.paste(picture, (gap + place % 2 * (width + gap), gap + place // 2 * (height + gap)))
+        for place, view in enumerate(views[first : first + on_a_page]):
+            painter.paint(hall.frame(view), surface)
+            page.paste(_image(surface), (gap + place % 2 * (width + gap), gap + place // 2 * (height + gap)))
         pages.append(page)
     with _new_file(path) as file:
         if path.suffix.lower() == ".png":

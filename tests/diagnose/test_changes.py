@@ -63,7 +63,7 @@ def test_a_finding_names_new_flags_but_no_secret(error: str, tmp_path: Path) -> 
 
     assert all(it in text for it in ("--auto-tls=true", "--max-txn-ops=5", "http://y instead of http://x.  (a.log:4)"))
     assert "secret" not in text
-    assert "Ask if this change was a mistake" in text.partition("Do this first:")[2].partition("Then:")[0]
+    assert "Ask your team if this change was a mistake" in text.partition("Do this first:")[2].partition("Then:")[0]
 
 
 MOVES = "5 c warns data dir = x; 9 c warns data dir = y"

@@ -62,6 +62,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("db-34", "etcdctl member remove 53f9d3e74379ecad"),
         ("db-34", "etcdctl member add n3 --peer-urls=http://127.0.0.1:28713"),
         ("wipenew-35", "n2 is back in the cluster at 07:24:14. Keep its data"),
+        ("wipenew-35", "Somebody has removed n2 and added it again."),
         ("emptymajority-35", "Do this first: If n3 still runs, stop it at once"),
         ("torn-35", "n2 logs the error at 07:24:48. raftlab found no sign"),
         ("torn-35", "Then: If the cluster has a majority again, remove n2."),

@@ -139,3 +139,8 @@ def test_the_bar_of_a_read_stays_on_its_leaders_side_of_the_partition() -> None:
         texts = [it for it in Drawing(DARK).painting(scene(7).act(step).end).shapes() if isinstance(it, Text)]
         cut = next(it.y for it in texts if it.key == "cut words")
         assert {it.y < cut for it in texts if it.key.startswith("bar")} == {is_above}
+
+
+def test_the_real_logs_that_a_caption_compares_are_all_in_its_picture() -> None:
+    (step,) = [step for step, beat in enumerate(scene(12).beats) if "logs" in beat.reason]
+    assert [row.last for row in scene(12).act(step).end.rows] == ["34 (term 2)", "49 (term 3)", "49 (term 3)"]

@@ -10,6 +10,8 @@ import pytest
 from raftlab.content import data_path
 from raftlab.core.commands import Crash, Heal, Partition, Pause, Propose, Restart, Resume
 from raftlab.core.events import CommandGiven
+from raftlab.scene.colours import DARK
+from raftlab.scene.hall import Hall
 from raftlab.session import open_scenario, parts
 from raftlab.session.parts import lecture_parts, recorded, scenario_part, trace_part
 from raftlab.session.presenter import Presenter
@@ -397,6 +399,12 @@ def test_the_rules_at_the_end_stay_until_somebody_goes_back() -> None:
     assert it.view().rules
     press(it, "home")
     assert not it.view().rules
+
+
+def test_the_rules_at_the_end_have_a_help() -> None:
+    it = lecture()
+    press(it, "end", "?")
+    assert "PageUp" in [shape.text for shape in Hall(DARK).frame(it.view()).moving if shape.key.endswith("text")]
 
 
 def test_nothing_is_written_without_a_leader() -> None:

@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+import pytest
+from textual.screen import Screen
+from textual.widgets import Static
+
 from raftlab.session.menus import Option
 from raftlab.tui.chooser import Chooser, RowAction
 from raftlab.tui.modal import Modal
@@ -28,3 +32,19 @@ async def test_the_arrow_beside_a_full_line_covers_nothing_and_looks_like_no_lab
 
         assert words_in(app, "#box-lines").replace(" ", "") == f"{text}↓"
         assert pane.canvas.rows[0][-1][2] == pane.canvas.rows[0][0][2]
+
+
+@pytest.mark.parametrize("indent", [129, 130])
+async def test_a_dialog_that_shrinks_leaves_the_characters_beside_it_whole(
+    indent: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async with showing(Screen) as (app, pilot):
+        await app.screen.mount(Static((" " * indent + "连接中断\n") * 44))
+        sent = []
+        monkeypatch.setattr(app, "_display", lambda _, it: it and sent.append(it.render_segments(app.console)))
+        await app.push_screen(Modal("操作"))
+        for _ in range(4):
+            await pilot.pause()
+
+        last = [it for it in sent if "连接" in it][-1]
+        assert last.count("连接") == last.count("连接中断")

@@ -10,6 +10,7 @@ import pytest
 from PIL import Image, ImageSequence
 
 from raftlab.core.errors import RaftlabError
+from raftlab.core.scenario import StoryLine
 from raftlab.scene.colours import DARK, rgb
 from raftlab.scene.scene import Show
 from raftlab.window import film
@@ -66,6 +67,16 @@ def test_a_handout_has_the_beats_of_all_scenes(short: Show, tmp_path: Path) -> N
         assert board.getpixel((50, 50)) == board.getpixel((1050, 50)) == rgb(DARK.ground)
     pages = (tmp_path / "board.pdf").read_bytes().count(b"/Type /Page\n")
     assert pages == -(-5 * len(short.beats) // 8)
+
+
+def test_a_handout_has_each_answer_and_ends_with_the_rules(short: Show, tmp_path: Path) -> None:
+    asking = Show(short.timeline, lines=[StoryLine(ask="Who?", options=("n1", "n2"), right=1)], only_lines=True)
+    storyboard([asking], tmp_path / "board.png", DARK, ["A rule."])
+
+    with Image.open(tmp_path / "board.png") as board:
+        pictures = [board.crop((x, y, x + 960, y + 540)) for x, y in ((40, 40), (1040, 40), (40, 620))]
+    assert len({it.tobytes() for it in pictures}) == 3
+    assert {it.getpixel((5, 5)) for it in pictures} == {rgb(DARK.ground)}
 
 
 @pytest.mark.parametrize(

@@ -100,7 +100,9 @@ empty-disk:
     first: ["{node} had confirmed {had} entries. Now they are gone, and it stops.", "{node} finds no data."]
     start: ["{?directory_flag}{node} restarts with an empty log.", "{node} restarts, but its disk is empty."]
     stop: *stops
-    back: &works "{node} starts without this error."
+    back: &works
+      - "{?added_again}Somebody has removed {node} and added it again. Now it starts without this error."
+      - "{node} starts without this error."
 old-data:
   until: works-again
   sign: entries-missing
