@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+import subprocess
+import sys
 from functools import partial
 
 import pytest
@@ -102,3 +104,15 @@ def test_a_page_can_open_another_page_and_show_it_at_once():
 @pytest.mark.parametrize("address", ["#/nowhere", "#/..build", "#/watch/nothing", "#%ff%00?=&"])
 def test_a_wrong_address_gets_a_page_that_says_so(address):
     assert "This link doesn't work." in Reader(address).view.text
+
+
+def test_the_saved_memory_has_every_module_of_the_home_page():
+    script = """
+import sys
+from raftlab.web import host
+host.prepare()
+saved = set(sys.modules)
+host.Host().hear('{"open": ""}')
+assert not (late := set(sys.modules) - saved), late
+"""
+    subprocess.run([sys.executable, "-c", script], check=True)
