@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from textwrap import indent
 from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
@@ -15,7 +14,7 @@ from raftlab.scene.slides import Slide
 from raftlab.scene.story import status
 from raftlab.scene.story.beat import LETTERS, Question
 from raftlab.session.lesson_show import LessonShow
-from raftlab.view.markdown import spans
+from raftlab.view.markdown import blocks, spans
 
 if TYPE_CHECKING:
     from raftlab.session.lesson_play import LessonPlay
@@ -106,10 +105,11 @@ def _repeats_nodes(table: Sheet, act: Act | None) -> bool:
 
 def paragraphs(text: str) -> tuple[str, ...]:
     """Split a lesson's text into paragraphs, list items and lines of code. Remove the words about keyboard keys."""
-    text = re.sub(r"(?s)(```+|~~~+)\w*\n(.*?)\1", lambda it: indent(it[2], "    ") + "\n", text)
-    parts = re.split(r"\n\n+|\n(?= {4}|- |\d\. )", text)
-    found = (it if it.startswith("    ") else plain(it) for it in parts)
-    return tuple(it for it in found if it)
+    found = (
+        f"    {text}" if kind == "code" else plain(f"{mark.replace('•', '-')} {text}")
+        for kind, text, mark in blocks(text)
+    )
+    return tuple(it for it in found if it.strip())
 
 
 def plain(text: str) -> str:

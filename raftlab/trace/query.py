@@ -173,7 +173,8 @@ class Query:
         """Return whether the query is true for a state and the event that led to that state.
 
         Raises:
-            QueryError: The query uses an unknown name or field, or Python can't calculate it.
+            QueryError: Python can't calculate the query. An unknown name or field doesn't always raise this error, so
+                call `unknown_names` and `unknown_fields` first.
         """
         return self.asker()(event, cluster)
 

@@ -29,13 +29,13 @@ from msgspec import Struct
 from raftlab.core.errors import LessonError
 from raftlab.language import tr, tr_count
 from raftlab.tutor.lesson import GENERAL
+from raftlab.view.markdown import fence_after
 
 if TYPE_CHECKING:
     from raftlab.tutor.lesson import Lesson
     from raftlab.tutor.steps import Step
 
 _HEADING = re.compile(r"(#{1,3})\s+(.*?)(?:\s+#+)?\s*")
-_FENCE = re.compile(r"\s*(`{3,}(?!.*`)|~{3,})")
 CLUSTERS = "clusters"
 
 
@@ -124,10 +124,9 @@ class _Check:
         """Return the sections as a tree."""
         tops: list[_Section] = []
         open_: list[_Section] = []
-        fence = ""  # These characters began the open code block.
+        fence = ""
         for number, line in enumerate(text.splitlines(), 1):
-            if (found := _FENCE.match(line)) and found[1].startswith(fence):
-                fence = "" if fence else found[1]
+            fence = fence_after(line, fence)
             heading = None if fence else _HEADING.fullmatch(line)
             if heading is None:
                 if open_:

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import Final, Literal, NamedTuple
 
 _MARKS: Final = re.compile(r"(\*\*.+?\*\*|`.+?`|(?<!\w)[*_](?=\S).+?(?<=\S)[*_](?!\w))", re.ASCII)
-_FENCE: Final = re.compile(r"\s*(`{3,}(?!.*`)|~{3,})")
+_FENCE: Final = re.compile(r"\s*(`{3,}(?!.*`)|~{3,})(.*)")
 _ITEM: Final = re.compile(r"\s*([-*]|\d+[.)])\s+(.*)")
 
 
@@ -19,14 +19,26 @@ class Block(NamedTuple):
     mark: str = ""
 
 
+def fence_after(line: str, fence: str) -> str:
+    """Return the characters that began the code block that is open after this line, or "" outside a code block.
+
+    `fence` is the result for the line before.
+    """
+    if not (marks := _FENCE.match(line)):
+        return fence
+    if not fence:
+        return marks[1]
+    return "" if marks[1].startswith(fence) and not marks[2].strip() else fence
+
+
 def blocks(text: str) -> list[Block]:
     """Split a Markdown text into paragraphs, list items, lines of code and gaps."""
     found: list[Block] = []
-    fence = ""  # These characters began the open code block.
+    fence = ""
     for line in text.strip().splitlines():
         before = found[-1].kind if found else "gap"
-        if (marks := _FENCE.match(line)) and marks[1].startswith(fence):
-            fence = "" if fence else marks[1]
+        if (after := fence_after(line, fence)) != fence:
+            fence = after
         elif fence:
             found.append(Block("code", line))
         elif not line.strip():

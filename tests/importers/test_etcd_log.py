@@ -324,3 +324,13 @@ def test_other_names_of_the_kind(kind: str, tmp_path: Path) -> None:
     path = write(tmp_path / "a.log", zap34(0, f"{A} became follower at term 1"))
 
     assert [report.kind for report in read([path], kind).files] == ["etcd-log"]
+
+
+def test_a_restart_with_an_earlier_clock_after_a_rotation_is_no_second_process(tmp_path: Path) -> None:
+    old = start(0, 0) + zap34(1100, f"{A} became leader at term 1") + zap34(50000, f"{A} became follower at term 2")
+    new = start(20000, 2, 5, 5) + zap34(21100, f"{A} became leader at term 3")
+    (tmp_path / "n1.log.1").write_text(old)
+    (tmp_path / "n1.log").write_text(new)
+    (tmp_path / "whole.log").write_text(old + new)
+
+    assert read([tmp_path / "n1.log.1", tmp_path / "n1.log"]).events == read([tmp_path / "whole.log"]).events

@@ -2,6 +2,7 @@
 
 import pytest
 
+from raftlab.session.lesson_slides import paragraphs
 from raftlab.view.markdown import Block, blocks, spans
 
 
@@ -17,3 +18,11 @@ def test_only_closed_marks_are_removed() -> None:
 
 def test_a_code_block_can_begin_with_tildes() -> None:
     assert blocks("~~~\n```\n~~~\nwords") == [Block("code", "```"), Block("words", "words")]
+
+
+def test_a_fence_with_a_language_closes_no_block():
+    assert blocks("```\n```python\n```\nwords") == [Block("code", "```python"), Block("words", "words")]
+
+
+def test_a_slide_finds_the_same_code_as_a_lesson():
+    assert paragraphs("A\n\n```shell-session\nx\n```\n\nB\n\n``` yaml\ny\n```") == ("A", "    x", "B", "    y")

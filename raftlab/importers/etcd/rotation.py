@@ -1,7 +1,7 @@
 """Join the rotated files of one node (n1.log.2.gz, n1.log.1, n1.log), in the order of their times.
 
 Files that overlap in time stay apart: they can come from two processes with one id.
-But if the clock jumped back between the files of one log, we join them in the order of their names.
+But if files of one log overlap and share no lines, the clock has jumped back. We join them in the order of their names.
 If n1.log.1 names no node, it belongs to the same node as n1.log.
 """
 
@@ -116,7 +116,7 @@ def _join_across_jumps(files: list[Stream], reports: Sequence[FileReport]) -> li
         current = order[len(rotated) :]
         order = min(rotated, rotated[::-1], key=lambda it: _misfit(it, current)) + current
     jumps = _jumps(order)
-    if not jumps or any(_is_copy(*it) or second_start(*it) for it in jumps):
+    if not jumps or any(_is_copy(*it) for it in jumps):
         return files
     for part in order[1:]:
         _append(order[0], part)
