@@ -191,9 +191,8 @@ def _matters_more(other: Case, case: Case) -> bool:
         return case.kind == "crashed" or is_over_early
     if case.kind in _RESTARTS and case.node in other.values.get("also", ()):
         return True
-    is_later = other.start_us > case.start_us + 3 * SECOND
-    if case.kind in _RESTARTS and other.kind == "no-majority" and _lasts(other) and is_later:
-        return True  # The cluster went on after this stop, and lost its majority only later.
+    if case.kind in _RESTARTS and other.kind == "no-majority" and _lasts(other):
+        return True  # The majority is still lost, and this matters more than the stop of one node.
     if case.kind in _RESTARTS and other.kind == "first-request-fails":
         return "back" in case.marks
     if case.kind in ("restored", "all-ended") and other.kind in ("not-listening", "other-address", "other-addresses"):

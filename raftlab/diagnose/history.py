@@ -257,8 +257,18 @@ class History:
         for start in self.all("restarted", start_us=self.last_us[node] + SECOND):
             for sign in self.all("unreachable", start.node, start.at_us, start.at_us + OLD_NEWS):
                 if sign.peer == node and "refused" in sign.values.get("error", ""):
-                    return replace(sign, at_us=start.at_us - 1, start_us=start.at_us - 1)
+                    return sign
         return None
+
+    def _first_refusal(self, node: str, started_us: int, next_start_us: int) -> Sign | None:
+        """Return the event in which another node finds this node's port closed, after the last log line of `node`."""
+        last = self.last("line", node, end_us=next_start_us - MOMENT)
+        if not last:
+            return None
+        until_us = next_start_us - MOMENT
+        connections = (it.at_us for it in self.all("connected", "", last.at_us, until_us) if it.peer == node)
+        signs = self.all("unreachable", "", max(started_us, last.at_us, *connections) + OLD_NEWS, until_us)
+        return next((it for it in signs if it.peer == node and "refused" in it.values.get("error", "")), None)
 
     def _end_at(self, sign: Sign, started_us: int) -> Sign | None:
         """Return a new "down" period if this event shows that the node's process has ended. Otherwise return None."""
@@ -286,7 +296,10 @@ class History:
             return self._down(node, sign, "fatal" if is_fatal else "sudden")
         # If a file begins just before the process ends, the line about the signal can be missing.
         is_whole = first.at_us < sign.at_us - 10 * SECOND or self.first("started", node, end_us=sign.at_us - 1)
-        return self._down(node, sign, "sudden" if is_whole else "unknown", "unseen") if sign.name == "ended" else None
+        if sign.name != "ended":
+            return None
+        proof = self._first_refusal(node, started_us, sign.at_us) or sign
+        return self._down(node, proof, "sudden" if is_whole else "unknown", "unseen")
 
     def _goes_on(self, sign: Sign) -> bool:
         """Return whether the node still takes part in Raft after this event, without a new start."""

@@ -34,6 +34,7 @@ class Period(Struct):
     """A period says what a node did from `from_us` to `to_us`. `term` is 0 if the term is unknown.
 
     The kinds are "leads", "old" (an old leader), "lost" (a lost election), "cut", "paused", "crashed" and "stopped".
+    A "down" node doesn't run, but the files don't show if it crashed. A "silent" node ends at an unknown time.
     In an "unsure" period, the files show nothing about a leader, so its role ends at an unknown time.
     The kind "gap" has no node: it is a time without a leader.
     """
@@ -47,7 +48,7 @@ class Period(Struct):
 
 def periods(history: History, findings: Sequence[Finding], end_us: int) -> list[Period]:
     """Return all periods of a trace that ends at `end_us`."""
-    leads = _leads(history, end_us)
+    leads = _leads(history, findings, end_us)
     cuts = _cut_links(history) if history.simulated else _cut_off(history, findings)
     unsure, stops_us = [], []
     for lead in leads:
@@ -62,9 +63,9 @@ def periods(history: History, findings: Sequence[Finding], end_us: int) -> list[
         lead.to_us = stop_us
     for lead in leads:
         down = history.first("down", lead.node, lead.from_us)
-        if down and "unseen" in down.values and lead.to_us >= _end_of(history, down).at_us:
+        if down and "unseen" in down.values and lead.to_us >= _end_of(history, down, findings).at_us:
             # The files don't show how long this node stayed the leader after its last log line.
-            line = history.last("line", lead.node, lead.from_us, lead.to_us - 1)
+            line = history.last("line", lead.node, lead.from_us, min(lead.to_us, down.at_us - 1))
             if line and line.at_us < lead.to_us - SECOND:
                 unsure.append(Period("unsure", lead.node, line.at_us, lead.to_us, lead.term))
                 lead.to_us = line.at_us
@@ -80,7 +81,7 @@ def periods(history: History, findings: Sequence[Finding], end_us: int) -> list[
     old = [it for it in _between(leads, history.end_us) if it.kind == "old"]
     # The "old" periods use the shortened "leads" periods. The gaps don't, because the node may still have led.
     between = sorted([*old, *gaps], key=lambda it: it.from_us)
-    stops = *_stops(history, end_us), *pauses
+    stops = *_silent(history, findings, unsure), *_stops(history, findings, end_us), *pauses
     return [*leads, *unsure, *between, *cuts, *stops, *_lost(history.signs)]
 
 
@@ -151,7 +152,7 @@ def _is_second_process(history: History, sign: Sign) -> bool:
     return bool(locked) and not history.period("down", sign.node, sign.at_us)
 
 
-def _leads(history: History, end_us: int) -> list[Period]:
+def _leads(history: History, findings: Sequence[Finding], end_us: int) -> list[Period]:
     found: list[Period] = []
     leading: dict[str, Period] = {}
     new = {it.position for it in history.all("new-leader")}
@@ -163,7 +164,7 @@ def _leads(history: History, end_us: int) -> list[Period]:
             for name in [it for it in leading if it == sign.peer or it not in history.files]:
                 leading[name].to_us = min(leading[name].to_us, sign.at_us)
             down = history.first("down", sign.peer, sign.at_us)
-            to_us = _end_of(history, down).at_us if down else end_us
+            to_us = _end_of(history, down, findings).at_us if down else end_us
             found.append(Period("leads", sign.peer, sign.at_us, to_us, sign.values.get("term", 0)))
             leading[sign.peer] = found[-1]
     return found
@@ -226,7 +227,7 @@ def down_ranges(history: History, timeline: Timeline, findings: Sequence[Finding
     for pause in _pauses(history, findings):
         positions = range(_first_at(timeline, pause.from_us), _first_at(timeline, pause.to_us))
         found.append((NodePaused(pause.from_us, pause.node, None, None), positions))
-    for _, end, back in () if history.simulated else _ends(history):
+    for _, end, back in () if history.simulated else _ends(history, findings):
         # If a node was removed and added again, the trace and the diagnosis use different names for it.
         line = history.last("line", end.node, end_us=end.at_us - 1)
         name = timeline.event(line.position).node if line else None
@@ -240,18 +241,18 @@ def down_ranges(history: History, timeline: Timeline, findings: Sequence[Finding
     return found
 
 
-def _ends(history: History) -> Iterator[tuple[str, Sign, Sign | None]]:
-    """Yield a tuple for each process that ends: "stopped" or "crashed", the end, and the next start (or None)."""
+def _ends(history: History, findings: Sequence[Finding]) -> Iterator[tuple[str, Sign, Sign | None]]:
+    """Yield a tuple for each process that ends: the kind of period, the end, and the next start (or None)."""
     for down in history.all("down"):
-        kind = "stopped" if down.values["how"] in ("signal", "unknown") else "crashed"
-        yield kind, _end_of(history, down), down.marks.get("back")
+        kind = {"signal": "stopped", "unknown": "down"}.get(down.values["how"], "crashed")
+        yield kind, _end_of(history, down, findings), down.marks.get("back")
     for sign in (*history.all("removed"), *history.all("removed-still-running")):
         if not history.period("down", sign.node, sign.at_us):
             starts = (history.first(name, sign.node, sign.at_us + 1) for name in ("restarted", "started"))
             yield "stopped", sign, min(filter(None, starts), key=lambda it: it.position, default=None)
 
 
-def _end_of(history: History, down: Sign) -> Sign:
+def _end_of(history: History, down: Sign, findings: Sequence[Finding] = ()) -> Sign:
     # After a signal, the node still runs for a moment. Not all systems log the real end.
     if down.values["how"] == "signal":
         ended = history.first("ended", down.node, down.at_us, down.end_us)
@@ -260,6 +261,10 @@ def _end_of(history: History, down: Sign) -> Sign:
             ended = None  # The process didn't log its end. The importer only concluded it from the next start.
         return ended if ended and ended.at_us < last.at_us + 2 * SECOND else replace(last, position=last.position + 1)
     if "unseen" in down.values:
+        for it in findings:  # The picture must agree with the time in this finding.
+            is_together = it.kind == "all-ended" and down.node in it.nodes
+            if is_together and down is history.first("down", down.node, it.from_us):
+                return replace(history.first("down", "", it.from_us) or down, node=down.node)
         if start := _missed_start(history, down):
             return replace(start, node=down.node)
         # If nodes log nothing and then restart together, they were down together.
@@ -283,8 +288,18 @@ def _missed_start(history: History, down: Sign) -> Sign | None:
     return min(filter(None, starts), key=lambda it: it.position, default=None)
 
 
-def _stops(history: History, end_us: int) -> Iterator[Period]:
-    for kind, end, back in _ends(history):
+def _silent(history: History, findings: Sequence[Finding], unsure: list[Period]) -> Iterator[Period]:
+    """Yield the periods between a node's last log line and the first proof that this node has ended."""
+    leaders = {(it.node, it.to_us) for it in unsure}
+    for down in (it for it in history.all("down") if "unseen" in it.values):
+        to_us = _end_of(history, down, findings).at_us
+        line = history.last("line", down.node, end_us=min(to_us, down.at_us - MOMENT))
+        if line and line.at_us < to_us - SECOND and (down.node, to_us) not in leaders:
+            yield Period("silent", down.node, line.at_us, to_us)
+
+
+def _stops(history: History, findings: Sequence[Finding], end_us: int) -> Iterator[Period]:
+    for kind, end, back in _ends(history, findings):
         to_us = back.at_us if back else end_us
         yield Period(kind, end.node, end.at_us, to_us)
         # A start can fail before Raft runs. The node stays down, so only its fatal error shows this start.

@@ -149,7 +149,7 @@ def read(
     chosen: list[tuple[Source, Importer | Part]] = []
     for source in sources:
         found = _ALL[KINDS.index(kind)] if kind else _reader_for(source.head)
-        if found is not None:
+        if found is not None and not _is_tar(source):
             chosen.append((source, found))
         elif source.found_in_directory:
             unread.append(Unread(source.name, _unknown_flag(source) or stored("raftlab doesn't know its format")))
@@ -212,11 +212,17 @@ def _unknown_flag(source: Source) -> str:
     return ""
 
 
+def _is_tar(source: Source) -> bool:
+    return source.binary and source.head[257:262] == b"ustar"
+
+
 def _no_kind(source: Source) -> TraceError:
     if reason := _unknown_flag(source):
         return TraceError(shown(reason), file=source.name)
     if source.head.startswith(b"PK\x03\x04"):
         return TraceError(tr("this is a zip file. Unpack it, and use the log files in it"), file=source.name)
+    if _is_tar(source):
+        return TraceError(tr("this is a tar file. Unpack it, and use the log files in it"), file=source.name)
     if source.binary:
         return TraceError(tr("raftlab doesn't know this kind of binary file. Use a text file"), file=source.name)
     return UnknownFormatError(

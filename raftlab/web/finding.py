@@ -79,18 +79,24 @@ def command(text: str) -> Element:
 
 
 def _advice(first: Action, *later: Action) -> Element:
-    def note(action: Action) -> Child:
-        return bool(action.note) and tag("p.muted", _words(action.note))
+    def how(action: Action) -> Child:
+        # The reader must see the risk before the button that copies the command.
+        reason, *risk = action.reason.partition(tr("Risk:")) if action.command else (action.reason,)
+        return (
+            bool(action.note) and tag("p.muted", _words(action.note)),
+            any(risk) and tag("p", tag("b", risk[0]), _words(risk[1])),
+            bool(action.command) and command(action.command),
+            bool(reason) and tag("p.muted", _words(reason)),
+        )
 
     def then(action: Action) -> Child:
         words = tag("b", tr("Otherwise:") if action.is_fallback else tr("Then:")), " ", _words(action.text)
-        reason = tag("span.muted", _words(action.reason))
         if action.command:
-            return tag("p", words), note(action), command(action.command), bool(action.reason) and tag("p", reason)
-        return tag("p", words, " ", reason)
+            return tag("p", words), how(action)
+        return tag("p", words, " ", tag("span.muted", _words(action.reason)))
 
-    how = note(first), bool(first.command) and command(first.command), tag("p.muted", _words(first.reason))
-    return tag("aside", tag("p.muted", tr("Do this first")), tag("h2", _words(first.text)), how, map(then, later))
+    title = tag("p.muted", tr("Do this first")), tag("h2", _words(first.text))
+    return tag("aside", title, how(first), map(then, later))
 
 
 def _words(text: str) -> Child:

@@ -95,3 +95,60 @@ def test_a_silent_leader_is_unsure_while_others_start_elections(tmp_path: Path, 
     found = [it for it in periods(history_of(timeline), (), timeline.end_us) if it.kind in ("leads", "unsure", "gap")]
 
     assert ", ".join(f"{it.kind} {second(it.from_us)}-{second(it.to_us)}" for it in found) == expected
+
+
+POWER = (
+    "healthy; 20 a boots; 20 a starts 2; 21 a asks 3; 23 a asks 4; 25 a is-refused b; 25 a is-refused c; 30 a asks 5; "
+    "40 b boots; 40 b starts 2; 41 a asks 6; 41 a leads 6; 41 b follows a 6; 50 a connects b"
+)
+"""All nodes lose power. First a restarts, later b, and c never does."""
+
+
+@pytest.mark.parametrize(
+    ("outage", "expected"),
+    [
+        (
+            POWER,
+            "a unsure 1-20, gap 20-41, b silent 1-25, c silent 1-25, a crashed 20-20, b crashed 25-40, c down 25-50",
+        ),
+        (
+            POWER.replace("healthy", "healthy; 15 a reads-eof c").replace("; 50", "; 45 c boots; 45 c starts 2; 50"),
+            "gap 15-41, b silent 1-15, c crashed 15-45, a crashed 15-20, b crashed 15-40",
+        ),
+    ],
+)
+def test_a_node_is_not_drawn_as_running_after_its_last_line(tmp_path: Path, outage: str, expected: str) -> None:
+    write_logs(outage, tmp_path / "logs")
+    timeline = open_traces([str(tmp_path / "logs")]).timeline
+
+    found = periods(history_of(timeline), diagnose(timeline).findings, timeline.end_us)
+
+    rows = (f"{it.node} {it.kind} {second(it.from_us)}-{second(it.to_us)}" for it in found)
+    assert ", ".join(it.strip() for it in rows if " l" not in it) == expected
+
+
+def test_closed_ports_show_a_lost_majority(tmp_path: Path) -> None:
+    write_logs(POWER, tmp_path / "logs")
+
+    main = diagnose(open_traces([str(tmp_path / "logs")]).timeline).findings[0]
+
+    assert main.headline == "b and c were down, so the cluster of 3 nodes lost its majority."
+    assert main.do_first[0].text == "If c is still down, start it with the old data."
+
+
+def test_a_lost_majority_comes_before_the_stop_just_before_it(tmp_path: Path) -> None:
+    write_logs(
+        "healthy; 10 c stops; 11 a gives-up 2; 12 a asks 3; 14 a asks 4; 16 a asks 5; 29 a asks 6", tmp_path / "l"
+    )
+
+    assert [it.kind for it in diagnose(open_traces([str(tmp_path / "l")]).timeline).findings] == [
+        "no-majority",
+        "stopped",
+    ]
+
+
+def test_the_headline_counts_failed_starts(tmp_path: Path) -> None:
+    fails = "c fails listen tcp c:1: bind: address already in use"
+    write_logs(f"healthy; 10 c stops; 20 {fails}; 20.1 {fails}; 25 {fails}; 30 {fails}", tmp_path / "logs")
+
+    assert diagnose(open_traces([str(tmp_path / "logs")]).timeline).headline.startswith("3 starts of c failed")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import gzip
 import json
 import re
+import shutil
 from itertools import pairwise
 from pathlib import Path
 from unittest.mock import Mock
@@ -815,3 +816,18 @@ def test_files_with_the_same_name_keep_their_folders(tmp_path):
         (tmp_path / folder / "etcd.log.gz").write_bytes(log.read_bytes())
 
     assert re.search(r"\b[abc]/etcd.log.gz:\d", dropped(*sorted(tmp_path.glob("*/*"))).view.text)
+
+
+def test_a_risk_comes_before_the_button_that_copies_the_command():
+    reader = dropped(*sorted((OUTAGES / "addstop-35").iterdir()))
+
+    assert re.search(
+        r"Risk:\s*this removes all other nodes.*--force-new-cluster\s*Copy", texts(reader, "aside")[0], re.S
+    )
+
+
+def test_a_tar_file_must_be_unpacked(tmp_path):
+    write_logs("healthy", tmp_path / "logs")
+    archive = shutil.make_archive(str(tmp_path / "logs"), "gztar", tmp_path, "logs")
+
+    assert "this is a tar file. unpack it" in dropped(Path(archive)).view.text.lower()

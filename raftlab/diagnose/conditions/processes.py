@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from itertools import pairwise
 
 from msgspec.structs import replace
 
@@ -226,6 +227,8 @@ def too_few_run(case: Case) -> bool:
     case.mark("stop", min((it for it in downs if it is not case.first), key=lambda it: it.at_us, default=None))
     # A leader can still vote while it shuts down. So we ignore an election that succeeds in this time.
     searches = history.all("search", "", case.start_us, needed.end_us)
+    if "unseen" in case.values:  # The node can have ended long before, so an earlier search counts too.
+        searches = [it for name in case.voters if (it := history.period("search", name, case.start_us))] + searches
     case.mark("alone", next((it for it in searches if "back" not in it.marks or it.end_us >= needed.end_us), None))
     config = history.last("voters", case.node, end_us=case.start_us)
     case.values["learners"] = config and config.values.get("learners")
@@ -233,6 +236,8 @@ def too_few_run(case: Case) -> bool:
     case.values["commanded"] = sorted({it.node for it in downs + later if it not in unexplained})
     case.values["signalled"] = sorted({it.node for it in unexplained if it.values["how"] == "signal"})
     case.values["ended"] = sorted({it.node for it in unexplained if it.values["how"] != "signal"})
+    still_down = {it.node for it in downs + later if "back" not in it.marks}
+    case.values["still_down"] = sorted(still_down.difference(history.gone(), case.values["failed"]))
     case.mark("removed", _recent_removal(case))
     case.nodes, case.end_us = sorted({it.node for it in downs + later}), needed.end_us
     return case.end_us - case.start_us > (0 if history.simulated else SECOND // 2)
@@ -307,6 +312,15 @@ def until_restarted(case: Case) -> bool:
     """Extend the case to the node's next start. Go prints this error without a time, so the exact end is unknown."""
     case.end_us = case.marks["back"].at_us if "back" in case.marks else case.history.end_us
     case.mark_new_leader(case.node)
+    return True
+
+
+def count_failed_starts(case: Case) -> bool:
+    """Record how many starts failed at the same address, if more than one did."""
+    failed = (it for it in case.signs if it.values.get("address") == case.values.get("address"))
+    times_us = [it.at_us for it in failed if it.values.get("fatal")]
+    repeats = sum(later - earlier > MOMENT for earlier, later in pairwise(times_us))
+    case.values["starts"] = repeats and repeats + 1
     return True
 
 

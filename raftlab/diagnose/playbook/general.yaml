@@ -37,7 +37,8 @@ advice:
   local-address:
     - text: If this voter still has this address, give it one that the other nodes can reach.
       reason: "The cluster has stored the old address. So remove the voter, and add it again. Risk: the other voters must be a majority."
-  all-ended: [{text: "Look for a cause that the machines share: power, a host, or a script.", command: last -x reboot; journalctl -k}]
+  # After a reboot, `journalctl -k` shows only the new boot. `-t kernel` also shows the older ones.
+  all-ended: [{text: "Look for a cause that the machines share: power, a host, or a script.", command: last -x reboot; journalctl -t kernel}]
   needed-voter-removed:
     - text: "{?not_back}Start {down} with the old data."
       reason: "A restart of {node} doesn't help. If the old data is lost for ever, restore a backup."
@@ -45,19 +46,20 @@ advice:
   majority-lost:
     - text: "{?commanded}Open this run with `raftlab debug`, and press `f` to go to the next fault."
       reason: "A command in `raftlab etcd up` stopped {commanded}."
+    - text: "{?back}If {still_down} <still_down:is|are> still down, start <still_down:it|them> with the old data."
     - text: "{?back}Find out who sent the signal to stop {signalled}: a person, an automatic update, or a liveness probe."
       reason: Stop a node only while all other nodes are healthy.
     - text: "{?back}Find out why {ended} stopped."
-      command: &killed journalctl -k | grep -i -E 'oom|killed process'
+      command: &killed journalctl -t kernel | grep -i -E 'oom|killed process'
       reason: Run this on each machine that had a stopped node. It shows if the kernel ended a process to free memory.
     - text: "{?not_back}Repair what stopped {failed}."
       reason: "{fatal} logs `{fatal.text}`."
-    - text: Start each node that is still down, if its data is good.
+    - text: "{?not_back}Start each node that is still down, if its data is good."
       reason: With a majority, the cluster works again by itself. Restore a backup only if the disks are lost for ever.
     - text: "If {learners} should vote, promote <learners:it|them> when the cluster has a leader again."
   leaders-killed:
     - text: "Find out on the machines of {nodes} what ended the processes."
-      command: journalctl -k | grep -i -E 'oom|killed process'
+      command: journalctl -t kernel | grep -i -E 'oom|killed process'
       reason: A leader can need more memory than a follower. In Kubernetes, also read `kubectl describe pod`.
   killed:
     - {text: "Find out on {node}'s machine what ended the process.", command: *killed, reason: "In Kubernetes, also read `kubectl describe pod`."}

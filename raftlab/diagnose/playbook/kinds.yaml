@@ -484,7 +484,9 @@ peer-url-mismatch:
   effect: *start-fails
   steps: *fatal-steps
 already-running:
+  when: [count_failed_starts]
   headline:
+    - "{starts} starts of {node} failed: another process used {address}."
     - "A start of {node} failed: another process used {address}."
     - "{?first.fatal}A start of {node} failed: another process had locked one of its files."
     - "{node} waited for its database file. Perhaps another process had locked it."
@@ -654,7 +656,10 @@ majority-lost:
     - "{nodes} <nodes:was|were> down, so the cluster lost its majority. The <learners:learner|learners> {learners} had no vote."
     - "{removed} was removed and {nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
     - "{nodes} <nodes:was|were> down, so the cluster of {size} nodes lost its majority."
-  effect: ["From {time} on, nobody could write for at least {length}.{?back}", "From {time} on, nobody can write."]
+  effect:
+    - "{?unseen}This began at {time} or earlier. Nobody could write until at least {back.time}."
+    - "From {time} on, nobody could write for at least {length}.{?back}"
+    - "From {time} on, nobody can write."
   steps:
     first: ["{?unseen}{node} stopped at this time or earlier. Too few nodes run.", "{?first.is_signal}{node} begins to stop. Then too few nodes run.", "{node} stops. Now too few nodes run."]
     stop: ["{?stop.unseen}{stop} stopped at this time or earlier.", *begins, "{stop} stops."]
@@ -779,7 +784,7 @@ killed:
     - "{?no_reserve}{node} is down from {time} on. If one more node fails, nobody can write."
     - "raftlab found no start of {node} after {time}."
   steps:
-    first: [*seen-to-end, "{node}'s log file shows no shutdown before this line."]
+    first: ["{?unseen}{witness} can't connect to {node}.", *seen-to-end, "{node}'s log file shows no shutdown before this line."]
     new_leader: *leads
     election: "{election} hears no leader and starts an election."
     back: *restarts

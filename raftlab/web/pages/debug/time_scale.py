@@ -26,12 +26,14 @@ _MOST_LANES: Final = 15
 _TWO_COLUMNS: Final = 1200
 """From this width of the window on, debug.css puts the list of events beside the time scale."""
 _KINDS: Final = {
+    "silent": tr("perhaps already down"),
     "leads": tr("leader"),
     "unsure": tr("perhaps still the leader"),
     "old": tr("old leader"),
     "cut": tr("cut off"),
     "paused": tr("paused"),
     "stopped": tr("stopped"),
+    "down": tr("stopped or crashed"),
     "crashed": tr("crashed"),
     "gap": tr("no leader"),
     "lost": tr("got too few votes"),
@@ -235,6 +237,8 @@ class TimeScale:
             case "crashed":
                 circle = tag("circle", cx=x, cy=y, r=min(10, radius))
                 shapes = line, circle, tag("path.sign", d=f"M{x - 4} {y - 4}l8 8m0 -8l-8 8")
+            case "down" if begins:
+                shapes = line, tag("text", "?", x=x, y=y)
             case "stopped" if begins:
                 shapes = line, tag("path.sign", d=f"M{x} {y - 8}v16")
         style = f"--fill:{term_colour(term)};--on:{text_on_term(term)};--line:{term_line(term, self._browser.theme)}"
