@@ -264,12 +264,15 @@ def _end_of(history: History, down: Sign, findings: Sequence[Finding] = ()) -> S
         for it in findings:  # The picture must agree with the time in this finding.
             is_together = it.kind == "all-ended" and down.node in it.nodes
             if is_together and down is history.first("down", down.node, it.from_us):
-                return replace(history.first("down", "", it.from_us) or down, node=down.node)
+                end = history.first("down", "", it.from_us) or down
+                line = history.last("line", down.node, end.at_us, min(end.at_us + MOMENT, down.at_us - MOMENT))
+                return replace(line, position=line.position + 1) if line else replace(end, node=down.node)
         if start := _missed_start(history, down):
             return replace(start, node=down.node)
         # If nodes log nothing and then restart together, they were down together.
         first = history.first("down", start_us=down.at_us - MOMENT)
-        if first and "unseen" in first.values and not history.first("line", down.node, first.at_us, down.at_us - 1):
+        is_start = first and "unseen" in first.values and not (first.values["witness"] or down.values["witness"])
+        if first and is_start and not history.first("line", down.node, first.at_us, down.at_us - 1):
             return replace(first, node=down.node)
     return down
 

@@ -102,6 +102,7 @@ POWER = (
     "40 b boots; 40 b starts 2; 41 a asks 6; 41 a leads 6; 41 b follows a 6; 50 a connects b"
 )
 """All nodes lose power. First a restarts, later b, and c never does."""
+ALL_BACK = POWER.replace("healthy", "healthy; 15 a reads-eof c").replace("; 50", "; 45 c boots; 45 c starts 2; 50")
 
 
 @pytest.mark.parametrize(
@@ -112,7 +113,7 @@ POWER = (
             "a unsure 1-20, gap 20-41, b silent 1-25, c silent 1-25, a crashed 20-20, b crashed 25-40, c down 25-50",
         ),
         (
-            POWER.replace("healthy", "healthy; 15 a reads-eof c").replace("; 50", "; 45 c boots; 45 c starts 2; 50"),
+            ALL_BACK,
             "gap 15-41, b silent 1-15, c crashed 15-45, a crashed 15-20, b crashed 15-40",
         ),
     ],
@@ -152,3 +153,15 @@ def test_the_headline_counts_failed_starts(tmp_path: Path) -> None:
     write_logs(f"healthy; 10 c stops; 20 {fails}; 20.1 {fails}; 25 {fails}; 30 {fails}", tmp_path / "logs")
 
     assert diagnose(open_traces([str(tmp_path / "logs")]).timeline).headline.startswith("3 starts of c failed")
+
+
+@pytest.mark.parametrize("outage", [POWER.replace("25 a is-refused c", "25.1 a is-refused c"), ALL_BACK])
+def test_a_node_is_not_down_at_its_own_line_or_before_the_proof(tmp_path: Path, outage: str) -> None:
+    write_logs(outage, tmp_path / "logs")
+    timeline = open_traces([str(tmp_path / "logs")]).timeline
+    history = history_of(timeline)
+
+    first = {it.node: at.start for it, at in down_ranges(history, timeline, diagnose(timeline).findings)}
+
+    assert all(first[it.node] > it.position for it in history.all("connection-broke"))
+    assert first["c"] == history.all("down", "c")[0].position

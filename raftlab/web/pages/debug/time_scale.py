@@ -238,7 +238,7 @@ class TimeScale:
                 circle = tag("circle", cx=x, cy=y, r=min(10, radius))
                 shapes = line, circle, tag("path.sign", d=f"M{x - 4} {y - 4}l8 8m0 -8l-8 8")
             case "down" if begins:
-                shapes = line, tag("text", "?", x=x, y=y)
+                shapes = line, tag("text", "?", x=x + 3, y=y)
             case "stopped" if begins:
                 shapes = line, tag("path.sign", d=f"M{x} {y - 8}v16")
         style = f"--fill:{term_colour(term)};--on:{text_on_term(term)};--line:{term_line(term, self._browser.theme)}"
