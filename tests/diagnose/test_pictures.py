@@ -163,5 +163,5 @@ def test_a_node_is_not_down_at_its_own_line_or_before_the_proof(tmp_path: Path, 
 
     first = {it.node: at.start for it, at in down_ranges(history, timeline, diagnose(timeline).findings)}
 
-    assert all(first[it.node] > it.position for it in history.all("connection-broke"))
+    assert all(first[it.node] > it.position for it in history.signs if it.name == "connection-broke")
     assert first["c"] == history.all("down", "c")[0].position
