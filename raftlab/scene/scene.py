@@ -113,11 +113,18 @@ class Show:
         for beat in self.beats:
             if beat.kind == "entry.old":
                 beat.facts["is_simple"] = True
-                text = tr("Entry {index} is from before the election, so a majority isn't enough.")
-                reason = tr("{node} can commit it only together with a new entry. Lesson 7 shows why.")
+                text = tr("Entry {index} is from before the election, so it waits for a new entry.")
+                reason = tr("When a majority has a new entry, {node} commits both. Lesson 7 shows why.")
                 beat.sentence, beat.reason = text.format(**beat.facts), reason.format(**beat.facts)
             elif beat.kind == "entry.commit" and beat.facts.get("with_older"):
                 beat.reason = tr("A majority has a new entry. So this entry and all entries before it are safe.")
+
+    def show_all_nodes(self, number: int) -> None:
+        """Dim no node in the last picture of this beat."""
+        act = self.act(number)
+        rows = tuple(replace(row, is_dim=False) for row in act.end.rows)
+        self._acts[number] = replace(act, end=replace(act.end, rows=rows))
+        self._landings.pop(number, None)
 
     def has_bar_or_client(self) -> bool:
         """Return whether any beat shows a majority bar or a client."""

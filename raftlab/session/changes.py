@@ -81,6 +81,7 @@ def parameter_change(parameters: Parameters, word: str, text: str) -> SetParamet
     Raises:
         CommandError: the parameter can't have this value, or the value conflicts with another parameter.
     """
+    text = text.strip()
     if PARAMETERS[word].fields[0].endswith("_us") and text[:1].isdecimal() and text[-1].isdecimal():
         with_units = re.sub(r"(\d)(?=\s*-|$)", r"\1ms", text)
         raise CommandError(tr("a time needs a unit, for example `{text}`", text=with_units))
@@ -90,7 +91,7 @@ def parameter_change(parameters: Parameters, word: str, text: str) -> SetParamet
         document.finish()
     except ScenarioError as error:
         if word == "election-timeout":  # The field's label doesn't show the parameter's name.
-            raise CommandError(tr("the election timeout must be a time or a range, such as 150ms-300ms")) from None
+            raise CommandError(tr("write the election timeout like 150ms-300ms, the shorter time first")) from None
         raise CommandError(error.message) from None
     changed = replace(parameters, **values)
     if word == "election-timeout" and changed.election_timeout_min_us <= changed.heartbeat_interval_us:

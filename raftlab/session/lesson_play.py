@@ -249,6 +249,7 @@ class LessonPlay:
         if self.reached < index <= self.last_open:
             self._solve_up_to(index)
         self._current.save_view(self.session)
+        self._pass_on_solution()
         self._index = max(0, min(index, self.reached))
         self._current.show(self.session)
         if not self._silent:
@@ -392,6 +393,15 @@ class LessonPlay:
         played.passed = played.judge.done
         if not self._silent:
             self.progress.move_to(self.lesson.name, step.id)
+
+    def _pass_on_solution(self) -> None:
+        """If the learner has solved a task again, show the new result in the next steps that only talk about it."""
+        played = self._current
+        if played.step.allow and played.judge.done and any(lane.live for lane in played.lanes):
+            for later in self._played[self._index + 1 :]:
+                if later.names != played.names or later.step.setup or later.step.goal is not None:
+                    return
+                later.begin_after(played)
 
     def _resume(self, wanted: str | None) -> None:
         """Go to the step `wanted`, or else to the learner's last step. Solve the earlier steps without a picture."""

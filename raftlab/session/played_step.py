@@ -72,6 +72,13 @@ class PlayedStep:
             living[name] = twin
         return living
 
+    def begin_after(self, earlier: PlayedStep) -> None:
+        """Replace this step's clusters with copies of the clusters of `earlier`. The learner's answer stays."""
+        self._start = [(lane.timeline, lane.position, lane.title) for lane in earlier.lanes]
+        self.lanes = [Lane.forked(*start) for start in self._start]
+        self.now_us = self._start_us = earlier.now_us
+        self.skip_to_now()
+
     # -- a try -----------------------------------------------------------------------------------------------
 
     def begin(self, now_us: int) -> None:

@@ -7,7 +7,7 @@ from itertools import pairwise
 import pytest
 from msgspec.structs import replace
 
-from raftlab.core.commands import Crash, Heal, Partition, Propose, Restart
+from raftlab.core.commands import Crash, Heal, Partition, Pause, Propose, Restart
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
 from raftlab.tutor import Progress
@@ -329,7 +329,32 @@ def test_an_early_lesson_explains_an_uncommitted_entry_on_a_majority_without_ter
     show.do(Crash("n1"))
 
     old = next(beat for beat in show.players[0].show.beats if beat.kind == "entry.old")
-    assert old.reason == "n3 can commit it only together with a new entry. Lesson 7 shows why."
+    assert old.reason == "When a majority has a new entry, n3 commits both. Lesson 7 shows why."
+
+
+def test_the_last_picture_of_a_solved_task_dims_no_node() -> None:
+    show = course_step("log-replication", "repair")
+    show.do(Propose("y=3"))
+    told(show)
+
+    assert show.play.passed
+    assert not any(row.is_dim for row in show.players[0].scene().after.rows)
+
+
+def test_a_question_about_a_task_shows_the_newest_solution() -> None:
+    show = course_step("elections", "is-a-rule-broken")
+    lesson = show.play
+    lesson.answer("no-terms")
+    lesson.back()
+    lesson.reset()
+    lesson.do(Pause("n1"))
+    lesson.conclude()
+    solved = lesson.session.state()
+
+    lesson.next()
+
+    assert lesson.session.state().nodes["n1"].status == solved.nodes["n1"].status
+    assert lesson.passed
 
 
 def test_when_time_stands_still_the_picture_shows_the_real_terms() -> None:

@@ -51,9 +51,13 @@ def test_a_range_needs_its_unit_only_once(text: str) -> None:
     assert parameter_change(Parameters(), "election-timeout", text) == TIMEOUTS
 
 
-def test_a_range_without_a_unit_is_not_read_as_microseconds() -> None:
-    with pytest.raises(CommandError, match="`500ms-1000ms`"):
-        parameter_change(Parameters(), "election-timeout", "500-1000")
+@pytest.mark.parametrize(
+    ("text", "advice"),
+    [("500-1000", "`500ms-1000ms`"), (" 500-1000 ", "`500ms-1000ms`"), ("600ms-300ms", "the shorter time first")],
+)
+def test_the_error_for_a_range_says_what_to_change(text: str, advice: str) -> None:
+    with pytest.raises(CommandError, match=advice):
+        parameter_change(Parameters(), "election-timeout", text)
 
 
 @pytest.mark.parametrize(

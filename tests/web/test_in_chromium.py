@@ -345,6 +345,14 @@ def test_on_a_phone_the_picture_stays_in_view_above_the_explanation_of_an_answer
     assert tops == sorted(tops)
 
 
+def test_on_a_phone_the_caption_stays_in_view_above_the_timers_and_the_explanation(visit):
+    page = visit("#/learn/elections", 390, 844)
+    page.click("#enter")
+    page.wait_for_selector(".verdict")
+
+    assert page.locator(".caption").bounding_box()["y"] >= 0
+
+
 def test_on_a_phone_the_buttons_do_not_cover_the_timers(visit):
     page = visit("#/learn/elections", 390, 700)
 
