@@ -3,13 +3,13 @@ words:
   - A **node** is one computer, such as n1. All nodes together are the **cluster**.
   - A **client** sends **commands**, such as `x=1`. Each node keeps them in a list, its **log**. Each command there is an **entry**, and its place is its **index**.
   - The **leader** is the node that takes commands. It copies them to the other nodes, the **followers**. Its **heartbeat** is a message without entries.
-  - A follower that hears no leader starts an **election**. It becomes a **candidate**, and asks each node for its **vote**. With votes from a majority, it becomes the leader.
+  - A follower that hears no leader starts an **election**. As a **candidate**, it votes for itself, and asks each node for a **vote** (a box with `?`). With votes from a majority, it becomes the leader.
   - A **majority** is more than half of the nodes, such as 2 of 3 nodes.
   - A **term** is a counter on each node. A candidate adds 1 to its term. A node that sees a higher term takes this term, and becomes a follower.
   - When a majority has a new entry, the leader **commits** it. Now the entry must never be lost, and each node can **apply** it (run its command).
   - A log is **behind** if its last term is lower or, in a tie, it is shorter.
   - A **run** is one possible order of events. A **guarantee**, such as Election Safety, is a promise of Raft for every run.
-  - A crown marks a leader. A grey crown marks an old leader. The number beside a node's name is its term.
+  - A leader's crown is yellow. An old leader's crown has no colour. The number beside a node's name is its term.
   - An entry's box shows its term, by colour and number. A filled entry is committed. A dashed entry is not, as far as its node knows.
 
 symptoms:
@@ -84,7 +84,7 @@ rules:
     sentence: A node doesn't vote for a candidate whose log is behind.
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
-    why: A majority has confirmed each commit. So a candidate needs a vote from one of these nodes. If the candidate lacks the committed entry, this node refuses.
+    why: A majority has each committed entry, and a candidate needs votes from a majority. Two majorities always have a common node. This node refuses a candidate that lacks the entry.
   append-without-comparing:
     title: Check the entry before
     sentence: A follower stores an entry only if it has the leader's previous one.
@@ -195,7 +195,7 @@ experiments:
       cut n1: The next step cuts off n1, so that n1 misses the next election.
       elect n2: The next step gives n2 and n3 a leader that they can reach.
       write n2: The next step changes `x` while n1 is cut off.
-    answer: n1 reaches no majority, so it doesn't answer. Raft allows these two leaders, because their terms differ.
+    answer: n1 can't ask a majority whether it is still the leader. So n1 doesn't answer. Raft allows two leaders if their terms differ.
     finds: read-at-once
     hint: n1 reaches no other node. Should n1 answer the client?
   - title: A second election
@@ -210,19 +210,16 @@ experiments:
     finds: lead-on-in-higher-term
     hint: n1 has won only term 1. What is its role in term 2?
   - title: An entry from an old leader
-    question: What happens to an entry that only n1 has?
-    moves: [elect n1, cut n1, write n1, elect n2, write n2, crash n2, restart n2, elect n3, heal all, write n3]
+    question: n1 has a different entry 1 than the leader n3. Does n1 notice this?
+    # Only a leader that won with entry 1 in its log sends entry 2 alone. So the preparation needs a third election.
+    # Without the crash, "Step down" would decide this election: with that rule off, n2 stays the leader.
+    preparation: [elect n1, cut n1, write n1, elect n2, write n2, crash n2, restart n2, elect n3]
+    start: The old leader n1 stored `x=1` alone. Then n2 and n3 committed `x=2` as entry 1.
+    moves: [heal all, write n3]
     purposes:
-      cut n1: The next step cuts off n1, so that only n1 stores the next command.
-      elect n2: The next step gives n2 and n3 a leader that they can reach.
-      write n2: The next step gives n2 and n3 a different entry 1 than n1 has.
-      # Without the crash, "Step down" would decide this election: with that rule off, n2 stays the leader.
-      crash n2: To test n1, a leader must send it entry 2 without entry 1. A new leader does that, so the next step crashes the leader n2.
-      restart n2: A new leader needs 2 of 3 votes, but n1 is cut off. So the next step restarts n2, as a follower.
-      elect n3: The next step elects n3. As a new leader, n3 assumes that n1 already has entry 1.
       heal all: The next step lets the new leader reach n1.
-      write n3: The next step makes n3 send entry 2 to n1, without entry 1.
-    answer: n1 replaces `x=1`. This entry was never committed.
+      write n3: The next step makes n3 send a new entry 2 to n1.
+    answer: n1 notices the difference, and refuses entry 2. So n3 sends entry 1, too. It replaces `x=1`, which was never committed.
     finds: append-without-comparing
     hint: Compare entry 1 on n1 and on n3. Should n1 store entry 2 after it?
-    damage: Here, n1 would apply `x=1` where n2 and n3 apply `x=2`.
+    damage: n1 would apply `x=1` instead of `x=2`.

@@ -32,7 +32,7 @@ DATA = {
     #
     # Scenarios and lessons
     "lessons/break-raft.yaml": r"words|(symptoms|harms)\..+|.+\.purposes\..+|"
-    r".+\.(title|sentence|why|on_note|about|question|hint|answer|damage)",
+    r".+\.(title|sentence|why|on_note|about|question|hint|answer|damage|start)",
     "lessons/scenarios/*.yaml": r"title|topic|teaches|beats\.(say|why|ask|options|because)",
     "lessons/lecture/scenarios/*.yaml": r"title|teaches",
     "lessons/lecture/lecture.yaml": r"title|about|scenes\.(title|rule|notes"

@@ -60,6 +60,7 @@ class RoomScreen(Acting):
     SIGNS: Final = (
         ("–", tr("an empty entry")),
         ("+n4 -n4", tr("an entry that adds or removes n4")),
+        ("?", tr("a request, such as a request for a vote")),
         (tr("grey crown"), tr("an old leader")),
         ("━ ━ ━", tr("a link of this node is broken")),
     )
@@ -226,7 +227,7 @@ def _words(panel: Panel, *, is_wide: bool) -> list[Line]:
         sentence, is_on = panel.switch
         state = Said(f" {_ON if is_on else _OFF} ", "ink" if is_on else "bad_text", BOLD | REVERSE)
         lines += [(Said(""), state, Said(f" {sentence}")), ()]
-    for text in filter(None, (panel.text, panel.news, panel.more if is_wide else "")):
+    for text in filter(None, (panel.text, panel.note, panel.news, panel.harm if is_wide else "")):
         lines += [*prose(text), ()]
     others: list[Line] = []
     for it in panel.buttons:
@@ -239,4 +240,4 @@ def _words(panel: Panel, *, is_wide: bool) -> list[Line]:
     if is_wide:
         keys = prose(tr("You can also change the cluster with the keys in the last line."), "muted") * panel.can_act
         return lines + others + [line for it in (*legend, *keys) for line in ((), it)]
-    return [line for line in (*lines, tuple(said for it in others for said in it), *prose(panel.more), *legend) if line]
+    return [line for line in (*lines, tuple(said for it in others for said in it), *prose(panel.harm), *legend) if line]

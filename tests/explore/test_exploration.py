@@ -85,7 +85,7 @@ def test_only_the_broken_rule_in_its_full_limits_breaks_a_guarantee(variant: str
         ("lease-without-drift", "Linearizable Read", "from an old state: `x=8`."),
         ("lease-without-drift", "Linearizable Read", "n1 still trusts its lease"),
         ("commit-past-message", "State Machine Safety", "Here n1 makes a mistake."),
-        ("commit-on-rejection", "State Machine Safety", "it lacks entry 1 of n3. n1 applies `x=1`."),
+        ("commit-on-rejection", "State Machine Safety", "n1's entry 1 is different. n1 applies `x=1`."),
         ("quorum-of-the-union", "Leader Completeness", "Its list of voters is: n1, n2, n3 (old) and n1 (new)."),
     ],
 )

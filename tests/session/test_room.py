@@ -81,7 +81,7 @@ def test_the_experiments_show_the_secret_but_never_name_it(secret: str) -> None:
         press(room, str(number))
         while not room.panel().news:
             press(room, "enter")
-            seen = f"{room.game.run.player.scene()} {room.panel().text} {room.panel().news}"
+            seen = f"{room.game.run.player.scene()} {room.panel().text} {room.panel().note} {room.panel().news}"
             assert not any(it in seen for it in (secret, VARIANTS[secret].sentence, "broken rule", "(revision"))
         if experiment is own:
             assert room.game.run.broken == content().rules[secret].protects
@@ -197,7 +197,9 @@ async def test_all_words_fit_in_a_small_terminal_and_the_experiment_waits() -> N
         await pilot.press("1", "enter", "w")
         await pilot.pause()
         assert "A node is one computer" in words_on(app)
-        assert all(it in words_on(app) for it in ("heartbeat", "A crown marks", "grey crown", "dashed", "as far as"))
+        assert all(
+            it in words_on(app) for it in ("heartbeat", "for itself", "box with ?", "no colour", "dashed", "as far as")
+        )
         await pilot.press("escape")
         await pilot.pause()
         assert "n1 starts an election" in words_on(app)
@@ -233,7 +235,7 @@ def at_the_end(variant: str, guess: str) -> Room:
     ],
 )
 def test_the_end_of_a_run_repeats_the_prediction_and_judges_it(variant: str, guess: str, verdict: str) -> None:
-    text = at_the_end(variant, guess).panel().text
+    text = at_the_end(variant, guess).panel().note
 
     assert text.startswith(f"Your prediction: {list(content().symptoms.values())[int(guess) - 1]}")
     assert verdict in text
@@ -280,7 +282,7 @@ def test_a_caption_says_that_the_votes_have_not_arrived_yet() -> None:
 
     assert beats[0][1].reason == "n2 votes for n1. n3 votes for n1. The votes are on their way."
     assert "The vote is on its way." in beats[1][2].reason
-    assert "way" not in beats[0][-1].reason  # n2 refuses
+    assert beats[0][-1].reason == "n2 refuses to vote for n3. n3's message to n1 is lost."
 
 
 def test_the_list_of_rules_names_no_guarantee() -> None:
@@ -300,11 +302,11 @@ async def test_experiment_6_explains_its_moves_its_end_and_the_damage_in_a_small
     room = game_with("append-without-comparing")
     async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
         await pilot.press("6")
-        while "crashes" not in room.panel().text:
+        while "new entry 2" not in room.panel().note:
             press(room, "enter")
         app.screen.update_views()
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("To test n1", "esc Experiments"))
+        assert all(it in words_on(app) for it in ("new entry 2", "esc Experiments"))
         while not room.panel().news:
             press(room, "enter")
         app.screen.update_views()
@@ -334,7 +336,7 @@ def test_after_a_repair_the_game_says_what_makes_two_leaders_talk(command: Propo
     press(room, "7")
     for it in (SetTimer("n1", 0), Partition((("n1",), ("n2", "n3"))), SetTimer("n2", 0), Heal()):
         room.game.give(it)
-    assert "no timer runs out" in room.panel().text
+    assert "no timer runs out" in room.panel().note
     assert "send it a command or a read" in room.game.run.player.show.beats[-1].reason
 
     room.game.give(command)
@@ -385,7 +387,7 @@ def test_the_win_shows_the_run_in_which_the_player_broke_a_guarantee() -> None:
     press(room, "escape", "1", "n", "1")
 
     assert room.panel().player is own.player
-    assert "your last run that went wrong" in room.panel().news
+    assert "your last run that went wrong" in room.panel().note
 
 
 async def test_a_win_without_a_bad_run_names_the_experiment_in_the_picture() -> None:
@@ -412,8 +414,8 @@ def test_an_experiment_says_the_purpose_of_a_move_before_the_move(number: int) -
     room, experiment, seen = game_with("read-at-once"), content().experiments[number - 1], {}
     press(room, str(number))
     while not (panel := room.panel()).news:
-        if panel.text != experiment.question:
-            seen[experiment.moves[len(room.game.run.commands)]] = panel.text.split("\n\n")[1]
+        if panel.note:
+            seen[(experiment.preparation + experiment.moves)[len(room.game.run.commands)]] = panel.note
         press(room, "enter")
 
     assert seen == experiment.purposes
@@ -428,14 +430,14 @@ async def test_both_endings_of_the_game_name_the_harm_in_a_small_terminal(secret
         for keys in ([], ["n", str(suspects().index(secret) + 1)]):
             await pilot.press(*keys)
             await pilot.pause()
-            assert harm in room.panel().news + room.panel().more
+            assert harm in room.panel().news + room.panel().harm
             assert "Previous picture" in words_on(app)
 
 
 def test_the_end_of_a_found_run_names_the_harm() -> None:
     room = at_the_end("lead-on-in-higher-term", "1")
     press(room, "enter")
-    assert content().harms["Election Safety"] in room.panel().more
+    assert content().harms["Election Safety"] in room.panel().harm
 
 
 @pytest.mark.parametrize(("key", "name"), [("5", "n1"), ("6", "n1")])
@@ -475,3 +477,44 @@ def test_the_player_can_step_through_the_run_after_a_win() -> None:
     assert room.game.run.player.beat == len(room.game.run.player.show.beats) - 2
     press(room, "enter")
     assert room.panel().buttons[0].label == "Play again"
+
+
+@pytest.mark.parametrize("keys", [(), ("7",), ("2", "enter")])
+def test_leaving_the_guess_returns_to_where_the_player_was(keys: tuple[str, ...]) -> None:
+    room = game_with("vote-twice")
+    press(room, *keys)
+    before = room.panel()
+
+    press(room, "n", "2", "escape")
+
+    assert (room.panel().id, room.panel().player) == (before.id, before.player)
+
+
+@pytest.mark.parametrize("secret", suspects())
+def test_experiment_6_starts_with_the_logs_that_its_first_picture_describes(secret: str) -> None:
+    room = game_with(secret)
+    press(room, "6")
+
+    assert [it.log.entry(1).text for it in room.game.cluster().nodes.values()] == ["x=1", "x=2", "x=2"]
+    assert [it.reason for it in room.game.run.player.show.beats] == [content().experiments[5].start]
+    assert "Undo step" not in [it.label for it in room.panel().buttons]
+
+
+def test_experiment_6_names_the_different_entry_and_commits_only_the_new_entry() -> None:
+    beats = after_experiment("vote-twice", "6").game.run.player.show.beats
+
+    assert len(beats) == 5
+    assert "n1's entry 1 is different" in beats[2].reason
+    assert beats[3].sentence == "n3 commits `x=3`."
+
+
+@pytest.mark.parametrize(("secret", "look"), [("vote-twice", "bad"), ("read-at-once", "good")])
+def test_the_result_of_an_experiment_looks_good_or_bad(secret: str, look: str) -> None:
+    assert after_experiment(secret, "2").panel().look == look
+
+
+def test_the_site_puts_the_purpose_of_a_move_below_the_buttons() -> None:
+    reader = Reader("#/break/game")
+    reader.use("Two candidates")
+
+    assert reader.view.text.index("The next step") > reader.view.text.index("Name the rule")

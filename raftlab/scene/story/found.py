@@ -318,8 +318,8 @@ def _effects(step: NodeStep) -> Iterator[str]:
         yield tr("{name} votes for {candidate}.", name=name, candidate=vote.candidate)
         if isinstance(message, m.RequestVote) and _wins_by_term(message, old.log):
             yield tr("{candidate}'s last entry has a higher term than {name}'s.", name=name, candidate=vote.candidate)
-    if step.all(e.VoteRefused) and not steps_down:
-        yield tr("{name} refuses to vote.", name=name)
+    for refusal in [] if steps_down else step.all(e.VoteRefused):
+        yield tr("{name} refuses to vote for {candidate}.", name=name, candidate=refusal.candidate)
     for refused in step.all(e.AppendRefused):
         is_checking = message and is_heartbeat(message)
         if refused.reason == "log" and is_checking and step.timeline.state(step.start).nodes[refused.leader].reads:
@@ -332,12 +332,12 @@ def _effects(step: NodeStep) -> Iterator[str]:
         elif refused.reason == "log":
             if is_checking and not steps_down:  # With "steps down", the reason has no room for this sentence.
                 yield tr("{leader}'s heartbeat checks the log, too.", leader=refused.leader)
-            yield tr(
-                "{name} refuses {leader}'s message: it lacks entry {prev_log_index} of {leader}.",
-                name=name,
-                prev_log_index=refused.prev_log_index,
-                leader=refused.leader,
+            text = (
+                tr("{name} refuses {leader}'s message: {name} has no entry {index}.")
+                if refused.prev_log_index > old.log.last_index
+                else tr("{name} refuses {leader}'s message: {name}'s entry {index} is different.")
             )
+            yield text.format(name=name, leader=refused.leader, index=refused.prev_log_index)
         else:
             yield tr("{name} refuses {leader}'s message: {name} has a higher term.", name=name, leader=refused.leader)
     if old.role is LEADER and new.current_term == old.current_term:
@@ -490,7 +490,10 @@ def _commit(step: NodeStep, entries: list[Entry], arrivals: list[int]) -> Beat:
 
 def _commit_sentence(step: NodeStep, entries: Iterable[Entry]) -> str:
     """Return a sentence that names the entries that a leader commits. Prefer entries that no node had committed yet."""
-    nodes = step.timeline.state(step.start - 1).nodes.values()
+    events = enumerate(step.timeline.events(0, step.start))  # After a restart, a node doesn't know its commits.
+    nodes = [
+        step.timeline.state(at).nodes[it.node] for at, it in events if isinstance(it, e.CommitAdvanced) and it.node
+    ]
     known = {entry for node in nodes for entry in node.log.between(node.log.snapshot_index + 1, node.commit_index)}
     new = [entry for entry in entries if entry not in known]
     return tr("{name} commits {entries}.", name=step.name, entries=_named(new or entries))

@@ -50,11 +50,14 @@ class Experiment(Struct, frozen=True, eq=False):
     `finds` names a variant. If that variant is the secret mistake, the `moves` break a guarantee. If nothing breaks,
     the player sees `answer`. `purposes` says what a move is for, and `about` explains the whole experiment.
     After a right guess, `damage` explains the experiment's last picture.
+    The `preparation` has moves that the player doesn't see. `start` describes the cluster after these moves.
     """
 
     title: str
     question: str
     moves: tuple[str, ...] = ()
+    preparation: tuple[str, ...] = ()
+    start: str = ""
     finds: str = ""
     hint: str = ""
     answer: str = ""
@@ -91,7 +94,7 @@ def harm_of(guarantee: str) -> str:
 def content() -> Content:
     """Load break-raft.yaml, and translate its texts."""
     found = msgspec.yaml.decode(data_path("lessons", "break-raft.yaml").read_bytes())
-    texts = ("title", "sentence", "why", "on_note", "about", "question", "hint", "answer", "damage")
+    texts = ("title", "sentence", "why", "on_note", "about", "question", "hint", "answer", "damage", "start")
     for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"], *found["safe"]):
         item |= {key: tr(item[key]) for key in texts if key in item}
     for item in found["experiments"]:

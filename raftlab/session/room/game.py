@@ -48,9 +48,9 @@ def suspects() -> list[str]:
 
 
 def moves_of(experiment: Experiment) -> list[tuple[str, AnyCommand]]:
-    """Return the button's label and the command for each move of an experiment."""
+    """Return the button's label and the command for each move of an experiment, with its preparation."""
     moves, writes = [], 0
-    for word, node in map(str.split, experiment.moves):
+    for word, node in map(str.split, experiment.preparation + experiment.moves):
         writes += word == "write"
         label, command = MOVES[word]
         moves.append((label.format(node=node, text=f"x={writes}"), command(node, f"x={writes}")))
@@ -93,7 +93,7 @@ class Game:
         """Run a command. If it isn't possible, raise CommandError and leave the run as it was."""
         if self.run.broken:
             raise CommandError(tr("This run has already gone wrong. Undo your last action, or try another experiment."))
-        self.run, self._news = SecretRun(self._secret, [*self.run.commands, command]), ""
+        self.run, self._news = SecretRun(self._secret, [*self.run.commands, command], self._experiment), ""
         if self.run.broken:
             self._bad_run = self.run
         left = self._moves_left()
@@ -106,11 +106,12 @@ class Game:
         return moves[len(given) :] if moves and [it for _, it in moves[: len(given)]] == given else None
 
     def _try(self, experiment: Experiment) -> None:
-        self._experiment, self.run = experiment, SecretRun(self._secret, [])
+        preparation = [command for _, command in moves_of(experiment)[: len(experiment.preparation)]]
+        self._experiment, self.run = experiment, SecretRun(self._secret, preparation, experiment)
         self._show(self._running)
 
     def _undo(self) -> None:
-        self.run = SecretRun(self._secret, self.run.commands[:-1])
+        self.run = SecretRun(self._secret, self.run.commands[:-1], self._experiment)
         self.hold()
 
     def _hint(self) -> None:
@@ -160,7 +161,7 @@ class Game:
     # -- what the player sees -----------------------------------------------------------------------------------------
 
     def _guess_button(self) -> Button:
-        return Button(tr("Name the rule"), partial(self._show, self._guessing), "n")
+        return Button(tr("Name the rule"), partial(self._show, partial(self._guessing, self.panel)), "n")
 
     def _hint_button(self) -> Button:
         return Button(tr("Hint"), self._hint, "h")
@@ -208,20 +209,22 @@ class Game:
         else:
             news = tr("**Nothing went wrong.** {answer}", answer=experiment.answer)
             buttons = [Button(tr("Try another experiment"), self._back_button().then, "enter"), guess]
-        if self.run.commands:
+        if len(self.run.commands) > len(self._experiment.preparation):
             buttons += [self._previous_button(), Button(tr("Undo step"), self._undo, "u")]
         buttons += [self._hint_button(), self._back_button()]
         return Panel(
             "running",
             _numbered(experiment),
-            paragraphs(experiment.question, "" if news or self._news else about),
+            experiment.question,
             paragraphs(news, self._news),
             buttons,
             player=player,
             can_act=True,
+            note="" if news or self._news else about,
+            look="plain" if not news else "bad" if self.run.broken else "good",
         )
 
-    def _guessing(self) -> Panel:
+    def _guessing(self, before: Callable[[], Panel]) -> Panel:
         options = []
         for number, name in enumerate(suspects(), 1):
             rule = content().rules[name]
@@ -235,7 +238,8 @@ class Game:
         text = (
             paragraphs(tr("You have found this:"), "\n".join(seen)) if seen else tr("No experiment has gone wrong yet.")
         )
-        buttons, heading = [self._hint_button(), self._back_button()], tr("Which rule do the nodes ignore?")
+        back = Button(tr("Back"), partial(self._show, before), "escape")
+        buttons, heading = [self._hint_button(), back], tr("Which rule do the nodes ignore?")
         return Panel("guessing", tr("Name the rule"), text, self._news, buttons, heading=heading, options=options)
 
     def _won(self) -> Panel:
@@ -251,8 +255,9 @@ class Game:
             "won",
             title=tr("You found it!"),
             text=tr("The rule **{title}** was off. It says: {sentence}", title=rule.title, sentence=rule.sentence),
-            news=sentences(tr("**Why the rule exists:** {why}", why=rule.why), picture),
-            more=harm_of(rule.protects),
+            note=picture,
+            news=tr("**Why the rule exists:** {why}", why=rule.why),
+            harm=harm_of(rule.protects),
             buttons=[main, self._previous_button(), _LEAVE],
             player=player,
         )
@@ -288,7 +293,7 @@ def _numbered(experiment: Experiment) -> str:
 
 
 def _whole_run(variant: str, experiment: Experiment) -> SecretRun:
-    return SecretRun(variant, [command for _, command in moves_of(experiment)])
+    return SecretRun(variant, [command for _, command in moves_of(experiment)], experiment)
 
 
 def _experiment_for(variant: str) -> tuple[int, Experiment]:

@@ -33,10 +33,12 @@ class Button(Struct, frozen=True):
 class Panel(Struct, frozen=True):
     """A panel has texts and `buttons`. Beside them can be `options`, a `page` or a `player`.
 
-    When `id` changes, a display resets its cursor. `text`, `news` and `page` are Markdown. `news` has the latest result
-    or hint. `switch` has a rule's sentence, and says whether the rule is on. `heading` is above the options.
-    With `can_act`, the user can give commands to the cluster. `more` is Markdown that follows `news`.
-    A narrow terminal shows `more` below the buttons, so that they stay visible.
+    When `id` changes, a display resets its cursor. `text`, `note`, `news`, `harm` and `page` are Markdown.
+    `note` changes during a run. So the site shows it below the buttons, and the buttons don't move.
+    `news` has the latest result or hint, and `look` says whether this result is good or bad.
+    `harm` follows `news`. A narrow terminal shows `harm` below the buttons, so that they stay visible.
+    `switch` has a rule's sentence, and says whether the rule is on. `heading` is above the options.
+    With `can_act`, the user can give commands to the cluster.
     """
 
     id: str
@@ -50,7 +52,9 @@ class Panel(Struct, frozen=True):
     page: str = ""
     player: Player | None = None
     can_act: bool = False
-    more: str = ""
+    note: str = ""
+    harm: str = ""
+    look: Literal["plain", "good", "bad"] = "plain"
 
     @property
     def goes_on(self) -> bool:

@@ -18,6 +18,7 @@ from raftlab.scene.story import Beat
 from raftlab.scene.story.found import broken_reason, step_beats
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
+from raftlab.session.room.content import Experiment
 
 NODES: Final = ("n1", "n2", "n3")
 MOST_COMMANDS: Final = 40
@@ -34,12 +35,13 @@ class SecretRun:
     """Simulates the commands on a cluster that has the mistake `variant`.
 
     `player` starts at the last command. `broken` names the first broken guarantee, or is "".
+    If the commands begin with the preparation of an `experiment`, one beat shows the result of this preparation.
 
     Raises:
         CommandError: the last command isn't possible.
     """
 
-    def __init__(self, variant: str, commands: list[AnyCommand]) -> None:
+    def __init__(self, variant: str, commands: list[AnyCommand], experiment: Experiment | None = None) -> None:
         if len(commands) > MOST_COMMANDS:
             raise CommandError(
                 tr(
@@ -59,6 +61,8 @@ class SecretRun:
             broken = [(at, it) for at, it in events if isinstance(it, InvariantBroken) and it.invariant in GUARANTEES]
             stop = broken[0][0] + 1 if broken else len(timeline)
             beats += step_beats(timeline, start, stop) or [_beat(lane, _quiet_words(command), _quiet_reason(command))]
+            if experiment and number == len(experiment.preparation):
+                beats = [_beat(lane, tr("This experiment starts in the middle of a run."), experiment.start)]
             if broken:
                 at, it = broken[0]
                 self.broken, sentence = it.invariant, tr("This run breaks {invariant}.", invariant=shown(it.invariant))
@@ -67,7 +71,7 @@ class SecretRun:
                 )
                 break
         self.player = Player(lane, Show(timeline, beats=beats))
-        self.player.go(sum(it.position < start for it in beats) - 1)
+        self.player.go(max(0, sum(it.position < start for it in beats) - 1))
         self.player.next()
 
 

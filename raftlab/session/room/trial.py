@@ -132,8 +132,8 @@ class Trial:
             if needs_clocks(self._variant):
                 main = Button(tr("Break another rule"), "", "enter")
         buttons = [main, Button(tr("Back"), self._toggle_why if self._shows_why else player.back, "left"), _LEAVE]
-        stage, more = ("why", harm_of(self._broken)) if news else ("story", "")
-        return Panel(stage, self._title, text, news, buttons, self._switch(), player=player, more=more)
+        stage, harm = ("why", harm_of(self._broken)) if news else ("story", "")
+        return Panel(stage, self._title, "", news, buttons, self._switch(), player=player, note=text, harm=harm)
 
     def _judged(self, prediction: str) -> str:
         """Return the prediction, what raftlab knows about it, and what the run shows."""

@@ -58,11 +58,11 @@ class RoomPage(Page):
         intro = (title, panel.switch and _switch(*panel.switch), prose(panel.text))
         buttons = tag("div.row", (self._button(it, panel) for it in panel.buttons if it.look != "previous"))
         if panel.id != "entrance":
-            news = tag(
-                "div.news", prose(paragraphs(panel.news, panel.more)), role="status", data_reveal=panel.news or None
-            )
+            result = prose(paragraphs(panel.news, panel.harm))
+            news = tag("div.news", result, role="status", data_reveal=panel.news or None, data_look=panel.look)
             own = panel.can_act and (tag("h2", tr("Act on your own")), self._acting.view())
-            body = tag("main.trial", tag("div.intro", intro), self._card(panel), tag("div.onward", buttons, news, own))
+            onward = tag("div.onward", buttons, tag("div.note", prose(panel.note)), news, own)
+            body = tag("main.trial", tag("div.intro", intro), self._card(panel), onward)
         else:
             groups = groupby(panel.options, lambda it: it.group)
             sections = (tag("section", tag("h2", it), self._options(*of)) for it, of in groups)
