@@ -860,12 +860,12 @@ returning-node:
   unless: [slow-disk, paused, paused-leader, paused-follower, majority-lost]
   headline:
     - "{?away}{node} came back and made the leader step down."
-    - "{?heard}{node} started elections although the cluster had a leader. Its higher term made the leader step down."
+    - "{?heard}{node} started elections although the cluster had a leader. {node}'s higher term made the leader step down."
     - "{node} had a higher term and made the leader step down."
   effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role at {first.time}."]
   steps:
-    first: "{first} sees the higher term of {node} and steps down."
-    asks: "{node} starts elections. Its term reaches {term} before {first} steps down."
+    first: ["{first} sees the higher term {term} of {node} and steps down.", "{first} sees the higher term of {node} and steps down."]
+    asks: "{node} begins to ask for votes."
     heard: "{heard} ignores {node}'s request, because the cluster has a leader."
     slow: "{node} is slow: a request took {slow.took}. This is a possible reason for its elections."
     gave_up: &gives-up "{node} hears no majority and steps down."
