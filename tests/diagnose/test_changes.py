@@ -173,7 +173,7 @@ def test_two_files_with_one_id_at_the_same_time_are_two_processes(first: str, is
 
     text = as_text(diagnosed(logs), 500)
 
-    assert text.startswith("Two processes used c's ID") == is_second
+    assert text.startswith("Two processes seem to use c's ID") == is_second
     assert not is_second or not any(it in text for it in ("is down", "restarts", "member remove"))
 
 
@@ -184,7 +184,7 @@ def test_a_skipped_line_also_shows_that_the_first_process_goes_on(tmp_path: Path
         row = '{{"level":"warn","ts":"2024-05-01T10:00:0{}Z","msg":"{}","local-member-id":"c"}}\n'
         (tmp_path / f"{name}.log").write_text("".join(row.format(*it) for it in lines.items()))
 
-    assert diagnosed(tmp_path).headline.startswith("Two processes used c's ID")
+    assert diagnosed(tmp_path).headline.startswith("Two processes seem to use c's ID")
 
 
 @pytest.mark.parametrize("restarts", [False, True])

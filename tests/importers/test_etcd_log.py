@@ -334,3 +334,13 @@ def test_a_restart_with_an_earlier_clock_after_a_rotation_is_no_second_process(t
     (tmp_path / "whole.log").write_text(old + new)
 
     assert read([tmp_path / "n1.log.1", tmp_path / "n1.log"]).events == read([tmp_path / "whole.log"]).events
+
+
+def test_a_second_process_keeps_its_lines_if_it_was_the_leader(tmp_path: Path) -> None:
+    first = start(0, 0) + zap34(50000, f"{A} became follower at term 2")
+    second = start(20000, 2, 5, 5) + zap34(21100, f"{A} became leader at term 3")
+    second += zap34(30000, "received signal; shutting down", signal="terminated")
+
+    imported = read([write(tmp_path / "a.log", first), write(tmp_path / "b.log", second)])
+
+    assert [it.term for it in of(imported, BecameLeader)] == [3]

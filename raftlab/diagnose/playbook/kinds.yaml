@@ -25,11 +25,11 @@
 
 # -- lost data ---------------------------------------------------------------------------------------------------
 second-process:
-  headline: "Two processes used {node}'s ID at the same time."
+  headline: "Two processes seem to use {node}'s ID at the same time."
   effect:
-    - "The second process started at {time}, and stopped with `{error}`. The first process went on."
-    - "The second process started at {time}, while the first process still wrote its log file."
-  steps: {first: "A second process starts with {node}'s ID."}
+    - "One process started at {time}, and stopped with `{error}`. Another file with this ID still gets lines. If both files come from one process, its clock has jumped back."
+    - "One file shows a start at {time}, while another file with this ID still gets lines. If both files come from one process, its clock has jumped back."
+  steps: {first: "A process starts with {node}'s ID, but another file shows that {node} is running."}
 swapped:
   until: works-again
   sign: wrong-id

@@ -40,7 +40,10 @@ def _runs_at(stream: Stream, at_us: int) -> bool:
 
 
 def _shows_the_same_start(first: Stream, second: Stream, start: Fact) -> bool:
-    """Return whether the next line of `first` is also in `second`, or `first` has a start around this time."""
+    """Return whether the next line of `first` is also in `second`, or belongs to a start.
+
+    If `first` goes on with a start, its old process can have ended at any time before. So it proves no overlap.
+    """
     later = next((it for it in first.facts if it.at_us > start.at_us), None)
     if later and any((it.at_us, it.args) == (later.at_us, later.args) for it in second.facts):
         return True
@@ -54,12 +57,12 @@ def _is_an_end(fact: Fact) -> bool:
 
 
 def note_second_process(first: Stream, second: Stream, start: Fact, report: FileReport) -> None:
-    """Add a note about the second process. If this process ends first, its other lines don't describe the node."""
+    """Add a note about the second process. Drop its other lines if it ends first and never was the leader."""
     # A trace stores each note as a text. The sign `second-process` in diagnose/playbook/etcd.yaml matches this text.
     text = "a second process starts with the same ID"  # not for people
     note = Fact(start.source, start.line, start.at_us, start.stamp, start.node, "note", (text,))
     end = next((it for it in reversed(second.facts) if _is_an_end(it) or it.form == "new_raft"), start)
-    if not _is_an_end(end) or end.at_us >= first.end_us:
+    if not _is_an_end(end) or end.at_us >= first.end_us or any(it.form == "became_leader" for it in second.facts):
         second.facts.insert(second.facts.index(start) + 1, note)
         return
     if error := next((it for it in second.facts if it.form == "fatal"), None):
