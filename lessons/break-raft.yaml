@@ -22,7 +22,7 @@ symptoms:
 
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
-  Election Safety: Followers refuse a leader of a lower term, but accept both leaders of one term. So nodes can apply different commands.
+  Election Safety: Followers accept entries from both leaders of a term. So nodes can apply different commands.
   Leader Completeness: A command can get lost after its client has heard that it is done.
   Log Matching: The nodes don't notice the difference, so they can apply different commands.
   State Machine Safety: The nodes can then have different data, and give different answers.
@@ -217,7 +217,7 @@ experiments:
     start: The old leader n1 stored `x=1` alone. Then n2 and n3 committed `x=2` as entry 1.
     moves: [heal all, write n3]
     purposes:
-      heal all: The next step lets the new leader reach n1.
+      heal all: n3 is the newly elected leader of term 3. The next step lets n3 reach n1.
       write n3: The next step makes n3 send a new entry 2 to n1.
     answer: n1 notices the difference, and refuses entry 2. So n3 sends entry 1, too. It replaces `x=1`, which was never committed.
     finds: append-without-comparing

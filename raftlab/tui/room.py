@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, ClassVar, Final
 
+from msgspec.structs import replace
 from rich.cells import cell_len
 from textual.binding import Binding, BindingType
 from textual.containers import Container
@@ -14,6 +15,7 @@ from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.session.room import Button, Panel, Room
 from raftlab.session.room.game import ALLOWED
+from raftlab.session.room.panel import paragraphs
 from raftlab.tui.acting import Acting
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.cells import REVERSE
@@ -29,6 +31,7 @@ if TYPE_CHECKING:
 
     from raftlab.core.commands import AnyCommand
     from raftlab.core.model import Cluster
+    from raftlab.session.player import Player
 
 _WIDE: Final = 124
 _KEYS: Final = {"left": "←", "escape": "esc"}
@@ -95,6 +98,8 @@ class RoomScreen(Acting):
             return  # the screen is closed
         panel, (width, height) = self.room.panel(), self.size
         is_wide = width >= _WIDE
+        if is_wide and not (panel.player or panel.options or panel.page):  # The right side would be empty.
+            panel = replace(panel, text="", news="", page=paragraphs(panel.text, panel.news))
         words = _words(panel, is_wide=is_wide)
         self.query_one("#room").set_class(is_wide, "beside").set_class(bool(panel.player), "playing")
         needed = min(self._words.height_of(words, width) + 1, height - 2 - (LEAST[1] if panel.player else 9))
@@ -220,6 +225,12 @@ class RoomScreen(Acting):
         self.update_views()
 
 
+def _has_entries(player: Player | None) -> bool:
+    """Return whether a node has an entry in any picture of the run."""
+    clusters = (player.show.timeline.state(it.position) for it in player.show.beats) if player else ()
+    return any(node.log.last_index for it in clusters for node in it.nodes.values())
+
+
 def _words(panel: Panel, *, is_wide: bool) -> list[Line]:
     """Return the lines with the texts and the buttons. A narrow window gets no empty lines."""
     lines: list[Line] = [(Said(panel.title, "ink", BOLD),), ()] if is_wide else []
@@ -236,7 +247,7 @@ def _words(panel: Panel, *, is_wide: bool) -> list[Line]:
             lines += [(Said(f" {key} {it.label.replace('`', '')}", "ink", BOLD | REVERSE),), ()]
         else:
             others.append((Said(f" {key} ", "ink", BOLD), Said(f"{it.label}  ", "muted")))
-    legend = prose(tr("An entry begins with its term: `2 x=1` is from term 2."), "muted") if panel.player else []
+    legend = prose(tr("An entry begins with its term: `2 x=1` is from term 2."), "muted") * _has_entries(panel.player)
     if is_wide:
         keys = prose(tr("You can also change the cluster with the keys in the last line."), "muted") * panel.can_act
         return lines + others + [line for it in (*legend, *keys) for line in ((), it)]

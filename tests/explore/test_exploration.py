@@ -79,12 +79,16 @@ def test_only_the_broken_rule_in_its_full_limits_breaks_a_guarantee(variant: str
         ("commit-old-term-by-counting", "Leader Completeness", "It is from term 1, but n1 leads term 3."),
         ("count-vote-twice", "Election Safety", "n1 gets the vote of n2 once more."),
         ("append-compacted-again", "Log Matching", "n3 gets a late message from n1."),
-        ("count-vote-twice", "Election Safety", "Here n1 makes a mistake."),
+        ("count-vote-twice", "Election Safety", "Here n1 makes a mistake, because all nodes have a wrong rule."),
         ("count-vote-twice", "Election Safety", "But a majority is 3 of 4 votes."),
         ("read-before-own-commit", "Linearizable Read", "n3 lacks entry 1"),
         ("lease-without-drift", "Linearizable Read", "from an old state: `x=8`."),
         ("lease-without-drift", "Linearizable Read", "n1 still trusts its lease"),
-        ("commit-past-message", "State Machine Safety", "Here n1 makes a mistake."),
+        (
+            "commit-past-message",
+            "State Machine Safety",
+            "Here n1 makes a mistake, because all nodes have a wrong rule.",
+        ),
         ("commit-on-rejection", "State Machine Safety", "n1's entry 1 is different. n1 applies `x=1`."),
         ("quorum-of-the-union", "Leader Completeness", "Its list of voters is: n1, n2, n3 (old) and n1 (new)."),
     ],
@@ -110,7 +114,10 @@ def test_a_wrong_membership_change_is_marked_before_its_commit() -> None:
     assert timeline is not None
     sentences = [beat.sentence for beat in tell(timeline).beats]
 
-    assert "stores a new list of voters" in sentences[sentences.index("Here n1 makes a mistake.") - 1]
+    assert (
+        "stores a new list of voters"
+        in sentences[sentences.index("Here n1 makes a mistake, because all nodes have a wrong rule.") - 1]
+    )
 
 
 def test_a_wrong_win_is_marked_before_the_empty_entry() -> None:
@@ -118,7 +125,10 @@ def test_a_wrong_win_is_marked_before_the_empty_entry() -> None:
     assert timeline is not None
     sentences = [beat.sentence for beat in tell(timeline).beats]
 
-    assert sentences[sentences.index("Here n2 makes a mistake.") - 1] == "n2 becomes the leader of term 2."
+    assert (
+        sentences[sentences.index("Here n2 makes a mistake, because all nodes have a wrong rule.") - 1]
+        == "n2 becomes the leader of term 2."
+    )
 
 
 def test_a_story_names_the_first_voters_and_each_removed_voter() -> None:
@@ -283,7 +293,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
 @pytest.mark.parametrize(
     ("arguments", "code", "text"),
     [
-        ("--off vote-twice", 1, "Here n2 makes a mistake."),
+        ("--off vote-twice", 1, "Here n2 makes a mistake, because all nodes have a wrong rule."),
         ("--off acknowledge-past-message", 1, "n1 confirms entry 1, which isn't in the message."),
         ("--off acknowledge-past-message", 1, "But n2 also counts n1."),
         ("--off read-before-own-commit", 1, "n3 lacks entry 1, but accepts n2 as the leader."),
@@ -293,9 +303,13 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--off timeout-below-round-trip", 1, "`timeout-below-round-trip` means: "),
         ("--off lease-without-drift", 1, "`clock-drift: 50%`"),
         ("--off vote-twice --property leader-completeness --limit terms=2 --limit commands=2", 1, "lacks the entry"),
-        ("--off commit-old-term-by-counting --property state-machine-safety", 1, "Here n1 makes a mistake."),
+        (
+            "--off commit-old-term-by-counting --property state-machine-safety",
+            1,
+            "Here n1 makes a mistake, because all nodes have a wrong rule.",
+        ),
         ("--off vote-twice --property at-most-once --limit commands=2 --limit retries=1 --limit depth=5", 0, "No run"),
-        ("--off change-before-own-commit", 1, "Here n1 makes a mistake."),
+        ("--off change-before-own-commit", 1, "Here n1 makes a mistake, because all nodes have a wrong rule."),
         ("--off vote-twice --property log-matching --limit commands=2", 1, "A run breaks Log Matching"),
         ("--off commit-old-term-by-counting --limit terms=2", 0, "terms=4"),
         ("--off append-compacted-again --limit commands=1 --limit nodes=2 --limit depth=30", 0, "left out these steps"),

@@ -113,6 +113,7 @@ def test_an_own_action_leaves_the_experiment_and_undo_returns_to_it() -> None:
     room.game.give(Propose("x=1", "n2"))
     assert "doesn't store" in room.game.run.player.scene().sentence
     assert room.panel().title == "Your own experiment"
+    assert 'left experiment 2. "Undo step"' in room.panel().text
     press(room, "u")
     assert room.panel().title == "Experiment 2: Two candidates"
 
@@ -140,7 +141,9 @@ def after_experiment(secret: str, key: str) -> Room:
     return room
 
 
-@pytest.mark.parametrize(("key", "hint"), [("1", "Look for"), ("3", "Try experiment 2"), ("2", "Watch the end")])
+@pytest.mark.parametrize(
+    ("key", "hint"), [("1", "Look for"), ("3", "2 shows the mistake more"), ("2", "Watch the end")]
+)
 def test_a_hint_skips_what_the_player_has_found(key: str, hint: str) -> None:
     room = after_experiment("vote-twice", key)
     press(room, "h")
@@ -163,7 +166,7 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
 @pytest.mark.parametrize(
     ("secret", "key", "guess", "answer"),
     [
-        ("lead-on-in-higher-term", "6", "append-without-comparing", "experiment 6 would go wrong in another way"),
+        ("lead-on-in-higher-term", "6", "append-without-comparing", "another problem: Two logs share an entry"),
         ("vote-twice", "2", "forget-vote-at-restart", "can't explain why experiment 2 went wrong. No node restarts"),
         ("vote-twice", "2", "read-at-once", "No client reads"),
         ("read-at-once", "4", "vote-twice", "the experiment would go well"),
@@ -179,6 +182,7 @@ def test_a_wrong_guess_cites_only_an_experiment_that_the_player_ran(
     room = after_experiment(secret, key)
     press(room, "n", str(suspects().index(guess) + 1))
     assert answer in room.panel().news
+    assert room.panel().options[suspects().index(guess)].look == "bad"
     assert set(re.findall(r"\d", room.panel().news)) <= {key}
 
 
@@ -351,7 +355,7 @@ def test_figure_8_explains_the_heartbeat_the_mistake_and_the_last_vote() -> None
     story = " ".join(f"{beat.sentence} {beat.reason}" for beat in player.show.beats)
 
     assert "n1's heartbeat checks the log, too. n3 refuses n1's message" in story
-    assert "Here n1 makes a mistake. Its wrong rule: A leader commits" in story
+    assert "n1 makes a mistake, because all nodes have a wrong rule. The wrong rule: A leader commits" in story
     assert "term 4. n3 votes for n2. n2's last entry has a higher term than n3's." in story
     assert story.count("last entry has a higher term") == 1
 
@@ -497,6 +501,9 @@ def test_experiment_6_starts_with_the_logs_that_its_first_picture_describes(secr
 
     assert [it.log.entry(1).text for it in room.game.cluster().nodes.values()] == ["x=1", "x=2", "x=2"]
     assert [it.reason for it in room.game.run.player.show.beats] == [content().experiments[5].start]
+    assert "n3 is the newly elected leader of term 3" in room.panel().note
+    leader = room.game.cluster().nodes["n3"]
+    assert (leader.role.value, leader.current_term, leader.log.entry(1).term) == ("leader", 3, 2)
     assert "Undo step" not in [it.label for it in room.panel().buttons]
 
 

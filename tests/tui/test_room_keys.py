@@ -4,6 +4,7 @@ import pytest
 
 from raftlab.session.room import Room
 from raftlab.tui.keys import bindings_of, is_enabled
+from raftlab.tui.pane import Pane
 from raftlab.tui.room import RoomScreen
 from tests.tui.screens import SMALL, WIDE, showing, words_on
 
@@ -23,6 +24,20 @@ def test_the_help_has_keys_for_actions_only_in_an_experiment() -> None:
 @pytest.mark.parametrize("size", [SMALL, WIDE])
 async def test_the_game_says_where_an_entry_shows_its_term(size: tuple[int, int]) -> None:
     async with showing(lambda: RoomScreen(Room()), size) as (app, pilot):
-        await pilot.press("g", "1")
+        await pilot.press("g", "2")
+        assert "An entry begins with its term" not in words_on(app)
 
+        await pilot.press("escape", "6")
         assert "An entry begins with its term" in words_on(app)
+
+
+async def test_a_wide_window_shows_the_search_beside_the_buttons() -> None:
+    room = Room("double-vote")
+    room.take(room.panel().options[0])
+    while room.is_moving():
+        room.tick(0)
+    async with showing(lambda: RoomScreen(room), WIDE) as (app, pilot):
+        await pilot.pause()
+        beside = app.screen.query_one("#offers", Pane)
+
+        assert "has found a run" in "".join(beside.render_line(row).text for row in range(beside.size.height))

@@ -509,10 +509,10 @@ def _add_mistakes(steps: list[NodeStep], beats: list[Beat]) -> None:
             if beat in beats and (beat.kind == "elect.win" or e.ConfigRefused in map(type, correct)):
                 place = beats.index(beat) + 1  # The mistake is the win or the membership change, not what follows it.
             sentence, facts = (
-                tr("Here {name} makes a mistake.", name=step.name),
+                tr("Here {name} makes a mistake, because all nodes have a wrong rule.", name=step.name),
                 {"node": step.name, "start": step.start},
             )
-            reason = tr("Its wrong rule: {sentence}", sentence=variant.sentence)
+            reason = tr("The wrong rule: {sentence}", sentence=variant.sentence)
             beats.insert(place, Beat("found.mistake", beat.position, beat.at_us, facts, 99, sentence, reason))
 
 

@@ -121,7 +121,9 @@ class Game:
         titles = [f"**{content().rules[name].title}**" for name in suspects()[pair : pair + 2]]
         hints = (
             tr("**Hint:** Look for this problem. {symptom}", symptom=content().symptoms[guarantee]),
-            tr("**Hint:** Try experiment {number}.", number=number),
+            tr("**Hint:** Experiment {number} shows the mistake more clearly. Try it, too.", number=number)
+            if any(self._results.values())
+            else tr("**Hint:** Try experiment {number}.", number=number),
             tr("**Hint:** Watch the end of experiment {number}. {hint}", number=number, hint=experiment.hint),
             tr("**Hint:** One of these rules is off: {rules}.", rules=listed(titles)),
         )
@@ -153,7 +155,11 @@ class Game:
                 answer = tr("This rule can't explain why experiment {number} went wrong.", number=number)
                 return sentences(answer, _why_harmless(variant, experiment))
             elif seen:
-                return tr("If this rule were off, experiment {number} would go wrong in another way.", number=number)
+                return tr(
+                    "If this rule were off, experiment {number} would show another problem: {symptom}",
+                    number=number,
+                    symptom=_symptom(expected),
+                )
             else:
                 return tr("If this rule were off, experiment {number} would go wrong. But it went well.", number=number)
         return sentences(fits, tr("This rule is on. Try more experiments to find the rule that is off."))
@@ -193,7 +199,12 @@ class Game:
     def _running(self) -> Panel:
         player, left, news = self.run.player, self._moves_left(), ""
         experiment = _OWN if left is None else self._experiment
-        guess, about = self._guess_button(), experiment.about
+        guess, text, about = self._guess_button(), experiment.question, experiment.about
+        if experiment is not self._experiment:
+            text = tr(
+                'You have left experiment {number}. "Undo step" takes you back, step by step.',
+                number=content().experiments.index(self._experiment) + 1,
+            )
         if not is_last(player):
             buttons = [Button(tr("Next"), partial(step_on, player), "enter"), guess]
         elif self.run.broken:
@@ -215,7 +226,7 @@ class Game:
         return Panel(
             "running",
             _numbered(experiment),
-            experiment.question,
+            text,
             paragraphs(news, self._news),
             buttons,
             player=player,
@@ -229,12 +240,8 @@ class Game:
         for number, name in enumerate(suspects(), 1):
             rule = content().rules[name]
             button = partial(Button, rule.title, partial(self._guess, name), str(number), rule.sentence)
-            options.append(button(tr("not this rule"), "good") if name in self._wrong else button())
-        seen = [
-            f"- {content().symptoms.get(name, shown(name))} ({_numbered(it)})"
-            for it, name in self._results.items()
-            if name
-        ]
+            options.append(button(tr("not this rule"), "bad") if name in self._wrong else button())
+        seen = [f"- {_symptom(name)} ({_numbered(it)})" for it, name in self._results.items() if name]
         text = (
             paragraphs(tr("You have found this:"), "\n".join(seen)) if seen else tr("No experiment has gone wrong yet.")
         )
@@ -261,6 +268,10 @@ class Game:
             buttons=[main, self._previous_button(), _LEAVE],
             player=player,
         )
+
+
+def _symptom(guarantee: str) -> str:
+    return content().symptoms.get(guarantee, shown(guarantee))
 
 
 def _explained(guarantee: str) -> str:
