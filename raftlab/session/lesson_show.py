@@ -386,6 +386,7 @@ class LessonShow:
                 self._show_new_terms()
         if self._is_ahead and self._now is not None and self.play.verdict is not None:
             self.players[self.front].show.show_all_nodes(self._now.beat)  # The verdict can be about any node.
+            self.players[self.front].finish()  # The line above can make the beat longer.
             # The verdict may mention a commit that no beat has shown. So the last picture must show the newest commit.
             still = self._still(self.play.session.lanes[self.front])
             if _last_committed(still) > _last_committed(self.players[self.front]):

@@ -329,6 +329,16 @@ def test_on_a_low_screen_a_lesson_keeps_its_steps_in_view_and_the_legend_covers_
     page.wait_for_function("() => document.querySelector('#legend canvas').width < 200")  # An unpainted one has 300.
 
 
+def test_after_a_click_on_the_legend_enter_still_presses_the_main_button(visit):
+    page = visit("#/learn/why-logs", reduced_motion="reduce")
+    page.get_by_text("Legend").click()
+    page.keyboard.press("Escape")
+    page.keyboard.press("Enter")
+
+    assert page.is_hidden("#legend")
+    page.wait_for_selector("#key-space, .verdict")
+
+
 def test_on_a_phone_the_picture_stays_in_view_above_the_explanation_of_an_answer(visit):
     page = visit("#/learn/log-replication", 390, 844)
     page.click("#enter")

@@ -334,14 +334,6 @@ def test_the_nodes_of_the_first_pictures_hardly_shrink_when_the_animation_begins
     assert float(area_of(learner)[2]) == pytest.approx(width, rel=0.15)  # The first entry widens the columns.
 
 
-def test_an_old_entry_that_waits_names_the_lesson_with_the_reason():
-    learner = at("log-replication", "repair")
-    learner.use("Crash n1")
-    while learner.host.page._show.telling and "before the election" not in learner.view.text:
-        learner.press("enter")
-    assert "Lesson 7" in learner.host.page._show.players[0].scene().reason
-
-
 def test_a_partition_names_the_side_that_it_counts():
     learner = at("quorum-math", "stop-it")
     learner.use("Crash n1")

@@ -322,6 +322,9 @@ addEventListener("keydown", (event) => {
   event.preventDefault();
 });
 
+// A click must not give the focus to the legend's button. Otherwise, Enter would open the legend again.
+addEventListener("mousedown", (event) => event.target.closest("[popovertarget]") && event.preventDefault());
+
 function changed() {
   send({ browser: browser() });
   draw();
