@@ -101,6 +101,7 @@ class Presenter:
         self._cut: int | None = None
         self._last = False
         self._message = ""
+        self._skipped = ""  # This is the sentence of a beat that the choice of a node or a cut has jumped to.
         self._helping = self._leaving = False
 
     @property
@@ -156,7 +157,7 @@ class Presenter:
             self._play(key)
 
     def _play(self, key: str) -> None:
-        player = self.player
+        player, self._skipped = self.player, ""
         if self._last and key not in (*NEXT, *BACK, "home", "escape", "?", "h"):
             return  # The last picture lists all rules. Only the keys above work in this picture.
         if key in NEXT:
@@ -312,8 +313,12 @@ class Presenter:
 
     def choose_node(self, name: str) -> None:
         """Choose the node that the next key acts on."""
-        self.player.finish_step()
+        self._finish_step()
         self._node, self._leaving = name, False
+
+    def _finish_step(self) -> None:
+        if self.player.finish_step():
+            self._skipped = self.player.scene().sentence.replace("`", "")
 
     def _node_keys(self, name: str) -> tuple[Key, ...]:
         node = self.player.state().nodes[name]
@@ -352,7 +357,7 @@ class Presenter:
         elif not self.player.can_act:
             self._refuse()
         elif key == "/":
-            self.player.finish_step()
+            self._finish_step()
             self._cut = max(1, len(self._names()) // 2)
         elif self.player.finish_step():
             self._message = tr("The last step had one more effect. Now press your key again.")
@@ -405,6 +410,10 @@ class Presenter:
             self._give_command(self.player, command)
         except CommandError as error:
             self._message = str(error)
+        else:
+            if self._skipped:  # After two quick keys, the students haven't read that beat.
+                self._message = tr("Just before that: {quotation}", quotation=self._skipped)
+        self._skipped = ""
 
     # -- what the students see ------------------------------------------------------------------------------------
 

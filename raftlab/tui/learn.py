@@ -350,6 +350,8 @@ class LearnScreen(Acting):
         if event.key in ("space", "comma") and self.controls.typed and self.is_active:
             self.controls.typed = self.play.step.type_key(self.controls.typed, " ")
             self.update_views()
+        if event.key.isdecimal() and not event.key.isascii() and self.is_active:
+            self.action_digit(int(event.key))  # A Chinese keyboard can send full-width digits.
         name = next((it for it in (event.key, event.character) if it in self.controls.board_keys()), None)
         if name is not None and self.is_active:
             event.stop()

@@ -241,3 +241,13 @@ def test_members_that_leave() -> None:
     imported = recording("members-capnslog")
 
     assert sorted(event.node or "" for event in of(imported, NodeRemoved)) == ["n1", "n2"]
+
+
+@pytest.mark.parametrize(
+    ("text", "reason"), [("no space", "repeats what other lines say"), ("other", "a line without a readable time")]
+)
+def test_a_panic_that_go_only_repeats_is_not_an_unreadable_line(tmp_path: Path, text: str, reason: str) -> None:
+    panic = '{"level":"panic","ts":"2026-11-23T19:50:02.000Z","caller":"raft/log.go:203","msg":"no space"}\n'
+    file = write(tmp_path / "a.log", panic, f"panic: {text}\n")
+
+    assert read([file]).files[0].skipped == {reason: 1}

@@ -40,7 +40,7 @@ def test_the_entries_of_two_owners_are_marked(number: int, nodes: list[str]) -> 
 def test_a_refusal_stays_in_the_picture(number: int) -> None:
     show = scene(number)
     assert nodes_with("refusal", show, steps(show, "elect.no")[0]) == ["n2", "n3"]
-    assert nodes_with("refusal", show, steps(show, "message")[0]) == ["n2", "n3"]
+    assert nodes_with("refusal", show, steps(show, "message")[-1]) == ["n2", "n3"]
 
 
 def test_a_reader_waits_while_each_leader_counts_its_followers() -> None:
@@ -144,3 +144,9 @@ def test_the_bar_of_a_read_stays_on_its_leaders_side_of_the_partition() -> None:
 def test_the_real_logs_that_a_caption_compares_are_all_in_its_picture() -> None:
     (step,) = [step for step, beat in enumerate(scene(12).beats) if "logs" in beat.reason]
     assert [row.last for row in scene(12).act(step).end.rows] == ["34 (term 2)", "49 (term 3)", "49 (term 3)"]
+
+
+@pytest.mark.parametrize("number", [8, 9])
+def test_the_hall_sees_n5_in_term_4_before_term_5(number: int) -> None:
+    terms = [scene(number).act(step).end.row("n5").term for step in range(len(scene(number).beats))]
+    assert list(dict.fromkeys(terms))[:3] == [3, 4, 5]

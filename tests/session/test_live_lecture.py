@@ -267,3 +267,12 @@ def test_the_question_follows_the_second_crash_as_the_notes_say() -> None:
     press(it, *"2c3c")
 
     assert it.player.show.beats[-1].question
+
+
+def test_a_crash_in_the_middle_of_a_step_names_the_rest_of_this_step() -> None:
+    it = at_first("ann-buys", "entry.yes")
+    press(it, *"1c")
+    assert (scene_of(it).sentence, it.view().message) == ("Leader n1 crashes.", "Just before that: n1 commits x=Ann.")
+
+    press(it, *"2c")
+    assert not it.view().message

@@ -106,6 +106,13 @@ async def test_a_number_is_typed_corrected_and_given() -> None:
         assert screen(app).play.passed
 
 
+async def test_a_full_width_digit_counts_as_a_digit() -> None:
+    async with showing(lambda: learning("quorum")) as (app, pilot):
+        await pilot.press("２", "enter")
+        await pilot.pause()
+        assert screen(app).play.passed
+
+
 async def test_hints_come_one_by_one() -> None:
     async with showing(lambda: learning("quorum")) as (app, pilot):
         await pilot.press("h")

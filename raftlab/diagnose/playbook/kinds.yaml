@@ -93,9 +93,9 @@ empty-disk:
     - "{node} lost its data and could not start."
   together: "{nodes} found no data and could not start."
   effect: &start-fails
-    - "{node} logs the error at {first.time}. It starts again at {back.time}."
-    - "{?no_reserve}{node} logs the error at {first.time}. If one more node fails, nobody can write."
-    - "{node} logs the error at {first.time}."
+    - "{node} fails at {first.time}. It starts again at {back.time}."
+    - "{?no_reserve}{node} fails at {first.time}. If one more node fails, nobody can write."
+    - "{node} fails at {first.time}."
   steps:
     first: ["{node} had confirmed {had} entries. Now they are gone, and it stops.", "{node} finds no data."]
     start: ["{?directory_flag}{node} restarts with an empty log.", "{node} restarts, but its disk is empty."]
@@ -112,8 +112,8 @@ old-data:
     - "{node} lost entries that it had confirmed, and could not start."
   together: "{nodes} lost entries that they had confirmed, and could not start."
   effect:
-    - "{?start.restored}{node} logs the error at {first.time}. A restore is for a whole cluster, and can't repair one node."
-    - "{node} logs the error at {first.time}. Its data was an old copy, or its disk lost the last writes."
+    - "{?start.restored}{node} fails at {first.time}. A restore is for a whole cluster, and can't repair one node."
+    - "{node} fails at {first.time}. Its data was an old copy, or its disk lost the last writes."
   steps:
     first: ["{node} had confirmed entry {had}. Now its log ends at entry {has}, and it stops.", "{node} logs `{text}`."]
     start: &restarts "{node} restarts."
@@ -983,7 +983,7 @@ log-behind:
   steps:
     first: "{first} refuses to vote for {node}: its own log is newer."
     raised: "{raised} sees the higher term of {node}, and moves to term {term}."
-    last: "{last} refuses for the same reason."
+    last: "{node} gets another refusal: {last} has a newer log."
     new_leader: *leads
 votes-refused:
   symptom: true

@@ -51,7 +51,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "down.term": (
         7,
         "{text}",
-        tr("A leader leads only in the term that it has won. {node} hasn't won term {term}."),
+        tr("A leader that sees a higher term must step down."),
     ),
     "down.quorum": (8, tr("{node} steps down."), tr("{node} has waited long enough, and no majority has answered.")),
     "down.left": (7, tr("{node} steps down. It isn't a voter any more."), ""),

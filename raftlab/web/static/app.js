@@ -296,7 +296,7 @@ addEventListener("keydown", (event) => {
   if (event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
   if (isEarly(event)) return early.push(event.key), event.preventDefault();
   const { target } = event;
-  const key = KEY_NAMES[event.key] ?? (event.key.length > 1 ? event.key.toLowerCase().replace("arrow", "") : event.key);
+  const key = KEY_NAMES[event.key] ?? (event.key.length > 1 ? event.key.toLowerCase().replace("arrow", "") : event.key.normalize("NFKC"));
   if (event.repeat && key === "enter" && $("[data-leaves-reply]")) return event.preventDefault(); // A held key must not skip an explanation.
   const isShortcut = key === "escape" || (target.inputMode === "numeric" && /^[a-z]$/.test(key));
   if (target.matches("input, textarea, select") && !isShortcut) {

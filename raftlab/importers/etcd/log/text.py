@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.importers.etcd.log.server_texts import NOISE, RISKY_TIMER, server_text, settings
 from raftlab.importers.etcd.log.shapes import BARE_MATTERS, CAPNSLOG_MATTERS, NOT_ETCDS, RAFT_MATTERS
 from raftlab.importers.etcd.raft_lines import form_of
-from raftlab.importers.text_log import NAMES_ONLY, NOT_RAFT
+from raftlab.importers.text_log import NAMES_ONLY, NOT_RAFT, NOTHING_NEW
 
 if TYPE_CHECKING:
     from raftlab.importers.etcd.log.envelopes import Wrapping
@@ -43,9 +43,9 @@ def take(facts: FileFacts, number: int, line: bytes, head: re.Match[bytes], wrap
 def take_bare(facts: FileFacts, number: int, line: bytes, wrapping: Wrapping) -> str | None:
     """Add the fact of a line that has no time of its own. Return the reason if the line is skipped."""
     if _GO_STOPS.match(line):
-        return facts.add(
-            number, wrapping, _own_time(facts, wrapping), "fatal", (line.decode("utf-8", "replace").strip(),)
-        )
+        text = line.decode("utf-8", "replace").strip()
+        reason = facts.add(number, wrapping, _own_time(facts, wrapping), "fatal", (text,))
+        return NOTHING_NEW if reason and _repeats_a_panic(facts, text) else reason
     found = BARE_MATTERS.match(line) if wrapping.stamp else None
     if found is None:
         return NOT_RAFT if wrapping.stamp else NOT_ETCDS
@@ -53,6 +53,12 @@ def take_bare(facts: FileFacts, number: int, line: bytes, wrapping: Wrapping) ->
     if found["server"]:
         return _server(facts, number, text, "", wrapping)
     return _raft(facts, number, text, "", wrapping)
+
+
+def _repeats_a_panic(facts: FileFacts, text: str) -> bool:
+    """Return whether Go only repeats the panic that etcd has just logged."""
+    last = facts.said[-1].fact if facts.said else None
+    return last is not None and last.form == "fatal" and text.removeprefix("panic: ") in last.args[0]
 
 
 def _own_time(facts: FileFacts, wrapping: Wrapping) -> str:
