@@ -18,7 +18,7 @@ from raftlab.diagnose.advice import advice_for, nodes_with_data, placeholder_not
 from raftlab.diagnose.chains import find_cases
 from raftlab.diagnose.changes import Change, changes_before, is_added_again, is_correction
 from raftlab.diagnose.ending import LAST_LEADER, SAME_TERM, SENTENCES, has_left, leaders_of_one_term, state_at_the_end
-from raftlab.diagnose.history import MOMENT, UNNAMED, History
+from raftlab.diagnose.history import MOMENT, OLD_NEWS, UNNAMED, History
 from raftlab.diagnose.outcome import Outcome, State, outcome_of
 from raftlab.diagnose.playbook import Action, Sentences, System, kinds, system_of
 from raftlab.diagnose.signs import SECOND, Sign, read_signs
@@ -50,6 +50,8 @@ _NO_FAILED_STARTS: Final = ("down", "started", "leads")
 """Trouble that begins with one of these events is about a stop or a restore. New flags are normal in both cases."""
 _NEED_NO_FLAG: Final = ("rolling-restart", "forced-new-cluster", "plain-http")
 """These kinds of trouble already have an explanation, so the advice doesn't suspect a new flag."""
+_REFUSALS: Final = ("certificate-expired", "certificate-early", "trusts-nobody", "tls-rejected", "own-certificate")
+"""These kinds of trouble can cost the majority, and then no other finding reports this loss."""
 _TLS_FLAG: Final = re.compile("cert-|ca-file|key-file")
 """It is safe to undo a change of such a flag. Another flag, such as `--force-new-cluster`, can destroy data."""
 _CLEANUP_FLAGS: Final = ("snapshot-count", "auto-compaction-retention", "auto-compaction-mode")
@@ -148,6 +150,7 @@ def diagnose(
         ends = "back" in cases[-1].marks, outcome.works_again, outcome.state is State.NO_SIGN_OF_AN_END
         alike.setdefault((headline, *ends) if headline else key, []).append(cases)
     findings = tuple(writer.with_changes(writer.joined(groups), groups[0][-1]) for groups in alike.values())
+    findings = tuple(map(writer.with_lost_majority, findings))
     if timeline.header.has_unreliable_times:
         return _with_time_warning(findings, writer)
     findings = _with_name_notes(findings, history.files)
@@ -317,7 +320,8 @@ class _Writer:
         names_one = any(re.search(name, it.text) for it in first.do_first for name in names)
         more = [Action(fill(tr("Repeat the steps about {node} for {rest}."), values))] if names_one else []
         effect = self._when_shown([case.first.at_us for cases in groups for case in cases])
-        effect = sentences(effect, self._how_it_ended([cases[-1] for cases in groups]))
+        lasts = [cases[-1] for cases in groups]
+        effect = sentences(effect, self._writes_stop(lasts), self._how_it_ended(lasts))
         return replace(
             first, headline=fill(kinds()[first.kind].together, values), effect=effect,
             nodes=tuple(nodes), from_us=min(it.from_us for it in found), to_us=max(it.to_us for it in found),
@@ -356,7 +360,7 @@ class _Writer:
             again = tr("This happened {count:,} times, first at {time}.")
             first_us = min(it.first.at_us if kind.sign == "higher-term" else it.start_us for it in cases)
             effect = sentences(effect, again.format(count=len(cases), time=self._time(first_us)))
-        effect = sentences(effect, self._how_it_ended([case]))
+        effect = sentences(effect, self._writes_stop([case]), self._how_it_ended([case]))
         advice = advice_for(case, self.outcomes[case], self.system, lambda it: fill(it.text, values))
         actions = _with_endpoints_note([_action(it, values) for it in advice])
         return Finding(
@@ -404,6 +408,8 @@ class _Writer:
             changes = [it for it in changes if it.values.get("flag") not in _CLEANUP_FLAGS]
         if finding.kind == "wrong-flags" or last.first.name == "down":
             changes = [it for it in changes if not it.is_new_flag or it.sign.node in finding.nodes]
+        if finding.kind in ("killed", "stopped"):  # Adding or removing another node doesn't end a process like this.
+            changes = [it for it in changes if it.sign.name != "voters" or it.values["node"] in finding.nodes]
         changes.sort(key=lambda it: it.values.get("node", it.sign.peer) not in finding.nodes)
         steps = [self.step(fill(it.text, it.values), it.sign, it.sign.at_us) for it in changes[:MOST_STEPS]]
         if not self.outcomes[last].works_again and (suspected := self._suspects(finding, changes)):
@@ -422,6 +428,31 @@ class _Writer:
         kept = [*new[:1], *finding.steps, *new[1:]]
         kept = sorted(kept, key=lambda it: it.event in self.repeats)[:MOST_STEPS]
         return replace(finding, steps=tuple(sorted(kept, key=lambda it: (it.at_us, it.event))))
+
+    def _loss(self, kind: str, from_us: int, to_us: int) -> Sign | None:
+        """Return the event in which the leader loses its majority during trouble with certificates, or None."""
+        searches = self.history.all("search", "", from_us, to_us) if kind in _REFUSALS else ()
+        losses = (it for it in searches if "gave_up" in it.marks and self.history.too_few_follow(it))
+        return next((it.marks["gave_up"] for it in losses), None)
+
+    def _writes_stop(self, cases: list[Case]) -> str:
+        sign = self._loss(cases[0].kind, min(it.start_us for it in cases), max(it.end_us for it in cases))
+        text = tr("At {time}, leader {node} had no majority, so nobody could write.")
+        return fill(text, {"time": self._time(sign.at_us), "node": sign.node}) if sign else ""
+
+    def with_lost_majority(self, finding: Finding) -> Finding:
+        """If the cluster lost its majority during trouble with certificates, add this loss and the last restarts."""
+        if not (sign := self._loss(finding.kind, finding.from_us, finding.to_us)):
+            return finding
+        words = kinds()["new-voter-missing"].steps
+        steps = [it for it in finding.steps if it.event == finding.main]
+        steps.append(self.step(fill(words["gave_up"], {"node": sign.node}), sign, sign.at_us))
+        for down in reversed(self.history.all("down", end_us=sign.at_us)):
+            if (back := down.marks.get("back")) and finding.from_us - OLD_NEWS <= back.at_us <= finding.to_us:
+                steps.append(self.step(fill(words["restarted"], {"restarted": back.node}), back, back.at_us))
+        steps += (it for it in finding.steps if all(it.event != new.event for new in steps))
+        kept = sorted(steps[:MOST_STEPS], key=lambda it: (it.at_us, it.event))
+        return replace(finding, steps=tuple(kept))
 
     def _suspects(self, finding: Finding, changes: list[Change]) -> list[Change]:
         """Return the changes that could have caused the trouble, usually flags that a node got just before.
@@ -588,13 +619,16 @@ class _Writer:
         values["no_other_way"] = not (too_few and values["several"])
         values["region"] = values["group"] if "raft-rs" in self.timeline.header.source else ""
         values["no_group"] = not values["group"]
+        values["one_try"] = case.values.get("tries") == 1
         values["one_moment"] = values["time"] == values["end"]
         for key in [key for key in values if key.endswith("_us")]:
             values[key.removesuffix("_us")] = self._span(values[key])
         marks, outcome = dict(case.marks), self.outcomes[case]
         if outcome.works_again and outcome.sign:
             marks["works_again"] = outcome.sign
-            values |= {"returned": list(outcome.nodes), "same_id": case.node in outcome.nodes}
+            values["same_id"] = case.node in outcome.nodes
+            if (stop := marks.get("stopped")) and stop.node in self.ending["down"] and "back" not in stop.marks:
+                values["still_stopped"] = stop.node
         for mark, sign in marks.items():
             values |= {f"{mark}.{key}": value for key, value in sign.values.items()}
             values |= {mark: sign.node or True, f"{mark}.time": self._time(sign.at_us)}

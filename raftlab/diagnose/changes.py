@@ -34,6 +34,7 @@ _ODD_FLAG: Final = (
     tr("{node} starts without the flag `--{flag}={old}`. At the time of the trouble, {others} have it."),
 )
 _REMOVAL: Final = tr("Somebody removes {node} from the cluster.")
+_ADDS: Final = tr("Somebody adds {node} as a voter."), tr("Somebody adds {node} as a learner.")
 _COMMANDS: Final = {
     "address-updated": tr("Somebody sets the peer URL of {peer} to {url}."),
     "auth-enabled": tr("Somebody turns on authentication."),
@@ -75,6 +76,16 @@ def is_added_again(history: History, node: str, start_us: int, end_us: int) -> b
         one.text is _REMOVAL and other.text is not _REMOVAL and other.sign.at_us >= start_us
         for one, other in pairwise(changes)
     )
+
+
+def added_nodes(history: History) -> dict[str, int]:
+    """Return when a leader adds each node. Leave out the nodes that the cluster has listed before."""
+    added = {it.values["node"]: it.sign for it in _commands(history) if it.text in _ADDS and _leads(history, it.sign)}
+    return {
+        node: sign.at_us
+        for node, sign in added.items()
+        if not any(node in it.values["voters"] for it in history.all("voters", end_us=sign.at_us - SECOND))
+    }
 
 
 def is_correction(history: History, change: Change) -> bool:
@@ -148,8 +159,8 @@ def _commands(history: History) -> Iterator[Change]:
                 set(it.values.get(key, ())) for it in (before, sign) for key in ("voters", "learners")
             )
             for text, names in (
-                (tr("Somebody adds {node} as a voter."), voters - old_voters - old_learners),
-                (tr("Somebody adds {node} as a learner."), learners - old_learners),
+                (_ADDS[0], voters - old_voters - old_learners),
+                (_ADDS[1], learners - old_learners),
                 (tr("Somebody promotes {node} to a voter."), voters & old_learners),
                 (_REMOVAL, (old_voters | old_learners) - voters - learners),
             ):

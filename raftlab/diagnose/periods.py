@@ -20,6 +20,7 @@ from raftlab.core.events import (
     TermAdvanced,
 )
 from raftlab.diagnose.answer import Finding, Step
+from raftlab.diagnose.changes import added_nodes
 from raftlab.diagnose.history import LOCK_WARNING, MOMENT, History
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.trace import Timeline
@@ -28,6 +29,7 @@ _NOT_A_LEADER: Final = ("follower", "follows", "lost-majority", "election", "end
 _LOSES_ITS_LEADER: Final = ("lost-leader", "leaderless", "election", "follower", "follows")
 _FAILED_ELECTIONS: Final = ("no-majority", "votes-refused", "log-behind")
 _STOPS: Final = ("down", "removed")
+_START_TAKES: Final = 3 * SECOND
 
 
 class Period(Struct):
@@ -36,6 +38,7 @@ class Period(Struct):
     The kinds are "leads", "old" (an old leader), "lost" (a lost election), "cut", "paused", "crashed" and "stopped".
     A "down" node doesn't run, but the files don't show if it crashed. A "silent" node ends at an unknown time.
     In an "unsure" period, the files show nothing about a leader, so its role ends at an unknown time.
+    In an "unknown" period, the node's log file doesn't show if the node runs.
     The kind "gap" has no node: it is a time without a leader.
     """
 
@@ -83,6 +86,28 @@ def periods(history: History, findings: Sequence[Finding], end_us: int) -> list[
     between = sorted([*old, *gaps], key=lambda it: it.from_us)
     stops = *_silent(history, findings, unsure), *_stops(history, findings, end_us), *pauses
     return [*leads, *unsure, *between, *cuts, *stops, *_lost(history.signs)]
+
+
+def lifetimes(history: History, timeline: Timeline) -> tuple[dict[str, int], list[Period]]:
+    """Return when each node's line in the picture begins, and the "unknown" periods before and after its log file."""
+    begins_us, unknown = history.added_us(), []
+    if history.simulated or timeline.header.unit != "clock":
+        return begins_us, []
+    begins_us |= added_nodes(history)
+    for node in history.files:
+        if not (first := history.first("line", node)):
+            continue
+        from_us = begins_us.get(node, timeline.time_of(0))
+        if first.at_us > from_us + _START_TAKES:
+            unknown.append(Period("unknown", node, from_us, first.at_us))
+        elif first.name == "started" or first.at_us < from_us:
+            begins_us[node] = first.at_us
+        # A healthy follower can log nothing for hours. But a running node logs each new leader.
+        last_us = history.last_us[node]
+        missed = history.first("new-leader", start_us=last_us + _START_TAKES)
+        if missed and not history.period("down", node, history.end_us) and node not in history.gone():
+            unknown.append(Period("unknown", node, last_us, timeline.end_us))
+    return begins_us, unknown
 
 
 def _first_gap(history: History, findings: Sequence[Finding], leads: list[Period]) -> Iterator[Period]:

@@ -46,8 +46,10 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
         for count, action in enumerate(finding.do_first):
             add(labelled(action, count), "  ")
             add(_once(action.note, noted), "    ")
+            risk, reason = action.around_command()
+            add(risk, "    ")
             lines += indent(action.command, " " * 6).splitlines()
-            add(action.reason, "    ")
+            add(reason, "    ")
     return "\n".join(lines) or diagnosis.headline
 
 
@@ -65,7 +67,8 @@ def as_markdown(diagnosis: Diagnosis) -> str:
             later = tr("**Otherwise:** {text}") if action.is_fallback else tr("**Then:** {text}")
             form = later if count else tr("**Do this first:** {text}")
             parts.append(form.format(text=_escaped(action.text)))
-            parts += [_once(action.note, noted), indent(action.command, " " * 4), _escaped(action.reason)]
+            risk, reason = map(_escaped, action.around_command())
+            parts += [_once(action.note, noted), risk, indent(action.command, " " * 4), reason]
     return "\n\n".join(filter(None, parts)) or _escaped(diagnosis.headline)
 
 

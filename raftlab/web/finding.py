@@ -80,11 +80,10 @@ def command(text: str) -> Element:
 
 def _advice(first: Action, *later: Action) -> Element:
     def how(action: Action) -> Child:
-        # The reader must see the risk before the button that copies the command.
-        reason, *risk = action.reason.partition(tr("Risk:")) if action.command else (action.reason,)
+        risk, reason = action.around_command()
         return (
             bool(action.note) and tag("p.muted", _words(action.note)),
-            any(risk) and tag("p", tag("b", risk[0]), _words(risk[1])),
+            bool(risk) and tag("p", tag("b", _words(risk))),
             bool(action.command) and command(action.command),
             bool(reason) and tag("p.muted", _words(reason)),
         )

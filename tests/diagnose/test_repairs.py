@@ -7,10 +7,13 @@ from pathlib import Path
 
 import pytest
 
-from raftlab.diagnose import as_text
+from raftlab.diagnose import Finding, as_text, diagnose
 from raftlab.diagnose.playbook import Sentences, kinds, system_of
+from raftlab.diagnose.rendering import as_markdown
+from raftlab.session import open_traces
 from tests.diagnose.test_advice import WRONG_CHECKSUM, advice_after
 from tests.diagnose.test_outages import OUTAGES, diagnosed
+from tests.diagnose.test_short_outages import write_logs
 
 PRESENT = re.compile(
     r"\b(is|are|has|have|can't|doesn't|don't|now|runs?|talks?|asks|waits|needs|sees|lacks|uses|refuses|differs?|reach)\b"
@@ -43,7 +46,11 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
 @pytest.mark.parametrize(
     ("name", "true", "false"),
     [
-        ("replaced-35", "(?s)^n2 could not start.*n2 is back in the cluster", r"n2\+|is down|empty dir"),
+        (
+            "replaced-35",
+            "(?s)^n2 could not start.*Do this first: Check that all nodes are healthy",
+            r"n2\+|is down|empty dir",
+        ),
         ("certfixed-35", "n3 starts at 07:39:42. raftlab can't tell if this ended", "no sign"),
         ("corruptfixed-35", "Do this first: Check if somebody has already repaired this", "nodes have different"),
         ("fullfixed-35", "Nobody could write from", "etcdctl compact"),
@@ -81,3 +88,52 @@ def test_each_command_for_a_full_database_is_one_action_after_one_note() -> None
     assert [len(it.command.splitlines()) for it in found.findings[0].do_first[:5]] == [1] * 5
     assert text.count("\n    Each `etcdctl` command needs") == 1
     assert text.index("Each `etcdctl`") < text.index("  etcdctl ")
+
+
+def findings_of(outage: str, folder: Path) -> tuple[Finding, ...]:
+    write_logs(outage, folder / "logs")
+    return diagnose(open_traces([str(folder / "logs")]).timeline).findings
+
+
+EXPIRED = "x509: certificate has expired or is not yet valid: current time 2026-03-09 is after 2026-03-08"
+RESTARTS = (
+    f"healthy; 10 b stops; 11 b starts 2; 12 ac gets-error b {EXPIRED}; 12 b pre-asks 2; 20 c stops; "
+    f"21 c starts 2; 21 a gives-up 2; 22 ab gets-error c {EXPIRED}; 22 abc pre-asks 2; 30 abc pre-asks 2"
+)
+
+
+def test_expired_certificates_show_the_restarts_that_lost_the_majority(tmp_path: Path) -> None:
+    main = findings_of(RESTARTS, tmp_path)[0]
+
+    assert "At 02:00:21, leader a had no majority, so nobody could write." in main.effect
+    assert [it.text for it in main.steps if "certificate" not in it.text] == [
+        "b restarts.",
+        "a hears no majority and steps down.",
+        "c restarts.",
+    ]
+    assert main.do_first[0].text == "Replace each certificate that has expired. Don't restart any node before that."
+
+
+def test_repaired_nodes_have_no_steps_to_repeat(tmp_path: Path) -> None:
+    main = findings_of(f"{RESTARTS}; 50 abc starts 2; 51 a leads 3; 51 bc follows a 3", tmp_path)[0]
+
+    assert [it.text for it in main.do_first] == ["Check that all nodes are healthy."]
+
+
+def test_a_stopped_voter_must_still_start_after_the_new_voter_has_joined(tmp_path: Path) -> None:
+    main, *others = findings_of(
+        "healthy; 10 abc voters 10 11 12 13; 12 b stops; 13 a gives-up 2; 14 a asks 3; 14 a hears-no c 3; "
+        "16 a asks 4; 40 acd starts 2; 41 c leads 5; 41 ad follows c 5",
+        tmp_path,
+    )
+
+    assert main.do_first[0].text == "If b is still down, start it with the old data."
+    assert others
+    assert not any("Somebody adds" in step.text for it in others for step in it.steps)
+
+
+def test_the_risk_comes_before_its_command() -> None:
+    found = diagnosed(OUTAGES / "full-35")
+
+    for text in (as_text(found, 500), as_markdown(found)):
+        assert text.index("Risk: you can't read older values") < text.index("compact REVISION")

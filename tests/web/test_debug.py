@@ -16,7 +16,7 @@ from raftlab.content import data_path
 from raftlab.core.commands import Crash
 from raftlab.core.events import CommandGiven
 from raftlab.diagnose.answer import history_of
-from raftlab.diagnose.periods import Period, periods
+from raftlab.diagnose.periods import Period, lifetimes, periods
 from raftlab.scene.colours import DARK
 from raftlab.scene.moment import Moments
 from raftlab.scene.picture import short_name
@@ -831,3 +831,38 @@ def test_a_tar_file_must_be_unpacked(tmp_path):
     archive = shutil.make_archive(str(tmp_path / "logs"), "gztar", tmp_path, "logs")
 
     assert "this is a tar file. unpack it" in dropped(Path(archive)).view.text.lower()
+
+
+ADDED = "healthy; 10 abc voters 10 11 12 13"
+
+
+@pytest.mark.parametrize(
+    ("outage", "node", "begins", "unknown"),
+    [
+        (f"{ADDED}; 40 d starts 0; 41 d follows a 2", "d", 10, [(10, 40)]),
+        (f"{ADDED}; 11 d starts 0; 41 d follows a 2", "d", 11, []),
+        (f"{ADDED}; 40 a is-refused d", "d", 10, []),
+        ("0 ab voters 10 11 12; 1 a leads 2; 1 b follows a 2; 30 c follows a 2", "c", 0, [(0, 30)]),
+        ("healthy; 20 a loses a 2; 21 b leads 3; 21 a follows b 3; 40 a connects b", "c", 0, [(1, 40)]),
+        ("healthy; 40 a connects b", "c", 0, []),
+    ],
+)
+def test_a_node_is_drawn_as_running_only_while_its_file_shows_it(tmp_path, outage, node, begins, unknown):
+    write_logs(outage, tmp_path / "logs")
+    timeline = open_traces([str(tmp_path / "logs")]).timeline
+    zero_us = timeline.time_of(0)
+
+    begins_us, times = lifetimes(history_of(timeline), timeline)
+
+    assert (begins_us.get(node, zero_us) - zero_us) / 1e6 == begins
+    assert [((it.from_us - zero_us) / 1e6, (it.to_us - zero_us) / 1e6) for it in times if it.node == node] == unknown
+
+
+def test_a_voter_that_starts_later_is_already_in_the_table(tmp_path):
+    write_logs(f"{ADDED}; 12 b stops; 13 a gives-up 2; 40 d starts 0; 41 d connects a", tmp_path / "logs")
+    reader = dropped(*sorted((tmp_path / "logs").iterdir()))
+
+    reader.use("Nodes")
+
+    assert "d" in texts(reader, "th")
+    assert "perhaps not running" in texts(reader, "is-unknown")

@@ -11,6 +11,8 @@ import msgspec
 import yaml
 from msgspec import Struct
 
+from raftlab.language import tr
+
 Sentences = str | tuple[str, ...]
 """This is one sentence, or several alternatives. The diagnosis uses the first whose {values} are all known."""
 
@@ -33,6 +35,11 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
     reason: str = ""
     is_fallback: bool = False
     note: str = ""
+
+    def around_command(self) -> tuple[str, str]:
+        """Return the two parts of `reason`: the risk, to show before the command, and the rest, to show after it."""
+        rest, label, risk = self.reason.partition(tr("Risk:")) if self.command else (self.reason, "", "")
+        return label + risk, rest.rstrip()
 
 
 class Advice(Action, frozen=True):

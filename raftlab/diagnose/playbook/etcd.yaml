@@ -146,7 +146,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: This changes nothing. It shows the leader, the terms and the alarms.
     - text: "{?has_log_files}Give raftlab the log files of all nodes for the same 5 minutes."
   works-again:
-    - text: "{returned} <returned:is|are> back in the cluster at {works_again.time}. Keep <returned:its|their> data, and check that all nodes are healthy."
+    - text: "If {still_stopped} is still down, start it with the old data."
+    - text: Check that all nodes are healthy.
       command: etcdctl endpoint health --cluster
   perhaps-repaired:
     - text: Check if somebody has already repaired this. If so, skip the next steps, because they can delete data.
@@ -403,7 +404,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, each restart removes all other nodes again.
-  certificate-expired: &certificates
+  certificate-expired:
+    - text: Replace each certificate that has expired. Don't restart any node before that.
+      command: openssl x509 -noout -dates -in PEER.crt
+      reason: A restart closes the connections that still work. With kubeadm, `kubeadm certs renew all` replaces the certificates.
+    - text: If the errors go on, restart one node after the other.
+    - text: If no certificate has expired, check the dates of the CA file and the clock of every node.
+      is_fallback: true
+  trusts-nobody: &certificates
     - text: Check the certificate, the CA file and the clock of every node.
       command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
       reason: A certificate must list the node's address. It must allow both server and client authentication.
@@ -422,7 +430,6 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Correct these files before you restart any node.
       reason: etcd reads them again for each new connection. A restart closes the connections that still work.
   tls-internal: *key-pair
-  trusts-nobody: *certificates
   tls-rejected: *certificates
   key-usage:
     - text: Replace this certificate with one that allows client authentication.

@@ -923,7 +923,7 @@ cut-off:
     - "{node} was cut off from the majority. The others went on with leader {leader}."
   effect: &no-leader ["{?nobody_leads}The cluster had no leader for {length}, from {time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} to at least {end}, {node} finds no leader."]
   steps: &search-steps
-    first_try: ["From now on, {node} asks for votes {tries}. It gets no answer from {silent}.", "From now on, {node} asks for votes {tries}."]
+    first_try: ["{?one_try}{node} asks for votes. It gets no answer from {silent}.", "{?one_try}{node} asks for votes.", "From now on, {node} asks for votes {tries}. It gets no answer from {silent}.", "From now on, {node} asks for votes {tries}."]
     gave_up: *gives-up
     failed: "{node} can't connect to {failed.peer}: `{failed.error}`."
     back: *follows

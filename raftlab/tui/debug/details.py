@@ -67,8 +67,10 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
         for number, action in enumerate(finding.do_first):
             advice: list[Line] = [(Said(labelled(action, number), "gold_text", BOLD),)]
             advice += _muted(action.note) if action.note else []
+            risk, reason = action.around_command()
+            advice += _muted(risk) if risk else []
             advice += [(Said(row, "ink", BOLD),) for row in action.command.splitlines()]
-            advice += _muted(action.reason) if action.reason else []
+            advice += _muted(reason) if reason else []
             place = 1 if advice_first and not number else len(lines)
             lines[place:place] = advice
     return lines + [

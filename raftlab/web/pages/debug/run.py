@@ -13,7 +13,7 @@ from raftlab.core.commands import AnyCommand
 from raftlab.diagnose.answer import Finding, Step, diagnose, history_of
 from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.history import UNNAMED, History
-from raftlab.diagnose.periods import down_ranges, hidden_losses, periods, shown_at
+from raftlab.diagnose.periods import down_ranges, hidden_losses, lifetimes, periods, shown_at
 from raftlab.language import sentences, shown, tr
 from raftlab.session import Lane, Opened
 from raftlab.session.clock import short_time
@@ -90,8 +90,9 @@ class RunView:
         labels = {it.node: name for it in lines if it and (name := timeline.event(it.position).node)}
         self.stepper.unnamed = {name: node.removeprefix(UNNAMED) for node, name in labels.items()}
         steps = [step for it in found.findings for step in it.steps]
+        begins_us, unknown = lifetimes(history, timeline)
         self._scale = TimeScale(
-            self._browser, timeline, lanes, times, is_unsure=is_unsure, steps=steps, added_us=history.added_us(),
+            self._browser, timeline, lanes, times + unknown, is_unsure=is_unsure, steps=steps, added_us=begins_us,
             labels=labels,
         )  # fmt: skip
 

@@ -150,9 +150,9 @@ class Stepper:
         return cluster
 
     def _with_missing(self, cluster: Cluster) -> Cluster:
-        """Return the cluster, and add the voters that have no log file. They count for the majority, too."""
+        """Return the cluster, and add the voters that have no log lines so far. They count for the majority, too."""
         configs = [it.config for it in cluster.nodes.values() if it.config is not UNKNOWN]
-        for name in self.missing:
+        for name in (*self.missing, *(self.nodes if self._has_lines else ())):
             if name not in cluster.nodes and any(name in it.voters for it in configs):
                 cluster = cluster.copy()
                 NodeObserved(0, name, None, None).evolve(cluster)

@@ -26,6 +26,7 @@ _MOST_LANES: Final = 15
 _TWO_COLUMNS: Final = 1200
 """From this width of the window on, debug.css puts the list of events beside the time scale."""
 _KINDS: Final = {
+    "unknown": tr("perhaps not running"),
     "silent": tr("perhaps already down"),
     "leads": tr("leader"),
     "unsure": tr("perhaps still the leader"),
@@ -228,6 +229,8 @@ class TimeScale:
             case "unsure":
                 words = tr("term {term}", term=term) if term else ""
                 shapes = bar, tag("text", words if cells(words) * _LETTER + 24 < width else "", x=x + 8, y=y)
+            case "unknown":
+                shapes = line, tag("path.dots", d=f"M{x} {y}h{width}")
             case "old":
                 shapes = bar
             case "lost" | "crashed" if radius < 9:
