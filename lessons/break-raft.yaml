@@ -89,7 +89,7 @@ rules:
     title: Check the entry before
     sentence: A follower stores an entry only if it has the leader's previous one.
     protects: Log Matching
-    why: A follower can still have entries from an old leader. The check finds them, and the new leader replaces them. Without the check, they stay in the log.
+    why: A follower can still have entries from an old leader. So it compares the previous entry's term with the leader's. If they differ, the leader replaces the entry.
   truncate-without-conflict:
     title: Delete only after a conflict
     sentence: A follower deletes entries only if the leader sends different ones.
@@ -214,10 +214,10 @@ experiments:
     # Only a leader that won with entry 1 in its log sends entry 2 alone. So the preparation needs a third election.
     # Without the crash, "Step down" would decide this election: with that rule off, n2 stays the leader.
     preparation: [elect n1, cut n1, write n1, elect n2, write n2, crash n2, restart n2, elect n3]
-    start: The old leader n1 stored `x=1` alone. Then n2 and n3 committed `x=2` as entry 1.
+    start: Only n1 stored `x=1`. n2 and n3 committed `x=2` in term 2. Later, n3 won term 3.
     moves: [heal all, write n3]
     purposes:
-      heal all: n3 is the newly elected leader of term 3. The next step lets n3 reach n1.
+      heal all: The next step lets the new leader n3 reach n1.
       write n3: The next step makes n3 send a new entry 2 to n1.
     answer: n1 notices the difference, and refuses entry 2. So n3 sends entry 1, too. It replaces `x=1`, which was never committed.
     finds: append-without-comparing

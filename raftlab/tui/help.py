@@ -82,7 +82,7 @@ def _signs(of_screen: Iterable[tuple[str, str]]) -> list[Line]:
         ("x=6", tr("an entry from the same term as the entry before it")),
         *of_screen,
         (tr("filled"), tr("a committed entry: it is safe for ever")),
-        (tr("dashed"), tr("an entry that isn't committed yet")),
+        (tr("dashed"), tr("an entry that isn't known to be committed")),
         ("● ✎ ⚑", tr("a breakpoint, a note, the marked event")),
     ]
     rows: list[Line] = [(Said(right_aligned(sign, _KEYS), "ink", BOLD), Said(f"   {words}")) for sign, words in signs]

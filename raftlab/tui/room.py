@@ -247,7 +247,8 @@ def _words(panel: Panel, *, is_wide: bool) -> list[Line]:
             lines += [(Said(f" {key} {it.label.replace('`', '')}", "ink", BOLD | REVERSE),), ()]
         else:
             others.append((Said(f" {key} ", "ink", BOLD), Said(f"{it.label}  ", "muted")))
-    legend = prose(tr("An entry begins with its term: `2 x=1` is from term 2."), "muted") * _has_entries(panel.player)
+    about_terms = tr("An entry begins with its term. For example, `7 y=4` is from term 7.")
+    legend = prose(about_terms, "muted") * _has_entries(panel.player)
     if is_wide:
         keys = prose(tr("You can also change the cluster with the keys in the last line."), "muted") * panel.can_act
         return lines + others + [line for it in (*legend, *keys) for line in ((), it)]
