@@ -9,7 +9,7 @@ words:
   - When a majority has a new entry, the leader **commits** it. Now the entry must never be lost, and each node can **apply** it (run its command).
   - A log is **behind** if its last term is lower or, in a tie, it is shorter.
   - A **run** is one possible order of events. A **guarantee**, such as Election Safety, is a promise of Raft for every run.
-  - A leader's crown is yellow. An old leader's crown has no colour. The number beside a node's name is its term.
+  - A leader's crown is yellow. An old leader's crown is grey. The number beside a node's name is its term.
   - An entry's box shows its term, by colour and number. A filled entry is committed. A dashed entry is not, as far as its node knows.
 
 symptoms:
@@ -23,7 +23,7 @@ symptoms:
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
   Election Safety: Followers accept entries from both leaders of a term. So nodes can apply different commands.
-  Leader Completeness: A command can get lost after its client has heard that it is done.
+  Leader Completeness: A client hears "done", but its command can still get lost.
   Log Matching: The nodes don't notice the difference, so they can apply different commands.
   State Machine Safety: The nodes can then have different data, and give different answers.
   Linearizable Read: The client can't tell that the value is old, and can make a wrong decision.
@@ -84,12 +84,12 @@ rules:
     sentence: A node doesn't vote for a candidate whose log is behind.
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
-    why: A majority has each committed entry, and a candidate needs votes from a majority. Two majorities always have a common node. This node refuses a candidate that lacks the entry.
+    why: Each committed entry is on a majority of the nodes. A candidate needs a majority, too. Two majorities always have a common node. This node refuses a candidate that lacks the entry.
   append-without-comparing:
     title: Check the entry before
     sentence: A follower stores an entry only if it has the leader's previous one.
     protects: Log Matching
-    why: A follower can still have entries from an old leader. So it compares the previous entry's term with the leader's. If they differ, the leader replaces the entry.
+    why: A follower can still have entries from an old leader. So it checks that the previous entry has the same term in both logs. If not, the leader replaces that previous entry.
   truncate-without-conflict:
     title: Delete only after a conflict
     sentence: A follower deletes entries only if the leader sends different ones.
@@ -210,7 +210,7 @@ experiments:
     finds: lead-on-in-higher-term
     hint: n1 has won only term 1. What is its role in term 2?
   - title: An entry from an old leader
-    question: n1 has a different entry 1 than the leader n3. Does n1 notice this?
+    question: n1 and leader n3 have different first entries. Does n1 notice this?
     # Only a leader that won with entry 1 in its log sends entry 2 alone. So the preparation needs a third election.
     # Without the crash, "Step down" would decide this election: with that rule off, n2 stays the leader.
     preparation: [elect n1, cut n1, write n1, elect n2, write n2, crash n2, restart n2, elect n3]
@@ -219,7 +219,7 @@ experiments:
     purposes:
       heal all: The next step lets the new leader n3 reach n1.
       write n3: The next step makes n3 send a new entry 2 to n1.
-    answer: n1 notices the difference, and refuses entry 2. So n3 sends entry 1, too. It replaces `x=1`, which was never committed.
+    answer: n1 notices the difference, and refuses entry 2. So n3 sends entry 1, too. This entry replaces `x=1`, which was never committed.
     finds: append-without-comparing
     hint: Compare entry 1 on n1 and on n3. Should n1 store entry 2 after it?
     damage: n1 would apply `x=1` instead of `x=2`.

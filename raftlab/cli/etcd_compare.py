@@ -43,7 +43,7 @@ def command(names: tuple[str, ...], etcd: Path | None, form: str) -> None:
     """Compare the simulation with a real etcd.
 
     Both get the same commands and faults. Without CASE, raftlab plays all cases. That takes about a minute.
-    If the simulation and etcd give different results for an unknown reason, the exit code is 1.
+    raftlab knows the reasons for some differences. If it finds any other difference, the exit code is 1.
     """
     from raftlab.lab.cluster import find_etcd
     from raftlab.lab.compare.cases import compare, play_on_etcd, read_cases

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     "--storyboard",
     "board",
     metavar="FILE.{png,pdf}",
-    help=tr("Write a picture of each step to this file, for a handout."),
+    help=tr("Write a handout to this file, with a picture of each step."),
 )
 @click.option("--size", default="1920x1080", show_default=True, metavar="WxH", help=tr("The size of the picture."))
 @click.option(

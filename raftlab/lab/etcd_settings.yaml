@@ -8,11 +8,11 @@ explained:
   wal-dir:
     meaning: "The log (WAL) can have its own folder, for example on a fast disk."
   listen-peer-urls:
-    meaning: "At these addresses, the node waits for other nodes."
+    meaning: "At these addresses, the node accepts connections from other nodes."
     kind: urls
     default: "http://localhost:2380"
   listen-client-urls:
-    meaning: "At these addresses, the node waits for clients. The default is only localhost."
+    meaning: "At these addresses, the node accepts connections from clients. The default is only localhost."
     kind: urls
     default: "http://localhost:2379"
   initial-advertise-peer-urls:

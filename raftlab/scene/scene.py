@@ -113,7 +113,7 @@ class Show:
         for beat in self.beats:
             if beat.kind == "entry.old":
                 beat.facts["is_simple"] = True
-                text = tr("Entry {index} is from before the election, so it waits for a new entry.")
+                text = tr("{node} can't commit entry {index} yet: it is from before the election.")
                 reason = tr("When a majority has a new entry, {node} commits both. Lesson 7 shows why.")
                 beat.sentence, beat.reason = text.format(**beat.facts), reason.format(**beat.facts)
             elif beat.kind == "entry.commit" and beat.facts.get("with_older"):

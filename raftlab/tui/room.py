@@ -63,7 +63,7 @@ class RoomScreen(Acting):
     SIGNS: Final = (
         ("–", tr("an empty entry")),
         ("+n4 -n4", tr("an entry that adds or removes n4")),
-        ("?", tr("a request, such as a request for a vote")),
+        ("?", tr("a request, for example for a vote")),
         (tr("grey crown"), tr("an old leader")),
         ("━ ━ ━", tr("a link of this node is broken")),
     )

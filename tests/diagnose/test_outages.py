@@ -72,7 +72,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("clone-35", "If n2 is down"),
         ("forcenew-35", "n1 and n2 stopped"),
         ("forcerest-35", "n2 and n3 stopped: another node told them"),
-        ("../etcd/part_leader3-zap", "of n1 and steps down.  (n3.log:183)"),
+        ("../etcd/part_leader3-zap", "higher term (6) and steps down.  (n3.log:183)"),
         ("latency-35", "Do this first: Measure the network"),
         ("nofile-34", "n1 stops at 01:11:41"),
         ("majority-35/n1.log.gz", "raftlab found no log lines from n2 and n3."),

@@ -111,7 +111,10 @@ def test_expired_certificates_show_the_restarts_that_lost_the_majority(tmp_path:
         "a hears no majority and steps down.",
         "c restarts.",
     ]
-    assert main.do_first[0].text == "Replace each certificate that has expired. Don't restart any node before that."
+    assert (
+        main.do_first[0].text
+        == "Replace each certificate that has expired. Don't restart any node until you have done this."
+    )
 
 
 def test_repaired_nodes_have_no_steps_to_repeat(tmp_path: Path) -> None:

@@ -79,7 +79,7 @@ def test_only_the_broken_rule_in_its_full_limits_breaks_a_guarantee(variant: str
         ("commit-old-term-by-counting", "Leader Completeness", "It is from term 1, but n1 leads term 3."),
         ("count-vote-twice", "Election Safety", "n1 gets the vote of n2 once more."),
         ("append-compacted-again", "Log Matching", "n3 gets a late message from n1."),
-        ("count-vote-twice", "Election Safety", "Here n1 makes a mistake, because all nodes have a wrong rule."),
+        ("count-vote-twice", "Election Safety", "Here n1 makes a mistake, because all nodes follow a wrong rule."),
         ("count-vote-twice", "Election Safety", "But a majority is 3 of 4 votes."),
         ("read-before-own-commit", "Linearizable Read", "n3 lacks entry 1"),
         ("lease-without-drift", "Linearizable Read", "from an old state: `x=8`."),
@@ -87,9 +87,9 @@ def test_only_the_broken_rule_in_its_full_limits_breaks_a_guarantee(variant: str
         (
             "commit-past-message",
             "State Machine Safety",
-            "Here n1 makes a mistake, because all nodes have a wrong rule.",
+            "Here n1 makes a mistake, because all nodes follow a wrong rule.",
         ),
-        ("commit-on-rejection", "State Machine Safety", "n1's entry 1 is different. n1 applies `x=1`."),
+        ("commit-on-rejection", "State Machine Safety", "their logs differ at entry 1. n1 applies `x=1`."),
         ("quorum-of-the-union", "Leader Completeness", "Its list of voters is: n1, n2, n3 (old) and n1 (new)."),
     ],
 )
@@ -116,7 +116,7 @@ def test_a_wrong_membership_change_is_marked_before_its_commit() -> None:
 
     assert (
         "stores a new list of voters"
-        in sentences[sentences.index("Here n1 makes a mistake, because all nodes have a wrong rule.") - 1]
+        in sentences[sentences.index("Here n1 makes a mistake, because all nodes follow a wrong rule.") - 1]
     )
 
 
@@ -126,7 +126,7 @@ def test_a_wrong_win_is_marked_before_the_empty_entry() -> None:
     sentences = [beat.sentence for beat in tell(timeline).beats]
 
     assert (
-        sentences[sentences.index("Here n2 makes a mistake, because all nodes have a wrong rule.") - 1]
+        sentences[sentences.index("Here n2 makes a mistake, because all nodes follow a wrong rule.") - 1]
         == "n2 becomes the leader of term 2."
     )
 
@@ -293,7 +293,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
 @pytest.mark.parametrize(
     ("arguments", "code", "text"),
     [
-        ("--off vote-twice", 1, "Here n2 makes a mistake, because all nodes have a wrong rule."),
+        ("--off vote-twice", 1, "Here n2 makes a mistake, because all nodes follow a wrong rule."),
         ("--off acknowledge-past-message", 1, "n1 confirms entry 1, which isn't in the message."),
         ("--off acknowledge-past-message", 1, "But n2 also counts n1."),
         ("--off read-before-own-commit", 1, "n3 lacks entry 1, but accepts n2 as the leader."),
@@ -306,10 +306,10 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         (
             "--off commit-old-term-by-counting --property state-machine-safety",
             1,
-            "Here n1 makes a mistake, because all nodes have a wrong rule.",
+            "Here n1 makes a mistake, because all nodes follow a wrong rule.",
         ),
         ("--off vote-twice --property at-most-once --limit commands=2 --limit retries=1 --limit depth=5", 0, "No run"),
-        ("--off change-before-own-commit", 1, "Here n1 makes a mistake, because all nodes have a wrong rule."),
+        ("--off change-before-own-commit", 1, "Here n1 makes a mistake, because all nodes follow a wrong rule."),
         ("--off vote-twice --property log-matching --limit commands=2", 1, "A run breaks Log Matching"),
         ("--off commit-old-term-by-counting --limit terms=2", 0, "terms=4"),
         ("--off append-compacted-again --limit commands=1 --limit nodes=2 --limit depth=30", 0, "left out these steps"),

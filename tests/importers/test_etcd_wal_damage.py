@@ -195,7 +195,7 @@ def test_a_segment_of_another_wal_does_not_carry_on(tmp_path: Path) -> None:
 
     assert _entries(imported) == list(range(1, 13))
     assert "damaged from here on" in imported.files[0].skipped
-    assert "1 later segment of the WAL isn't used" in _said(imported)
+    assert "raftlab skips 1 later segment of the WAL" in _said(imported)
     _accounted(imported)
 
 

@@ -202,7 +202,7 @@ async def test_all_words_fit_in_a_small_terminal_and_the_experiment_waits() -> N
         await pilot.pause()
         assert "A node is one computer" in words_on(app)
         assert all(
-            it in words_on(app) for it in ("heartbeat", "for itself", "box with ?", "no colour", "dashed", "as far as")
+            it in words_on(app) for it in ("heartbeat", "for itself", "box with ?", "is grey", "dashed", "as far as")
         )
         await pilot.press("escape")
         await pilot.pause()
@@ -355,7 +355,7 @@ def test_figure_8_explains_the_heartbeat_the_mistake_and_the_last_vote() -> None
     story = " ".join(f"{beat.sentence} {beat.reason}" for beat in player.show.beats)
 
     assert "n1's heartbeat checks the log, too. n3 refuses n1's message" in story
-    assert "n1 makes a mistake, because all nodes have a wrong rule. The wrong rule: A leader commits" in story
+    assert "n1 makes a mistake, because all nodes follow a wrong rule. The wrong rule: A leader commits" in story
     assert "term 4. n3 votes for n2. n2's last entry has a higher term than n3's." in story
     assert story.count("last entry has a higher term") == 1
 
@@ -452,7 +452,7 @@ def test_a_leader_gets_a_higher_term_in_the_picture_whose_caption_says_so(key: s
     beat = next(it for it in show.beats if show.timeline.state(it.position).nodes[name].current_term == last)
 
     assert beat.sentence.startswith(f"{name} gets a message")
-    assert f"{name} sees the higher term {last}" in beat.reason
+    assert f"{name} moves to term {last}" in beat.reason
 
 
 def test_the_site_keeps_the_button_for_the_previous_picture_in_the_card() -> None:
@@ -511,7 +511,7 @@ def test_experiment_6_names_the_different_entry_and_commits_only_the_new_entry()
     beats = after_experiment("vote-twice", "6").game.run.player.show.beats
 
     assert len(beats) == 5
-    assert "n1's entry 1 is different" in beats[2].reason
+    assert "their logs differ at entry 1" in beats[2].reason
     assert beats[3].sentence == "n3 commits `x=3`."
 
 

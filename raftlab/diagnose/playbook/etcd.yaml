@@ -405,10 +405,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, each restart removes all other nodes again.
   certificate-expired:
-    - text: Replace each certificate that has expired. Don't restart any node before that.
+    - text: Replace each certificate that has expired. Don't restart any node until you have done this.
       command: openssl x509 -noout -dates -in PEER.crt
       reason: A restart closes the connections that still work. With kubeadm, `kubeadm certs renew all` replaces the certificates.
-    - text: If the errors go on, restart one node after the other.
+    - text: If the errors go on, restart the nodes one by one. Wait until each node is healthy before you restart the next.
     - text: If no certificate has expired, check the dates of the CA file and the clock of every node.
       is_fallback: true
   trusts-nobody: &certificates

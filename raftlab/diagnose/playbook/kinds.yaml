@@ -27,8 +27,8 @@
 second-process:
   headline: "Two processes seem to use {node}'s ID at the same time."
   effect:
-    - "One process started at {time}, and stopped with `{error}`. Another file with this ID still gets lines. If both files come from one process, its clock has jumped back."
-    - "One file shows a start at {time}, while another file with this ID still gets lines. If both files come from one process, its clock has jumped back."
+    - "One process started at {time}, and stopped with `{error}`. Another log file shows that {node} was already running. If both files come from one process, its clock has jumped back."
+    - "One log file shows a start at {time}. Another one shows that {node} was already running. If both files come from one process, its clock has jumped back."
   steps: {first: "A process starts with {node}'s ID, but another file shows that {node} is running."}
 swapped:
   until: works-again
@@ -101,7 +101,7 @@ empty-disk:
     start: ["{?directory_flag}{node} restarts with an empty log.", "{node} restarts, but its disk is empty."]
     stop: *stops
     back: &works
-      - "{?added_again}Somebody has removed {node} and added it again. Now it starts without this error."
+      - "{?added_again}Somebody has removed {node} and added it again. Now {node} starts without this error."
       - "{node} starts without this error."
 old-data:
   until: works-again
@@ -486,7 +486,7 @@ peer-url-mismatch:
 already-running:
   when: [count_failed_starts]
   headline:
-    - "{starts} starts of {node} failed: another process used {address}."
+    - "{node} failed to start {starts} times: another process used {address}."
     - "A start of {node} failed: another process used {address}."
     - "{?first.fatal}A start of {node} failed: another process had locked one of its files."
     - "{node} waited for its database file. Perhaps another process had locked it."
@@ -564,7 +564,7 @@ term-won-twice:
   unless: [node, empty-majority]
   headline: &won-twice "A majority of the nodes probably lost their data or were restored: they elected a leader for an old term again."
   together: *won-twice
-  effect: "At {new.time}, {node} follows this leader. The cluster can lack old keys."
+  effect: "At {new.time}, {node} follows {new.peer}, the winner of this election. The cluster can lack old keys."
   steps:
     new: "{new.peer} leads term {new.term}, after a second election for this term."
     old: "{old.peer} leads term {old.term}."
@@ -864,7 +864,7 @@ returning-node:
     - "{node} had a higher term and made the leader step down."
   effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role at {first.time}."]
   steps:
-    first: ["{first} sees the higher term {term} of {node} and steps down.", "{first} sees the higher term of {node} and steps down."]
+    first: ["{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
     asks: "{node} begins to ask for votes."
     heard: "{heard} ignores {node}'s request, because the cluster has a leader."
     slow: "{node} is slow: a request took {slow.took}. This is a possible reason for its elections."
@@ -982,7 +982,7 @@ log-behind:
     - "From {time} on, {others} refused to vote for {node}."
   steps:
     first: "{first} refuses to vote for {node}: its own log is newer."
-    raised: "{raised} sees the higher term of {node}, and moves to term {term}."
+    raised: "{raised} sees {node}'s higher term, and moves to term {term}."
     last: "{node} gets another refusal: {last} has a newer log."
     new_leader: *leads
 votes-refused:

@@ -311,7 +311,7 @@ def _effects(step: NodeStep) -> Iterator[str]:
     if steps_down and new.current_term > old.current_term:
         yield tr("{name} steps down.", name=name)
     if step.leads_on():
-        yield tr("{name} sees the higher term {term} in the message, and takes it.", name=name, term=new.current_term)
+        yield tr("The message has a higher term, so {name} moves to term {term}.", name=name, term=new.current_term)
     if old.role is CANDIDATE and step.all(e.BecameFollower) and new.current_term == old.current_term and new.leader:
         yield tr("{name} hears that {leader} leads this term, and gives up.", name=name, leader=new.leader)
     for vote in step.all(e.VoteGranted):
@@ -335,7 +335,7 @@ def _effects(step: NodeStep) -> Iterator[str]:
             text = (
                 tr("{name} refuses {leader}'s message: {name} has no entry {index}.")
                 if refused.prev_log_index > old.log.last_index
-                else tr("{name} refuses {leader}'s message: {name}'s entry {index} is different.")
+                else tr("{name} refuses {leader}'s message: their logs differ at entry {index}.")
             )
             yield text.format(name=name, leader=refused.leader, index=refused.prev_log_index)
         else:
@@ -509,7 +509,7 @@ def _add_mistakes(steps: list[NodeStep], beats: list[Beat]) -> None:
             if beat in beats and (beat.kind == "elect.win" or e.ConfigRefused in map(type, correct)):
                 place = beats.index(beat) + 1  # The mistake is the win or the membership change, not what follows it.
             sentence, facts = (
-                tr("Here {name} makes a mistake, because all nodes have a wrong rule.", name=step.name),
+                tr("Here {name} makes a mistake, because all nodes follow a wrong rule.", name=step.name),
                 {"node": step.name, "start": step.start},
             )
             reason = tr("The wrong rule: {sentence}", sentence=variant.sentence)

@@ -117,7 +117,7 @@ pausef-34:
 perm-34:
 - n2 could not use its data directory.
 port-34:
-- '3 starts of n3 failed: another process used 127.83.6.3:2379.'
+- 'n3 failed to start 3 times: another process used 127.83.6.3:2379.'
 removed-35:
 - n1 was removed from the cluster, but somebody started it again.
 - n2 was removed from the cluster, but somebody started it again.

@@ -53,8 +53,8 @@ def gather(
         why = trouble.text
         reading.take(trouble)
         if frames.unread:
-            one = stored("1 later segment of the WAL isn't used")
-            many = stored("{unread} later segments of the WAL aren't used", unread=frames.unread)
+            one = stored("raftlab skips 1 later segment of the WAL")
+            many = stored("raftlab skips {unread} later segments of the WAL", unread=frames.unread)
             reading.take(Trouble(stored("segments after damage"), many if frames.unread > 1 else one))
     if reading.node:
         return [Stream(reading.finish(), clock=None, node=reading.node)]
