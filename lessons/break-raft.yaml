@@ -89,7 +89,7 @@ rules:
     title: Check the entry before
     sentence: A follower stores an entry only if it has the leader's previous one.
     protects: Log Matching
-    why: A follower can still have entries from an old leader. So it checks that the previous entry has the same term in both logs. If not, the leader replaces that previous entry.
+    why: A follower can still have an old leader's entries. So each message names the previous entry and its term. If the follower's log differs there, it refuses, and the leader sends that entry, too.
   truncate-without-conflict:
     title: Delete only after a conflict
     sentence: A follower deletes entries only if the leader sends different ones.
