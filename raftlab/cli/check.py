@@ -60,7 +60,7 @@ class _WithTestCommand(click.Command):
     "names",
     multiple=True,
     metavar="NAME",
-    help=tr("Run the test NAME: raftlab replaces `{}` in your command with NAME. For more tests, give --test again."),
+    help=tr("Run this test. Write `{}` in your command where the name belongs. For more tests, give --test again."),
 )
 @click.option(
     "--timeout",

@@ -210,8 +210,8 @@ def _check_timer(cluster: Cluster, command: SetTimer, now_us: int) -> None:
         if command.after_us < left_us:
             raise CommandError(
                 stored(
-                    "{node} must wait {left} before it starts an election, because of a read lease. Give the "
-                    "timer more time, or choose another read-mode",
+                    "a leader can still have a read lease, so {node} must wait {left} before it starts an election. "
+                    "Give the timer more time, or choose another read-mode",
                     node=command.node,
                     left=format_us(left_us),
                 )

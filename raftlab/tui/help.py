@@ -79,7 +79,7 @@ def _signs(of_screen: Iterable[tuple[str, str]]) -> list[Line]:
         ("║", tr("paused")),
         ("┆n4  2┆", tr("a node that is not a voter")),
         ("3 x=5", tr("an entry from term 3")),
-        ("x=6", tr("has the same term as the entry before")),
+        ("x=6", tr("no number: the previous entry's term")),
         *of_screen,
         (tr("filled"), tr("a committed entry: it is safe for ever")),
         (tr("dashed"), tr("not committed, as far as its node knows")),

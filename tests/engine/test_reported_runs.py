@@ -280,7 +280,7 @@ def test_an_installed_snapshot_names_its_voters() -> None:
     [
         (
             "snapshot-deletes-log",
-            "n1 also deletes entries 3 to 5, because its own entry 2 differs from the snapshot's last entry.",
+            "n1 also deletes entries 3 to 5: entry 2 has different terms in its log and in the snapshot.",
         ),
         ("transfer-forwarded", "n1 is transferring its leadership, so it ignores a command that n2 has forwarded."),
         ("removed-leader-asked", "n1 is not the leader, so it ignores a command that n2 has forwarded."),

@@ -117,8 +117,9 @@ MEMBERS: tuple[Rule, ...] = (
         "catch_up",
         "dissertation 4.2.1",
         tr(
-            "If `catch-up-rounds` is above 0, a future voter starts as a learner and copies the log in rounds. In each "
-            "round, the leader sends the entries that it had at the start of this round. When a round takes less than "
+            "If `catch-up-rounds` is above 0, a future voter starts as a learner and copies the log in rounds. A round "
+            "ends when the learner has every entry that the leader had at the round's start. When a round takes "
+            "less than "
             "an election timeout, the learner is ready. When all future voters are ready and no other rule forbids "
             "the change, the leader makes them voters. If a learner is too slow or doesn't answer, the leader gives "
             "up, and this node stays a learner. If the leader crashes or steps down during the rounds, you must ask "

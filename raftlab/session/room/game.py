@@ -279,7 +279,7 @@ def _explained(guarantee: str) -> str:
     if guarantee not in content().symptoms:
         return tr("**{name}** means: {meaning}", name=shown(guarantee), meaning=GUARANTEES[guarantee])
     problem = tr(
-        "**{symptom}** Raft promises that this never happens. The promise is called {name}.",
+        "**{symptom}** Raft guarantees that this never happens. The guarantee is called {name}.",
         symptom=content().symptoms[guarantee],
         name=shown(guarantee),
     )

@@ -233,7 +233,7 @@ def _installed(event: e.SnapshotInstalled) -> str:
     fact = tr("{node} installs the leader's snapshot up to entry {index}", node=event.node, index=event.index)
     if event.deleted_up_to:
         deleted = tr(
-            "{node} also deletes {entries}, because its own entry {index} differs from the snapshot's last entry",
+            "{node} also deletes {entries}: entry {index} has different terms in its log and in the snapshot",
             node=event.node,
             entries=indices(event.index + 1, event.deleted_up_to),
             index=event.index,
