@@ -278,6 +278,10 @@ def _ends(history: History, findings: Sequence[Finding]) -> Iterator[tuple[str, 
 
 
 def _end_of(history: History, down: Sign, findings: Sequence[Finding] = ()) -> Sign:
+    """Return the event at which the picture shows the end of this process.
+
+    After a signal, that is the process's last line. If no line shows the end, it is the earliest evidence of the end.
+    """
     # After a signal, the node still runs for a moment. Not all systems log the real end.
     if down.values["how"] == "signal":
         ended = history.first("ended", down.node, down.at_us, down.end_us)

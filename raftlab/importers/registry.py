@@ -151,6 +151,8 @@ def read(
         found = _ALL[KINDS.index(kind)] if kind else _reader_for(source.head)
         if found is not None and not _is_tar(source):
             chosen.append((source, found))
+        elif source.found_in_directory and _is_tar(source):
+            unread.append(Unread(source.name, stored("a tar file: unpack it first")))
         elif source.found_in_directory:
             unread.append(Unread(source.name, _unknown_flag(source) or stored("raftlab doesn't know its format")))
         else:

@@ -41,15 +41,10 @@ KEYS: Final[tuple[Key, ...]] = (
     ("esc", tr("scenes")),
 )
 """The help (key `?`) lists these keys."""
-_WATCHING_KEYS: Final[tuple[Key, ...]] = (
-    ("PageDown", tr("go on")),
-    ("PageUp", tr_as("key", "back")),
-    ("F5", tr("full screen")),
-    *KEYS[-2:],
-)
-"""The help lists these keys if the teacher can't change the picture."""
-_LAST_KEYS: Final = _WATCHING_KEYS[1:-1]
+_LAST_KEYS: Final = (("PageUp", tr_as("key", "back")), ("F5", tr("full screen")), ("b", tr("black screen")))
 """The help lists these keys in the last picture."""
+_WATCHING_KEYS: Final = (("PageDown", tr("go on")), *_LAST_KEYS, ("esc", tr("scenes")))
+"""The help lists these keys if the teacher can't change the picture."""
 
 
 class Part(Struct):

@@ -26,7 +26,7 @@ FUNCTIONS: dict[str, Any] = {
     "len": len,
     "max": lambda first, *more: max(first, *more) if more else max(first, default=0),
     "min": lambda first, *more: min(first, *more) if more else min(first, default=0),
-    "sum": sum,
+    "sum": lambda values: sum(values),  # Without `start`, so that `sum(a, b)` gets an error.
     "sorted": sorted,
     "abs": abs,
     "count": lambda answers: sum(1 for answer in answers if answer),

@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from raftlab.tutor.lesson import Lesson
     from raftlab.tutor.steps import Step
 
-_HEADING = re.compile(r"(#{1,3})\s+(.*?)(?:\s+#+)?\s*")
+_HEADING = re.compile(r"(#{1,3})\s++((?:\s*+\S++)*?)(?:\s++#++)?\s*+")
 CLUSTERS = "clusters"
 
 

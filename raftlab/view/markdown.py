@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import Final, Literal, NamedTuple
 
 _MARKS: Final = re.compile(r"(\*\*.+?\*\*|`.+?`|(?<!\w)[*_](?=\S).+?(?<=\S)[*_](?!\w))", re.ASCII)
-_FENCE: Final = re.compile(r"\s*(`{3,}(?!.*`)|~{3,})(.*)")
+_FENCE: Final = re.compile(r"\s*(`{3,}+(?!.*`)|~{3,})(.*)")
 _ITEM: Final = re.compile(r"\s*([-*]|\d+[.)])\s+(.*)")
 
 

@@ -344,3 +344,22 @@ def test_a_second_process_keeps_its_lines_if_it_was_the_leader(tmp_path: Path) -
     imported = read([write(tmp_path / "a.log", first), write(tmp_path / "b.log", second)])
 
     assert [it.term for it in of(imported, BecameLeader)] == [3]
+
+
+def test_each_failed_start_of_a_second_process_keeps_its_error(tmp_path: Path) -> None:
+    files = [write(tmp_path / "a.log", start(0, 0), zap34(50000, f"{A} became follower at term 2"))]
+    for name, at_ms in (("b", 20000), ("c", 30000)):
+        panic = zap34(at_ms + 100, f"error of {name}").replace('"info"', '"panic"')
+        files.append(write(tmp_path / f"{name}.log", start(at_ms, 2, 5, 5), panic))
+
+    imported = read(files)
+
+    assert all(f"error of {name}" in str(imported.events) for name in "bc")
+    assert all(sum(it.skipped.values()) <= it.lines for it in imported.files)
+
+
+def test_a_copy_of_a_log_with_a_clock_jump_changes_nothing(tmp_path: Path) -> None:
+    lines = start(0, 0), zap34(50000, f"{A} became follower at term 2"), zap34(20000, f"{A} became follower at term 3")
+    log, copy = (write(tmp_path / name, *lines) for name in ("n1.log", "n1.log.1"))
+
+    assert read([log, copy]).events == read([log]).events

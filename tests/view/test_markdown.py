@@ -26,3 +26,7 @@ def test_a_fence_with_a_language_closes_no_block():
 
 def test_a_slide_finds_the_same_code_as_a_lesson():
     assert paragraphs("A\n\n```shell-session\nx\n```\n\nB\n\n``` yaml\ny\n```") == ("A", "    x", "B", "    y")
+
+
+def test_a_huge_line_of_backticks_is_read_in_one_pass():
+    assert blocks("`" * 2_000_000 + " `")[0].kind == "words"

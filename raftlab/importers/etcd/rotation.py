@@ -15,12 +15,13 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.importers.clock_jumps import JUMP_US
 from raftlab.importers.etcd.second_process import SLACK_US, note_second_process, second_start
+from raftlab.importers.text_log import NOTHING_NEW
 from raftlab.language import stored
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from raftlab.importers.fact import Stream
+    from raftlab.importers.fact import Fact, Stream
     from raftlab.importers.imported import FileReport
 
 NO_OWNER: Final = stored("a line that doesn't show which node wrote it")
@@ -45,15 +46,30 @@ def join_rotated(streams: Sequence[Stream], reports: Sequence[FileReport]) -> li
     for parts in by_node.values():
         if len(parts) > 1:
             logs: dict[Path, list[Stream]] = {}
-            for part in parts:
+            for part in _without_copies(parts, reports):
                 logs.setdefault(unrotated(_path(part, reports)), []).append(part)
             place = joined.index(parts[0])
             apart = _join_by_time([it for log in logs.values() for it in _join_across_jumps(log, reports)])
             joined[place : place + 1] = apart
             for first, second in combinations(apart, 2):
                 if start := second_start(first, second):
-                    note_second_process(first, second, start, reports[start.source])
+                    note_second_process(first, second, start, reports)
     return joined
+
+
+def _without_copies(parts: list[Stream], reports: Sequence[FileReport]) -> list[Stream]:
+    """Leave out each file that only repeats the beginning of another file, such as n1.log.gz beside n1.log."""
+    originals: list[Stream] = []
+    for part in sorted(parts, key=lambda it: -len(it.facts)):
+        if any(all(map(_is_same, part.facts, it.facts)) for it in originals):
+            reports[part.facts[0].source].skip(NOTHING_NEW, len(part.facts))
+        else:
+            originals.append(part)
+    return sorted(originals, key=lambda it: it.facts[0].source)
+
+
+def _is_same(one: Fact, other: Fact) -> bool:
+    return (one.at_us, one.form, one.args) == (other.at_us, other.form, other.args)
 
 
 def _owned(streams: Sequence[Stream], reports: Sequence[FileReport]) -> Iterable[Stream]:

@@ -8,6 +8,8 @@ from raftlab.importers.fact import Fact, Stream
 from raftlab.language import stored
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from raftlab.importers.imported import FileReport
 
 SLACK_US: Final = 10_000
@@ -15,6 +17,9 @@ SLACK_US: Final = 10_000
 
 _START_US: Final = 1_000_000
 """The first lines of one start can be this far apart."""
+
+_NOTE: Final = "a second process starts with the same ID"  # not for people
+"""A trace stores each note as a text. The sign `second-process` in diagnose/playbook/etcd.yaml matches this text."""
 
 _STARTS: Final = ("process_started", "settings", "new_raft")
 _RUNS: Final = ("new_raft", "leader_learned", "became_leader")
@@ -56,16 +61,25 @@ def _is_an_end(fact: Fact) -> bool:
     return is_signal or fact.form in ("fatal", "process_ended")
 
 
-def note_second_process(first: Stream, second: Stream, start: Fact, report: FileReport) -> None:
-    """Add a note about the second process. Drop its other lines if it ends first and never was the leader."""
-    # A trace stores each note as a text. The sign `second-process` in diagnose/playbook/etcd.yaml matches this text.
-    text = "a second process starts with the same ID"  # not for people
-    note = Fact(start.source, start.line, start.at_us, start.stamp, start.node, "note", (text,))
+def note_second_process(first: Stream, second: Stream, start: Fact, reports: Sequence[FileReport]) -> None:
+    """Add a note about the second process.
+
+    If this process ends first and never was the leader, keep only one note for each of its starts, with the error.
+    """
     end = next((it for it in reversed(second.facts) if _is_an_end(it) or it.form == "new_raft"), start)
     if not _is_an_end(end) or end.at_us >= first.end_us or any(it.form == "became_leader" for it in second.facts):
-        second.facts.insert(second.facts.index(start) + 1, note)
+        second.facts.insert(second.facts.index(start) + 1, _note(start))
         return
-    if error := next((it for it in second.facts if it.form == "fatal"), None):
-        note.args = (f"{text}, and stops (error: {error.args[0]})",)  # not for people
-    report.skip(stored("from a second process with the same ID"), len(second.facts) - 1)
-    second.facts = [note]
+    notes: list[Fact] = []
+    for fact in second.facts:
+        if fact.form == "new_raft":
+            notes.append(_note(fact))
+            continue
+        reports[fact.source].skip(stored("from a second process with the same ID"))
+        if fact.form == "fatal" and notes and notes[-1].args == (_NOTE,):
+            notes[-1].args = (f"{_NOTE}, and stops (error: {fact.args[0]})",)  # not for people
+    second.facts = notes
+
+
+def _note(start: Fact) -> Fact:
+    return Fact(start.source, start.line, start.at_us, start.stamp, start.node, "note", (_NOTE,))
