@@ -210,7 +210,7 @@ def _bootstrap(config: ConfigFile) -> Iterator[_Found]:
 
 def _risks(config: ConfigFile) -> Iterator[_Found]:
     if not 0 <= config.number("quota-backend-bytes") <= 8 * 2**30:
-        text = tr("The database can grow above 8 GB. etcd recommends at most 8589934592 bytes.")
+        text = tr("etcd recommends at most 8 GiB (8589934592 bytes). This setting allows more.")
         yield "warning", "quota-backend-bytes", text
     if config.is_on("force-new-cluster"):
         text = tr("At each start, this node removes all other nodes. Use this setting for only one start.")

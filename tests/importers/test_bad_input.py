@@ -77,7 +77,7 @@ def test_a_log_that_only_names_its_member(tmp_path: Path) -> None:
 def test_a_trace_without_an_event_of_rafts(tmp_path: Path) -> None:
     line = '{"level":"debug","ts":1.5,"event":{"name":"Ready","nid":"1","role":"StateFollower"}}\n'
 
-    assert "this file has no events of Raft" in message_of(write(tmp_path / "t.ndjson", line))
+    assert "this file has no Raft events" in message_of(write(tmp_path / "t.ndjson", line))
 
 
 def test_an_unknown_kind() -> None:

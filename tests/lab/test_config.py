@@ -41,7 +41,7 @@ ONE_FILE = [
     (f"INITIAL_CLUSTER=n1={A},n2={B},", "note", "2 nodes"),
     (f"INITIAL_CLUSTER=n1={A} DISCOVERY={B}", "error", "together"),
     ("INITIAL_CLUSTER_STATE=existing", "error", "other nodes"),
-    ("QUOTA_BACKEND_BYTES=9000000000", "warning", "8 GB"),
+    ("QUOTA_BACKEND_BYTES=9000000000", "warning", "8 GiB"),
     ("FORCE_NEW_CLUSTER=true", "warning", "only one start"),
     ("SNAPSHOT_COUNT=10_000 QUOTA_BACKEND_BYTES=+500000", "", ""),
     ("AUTO_COMPACTION_RETENTION=1d", "error", "24h"),

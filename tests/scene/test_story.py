@@ -381,8 +381,8 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         ),
         (
             "joint-votes",
-            "n2 has only 1 of 3 old voters' votes.",
-            "It needs 2 old voters' votes. After a timeout, it can ask again in a new term.",
+            "n2 has votes from only 1 of 3 old voters.",
+            "It needs votes from 2 old voters. After a timeout, it can ask again in a new term.",
         ),
         (
             "late-candidate-term-1",

@@ -321,9 +321,9 @@ ELECTIONS: tuple[Rule, ...] = (
         "dissertation 3.10",
         tr(
             "In a leadership transfer, the leader waits until the next leader has all entries. Then it sends "
-            "`TimeoutNow`, which asks that node to start an election. If the leader commits its own removal during the "
-            "transfer, it steps down. Just before it steps down, it sends `TimeoutNow`, even if the next leader lacks "
-            "some entries."
+            "`TimeoutNow`, which asks that node to start an election. There is one exception. If the leader commits "
+            "its own removal during the transfer, it does not wait. It sends `TimeoutNow` and steps down, even if the "
+            "next leader lacks some entries."
         ),
         "Liveness",
     ),

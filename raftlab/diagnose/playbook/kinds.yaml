@@ -993,7 +993,7 @@ votes-refused:
   unless: [any]
   headline: "{node} could not become the leader: {others} refused to vote for it."
   effect: *no-leader
-  steps: {refusal: "{refusal.peer} answers no. So the network between them works.", <<: *search-steps}
+  steps: {refusal: "{refusal.peer} refuses to vote. So the network between {node} and {refusal.peer} works.", <<: *search-steps}
 refuses-votes:
   symptom: true
   least: 2

@@ -27,13 +27,13 @@ _NEVER: Final = 1 << 62
 _BY_HAND: Final = tr("We have started this election by hand.")
 _SPLIT: Final = {
     "": tr("Each candidate has {yes} of the {need} votes that it needs."),
-    "old": tr("Each candidate has {yes} of {n} old voters' votes. That is too few."),
-    "new": tr("Each candidate has {yes} of {n} new voters' votes. That is too few."),
+    "old": tr("Each candidate has votes from {yes} of {n} old voters. That is too few."),
+    "new": tr("Each candidate has votes from {yes} of {n} new voters. That is too few."),
 }
 _LOST: Final = {
     "": (tr("{node} has only {yes} of {n} votes."), tr("It needs {need} votes.")),
-    "old": (tr("{node} has only {yes} of {n} old voters' votes."), tr("It needs {need} old voters' votes.")),
-    "new": (tr("{node} has only {yes} of {n} new voters' votes."), tr("It needs {need} new voters' votes.")),
+    "old": (tr("{node} has votes from only {yes} of {n} old voters."), tr("It needs votes from {need} old voters.")),
+    "new": (tr("{node} has votes from only {yes} of {n} new voters."), tr("It needs votes from {need} new voters.")),
 }
 """These texts describe a lost election. The key is the group of voters in which the candidate has too few votes."""
 

@@ -70,7 +70,7 @@ def _old_answer(timeline: Timeline, position: int) -> str:
         answer = (
             tr("The answer `{key}={value}` is old.", key=read.key, value=read.value)
             if read.value
-            else tr('The answer "no `{key}`" is old.', key=read.key)
+            else tr("The answer says that `{key}` doesn't exist. This answer is old.", key=read.key)
         )
         reader = timeline.state(position).nodes.get(read.node or "")
         for at, event in enumerate(events):

@@ -92,7 +92,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "log.again": (
         10,
         tr("{node} stores {what} again, now as entry {index}."),
-        tr("That is a mistake: its snapshot already contains it as entry {old}."),
+        tr("That is a mistake: the same entry is already in the node's snapshot, as entry {old}."),
     ),
     "log.catchup": (7, tr("{who} gets its {count} missing entries."), tr("Leader {node} sends them from its log.")),
     "snap.take": (

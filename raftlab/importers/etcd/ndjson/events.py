@@ -24,7 +24,7 @@ _COUNTED_BY: Final = {"MsgVoteResp": CANDIDATE, "MsgPreVoteResp": PRE_CANDIDATE}
 _SAYS_NOTHING: Final = {
     "Ready": stored("Ready: this event changes no state"),
     "Commit": stored("Commit: the new commit index is in the node's next line"),
-    "ApplyConfChange": stored("ApplyConfChange: a configuration that the node has used before"),
+    "ApplyConfChange": stored("ApplyConfChange: the node applies a configuration that it has used before"),
 }
 
 
