@@ -26,6 +26,7 @@ from raftlab.tui.bars import TitleLine
 from raftlab.tui.debug.event_list import EventList
 from raftlab.tui.debug.keys import STEP_KEYS
 from raftlab.tui.keys import KeyLine, hidden, shown
+from raftlab.tui.modal import is_open
 from raftlab.tui.pane import Line, Pane, Said
 from raftlab.tui.playing import Playing
 from raftlab.tui.scene_view import SceneView
@@ -83,7 +84,7 @@ class CompareScreen(Screen[None]):
 
     def update_views(self) -> None:
         """Show both runs at the session's current time."""
-        if not (self.is_mounted and self.children and self.display):  # The screen isn't open.
+        if not is_open(self):
             return
         session = self.session
         notes = tr("both runs are the same")

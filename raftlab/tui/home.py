@@ -22,6 +22,7 @@ from raftlab.tui.cells import REVERSE
 from raftlab.tui.chooser import Chooser, Option
 from raftlab.tui.fitting import fit, join
 from raftlab.tui.keys import KeyLine, hidden, shown
+from raftlab.tui.modal import is_open
 from raftlab.tui.pane import Line, Pane, Said
 from raftlab.tui.prompt import Prompt
 from raftlab.tui.prose import ProsePane, prose
@@ -109,7 +110,7 @@ class HomeScreen(Screen[None]):
 
     def show_all(self) -> None:
         """Redraw the list of lessons and the description of the chosen lesson."""
-        if not self.display:  # The screen is closing.
+        if not is_open(self):
             return
         wide = self.size.width >= _WIDE
         self.query_one("#home").set_class(wide, "beside")
@@ -126,7 +127,7 @@ class HomeScreen(Screen[None]):
         self.query_one("#keys", KeyLine).redraw()
 
     def _show_lines(self) -> None:
-        if not self.display:  # The screen is closing.
+        if not is_open(self):
             return
         lessons = self.query_one("#lessons", Pane)
         lines = self._list(lessons.size.width - 2)

@@ -21,6 +21,7 @@ from raftlab.tui.app import RaftlabApp
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.chooser import Chooser, Option
 from raftlab.tui.keys import KeyLine, hidden, shown
+from raftlab.tui.modal import is_open
 from raftlab.tui.playing import Clock
 from raftlab.tui.prompt import Prompt
 from raftlab.tui.prose import ProsePane, prose
@@ -131,7 +132,7 @@ class LearnScreen(Acting):
 
     def update_views(self) -> None:
         """Redraw the text, the pictures, the title and the keys."""
-        if not (self.is_mounted and self.children and self.display):  # The screen isn't open.
+        if not is_open(self):
             return
         self._show_text()
         self._show_clusters()

@@ -1,4 +1,4 @@
-"""The base classes for dialogs."""
+"""The base classes for dialogs, and a check for screens that are opening or closing."""
 
 from __future__ import annotations
 
@@ -20,6 +20,11 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
 Result = TypeVar("Result")
+
+
+def is_open(screen: Screen[Any]) -> bool:
+    """Return whether the screen has all its widgets. If the user quits while it opens, some widgets stay missing."""
+    return bool(screen.is_mounted and screen.children and screen.display and screen.app.return_code is None)
 
 
 class Window(ModalScreen[Result | None], Generic[Result]):

@@ -24,6 +24,7 @@ from raftlab.tui.bars import TitleLine
 from raftlab.tui.choosing import ProposeScreen
 from raftlab.tui.columns import MembersScreen
 from raftlab.tui.keys import KeyLine
+from raftlab.tui.modal import is_open
 from raftlab.tui.pane import Line, Said
 from raftlab.tui.prose import ProsePane, flow, marked
 from raftlab.tui.scene_view import SceneView
@@ -163,7 +164,7 @@ class RealEtcdScreen(WatchScreen):
         self.set_interval(0.5, self.update_views)
 
     def update_views(self) -> None:
-        if self.is_mounted and self.children and self.display:
+        if is_open(self):
             note = tr("live") if self.player.shows_now else tr("slow replay. Press End to catch up")
             self.query_one(TitleLine).show(self._title, "", note)
             self.query_one(Guide).update()

@@ -20,6 +20,7 @@ from raftlab.tui.acting import Acting
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.cells import REVERSE
 from raftlab.tui.keys import KeyLine, hidden, shown
+from raftlab.tui.modal import is_open
 from raftlab.tui.pane import Line, Pane, Said
 from raftlab.tui.playing import Clock
 from raftlab.tui.prose import ProsePane, flow, prose
@@ -94,8 +95,8 @@ class RoomScreen(Acting):
 
     def update_views(self) -> None:
         """Redraw the whole screen."""
-        if not self.children or not self.display:
-            return  # the screen is closed
+        if not is_open(self):
+            return
         panel, (width, height) = self.room.panel(), self.size
         is_wide = width >= _WIDE
         if is_wide and not (panel.player or panel.options or panel.page):  # The right side would be empty.

@@ -14,6 +14,7 @@ from raftlab.session.player import Player
 from raftlab.tui.acting import Acting
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.keys import KeyLine, hidden, shown
+from raftlab.tui.modal import is_open
 from raftlab.tui.scene_view import SceneView
 from raftlab.view.modified import modified_label, variants_of
 
@@ -67,7 +68,7 @@ class WatchScreen(Acting):
 
     def update_views(self) -> None:
         """Redraw the screen for the current step."""
-        if self.is_mounted and self.children and self.display:  # Otherwise the screen isn't open.
+        if is_open(self):
             label = modified_label(variants_of(self.timeline(), self.cluster()))
             note = tr("now you decide what happens") if self.player.has_acted else ""
             self.query_one(TitleLine).show(self._title, "", note, "", label)

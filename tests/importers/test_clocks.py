@@ -298,3 +298,12 @@ def test_with_unreliable_times_the_only_advice_is_to_check_the_clocks(tmp_path: 
     findings = diagnose(open_traces(list(map(str, files))).timeline).findings
 
     assert {it.text for finding in findings for it in finding.do_first} == {"Check the clocks."}
+
+
+def test_a_copy_of_a_log_with_a_jump_changes_no_event(tmp_path: Path) -> None:
+    older = logs(COPY)[0].read_text().splitlines(keepends=True)
+    log, *others = shifted(tmp_path, {"n1": -60})
+    lines = *older[: len(older) // 2], *log.read_text().splitlines(keepends=True)[len(older) // 2 :]
+    files = [*others, write(log, *lines)]
+
+    assert read([*files, write(tmp_path / "n1.log.1", *lines)]).events == read(files).events

@@ -356,10 +356,3 @@ def test_each_failed_start_of_a_second_process_keeps_its_error(tmp_path: Path) -
 
     assert all(f"error of {name}" in str(imported.events) for name in "bc")
     assert all(sum(it.skipped.values()) <= it.lines for it in imported.files)
-
-
-def test_a_copy_of_a_log_with_a_clock_jump_changes_nothing(tmp_path: Path) -> None:
-    lines = start(0, 0), zap34(50000, f"{A} became follower at term 2"), zap34(20000, f"{A} became follower at term 3")
-    log, copy = (write(tmp_path / name, *lines) for name in ("n1.log", "n1.log.1"))
-
-    assert read([log, copy]).events == read([log]).events

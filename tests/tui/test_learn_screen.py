@@ -282,3 +282,12 @@ async def test_a_small_terminal_names_the_cluster_that_it_hides() -> None:
     course, words = open_lesson("odd-node-sizing")
     async with showing(lambda: LearnScreen(LessonPlay(course, words, Progress())), SMALL) as (app, _):
         assert "Three nodes (press tab to see: Four nodes)" in str(app.screen.query_one("#cluster0").border_title)
+
+
+async def test_a_screen_draws_nothing_after_a_quit_has_left_it_half_built() -> None:
+    async with showing(learning) as (app, _):
+        half_built = screen(app)
+        await half_built.query_one("#tables").remove()  # After a quit, Textual mounts no more widgets.
+        app.exit()
+
+        half_built.update_views()

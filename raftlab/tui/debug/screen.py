@@ -38,6 +38,7 @@ from raftlab.tui.debug.tools import Breaks, Notes, Watches, words_after, written
 from raftlab.tui.fitting import join
 from raftlab.tui.follow import LOOK_EVERY_S, Follow
 from raftlab.tui.keys import KeyLine
+from raftlab.tui.modal import is_open
 from raftlab.tui.pane import Pane
 from raftlab.tui.playing import FRAMES, Playing
 from raftlab.tui.prompt import Prompt
@@ -256,7 +257,7 @@ class DebugScreen(Screen[None]):
 
     def update_views(self) -> None:
         """Redraw all widgets for the current event."""
-        if self.is_mounted and self.children and self.display:  # Otherwise the screen isn't open.
+        if is_open(self):
             with self.staying():
                 self._show_views()
                 self._shown = self.session.position
@@ -267,7 +268,7 @@ class DebugScreen(Screen[None]):
         is_beside_picture = self.front != "space-time" and not self.has_class("-narrow")
         if not (self.session.playing and is_beside_picture) or self._frames % FRAMES == 0:
             self.update_views()
-        elif self.is_mounted and self.children and self.display:
+        elif is_open(self):
             with self.staying():
                 self._keep_up()
                 self.query_one(SceneView).show(self._scene(self.view))
