@@ -82,7 +82,7 @@ def _signs(of_screen: Iterable[tuple[str, str]]) -> list[Line]:
         ("x=6", tr("no number: the previous entry's term")),
         *of_screen,
         (tr("filled"), tr("a committed entry: it is safe for ever")),
-        (tr("dashed"), tr("not committed, as far as its node knows")),
+        (tr("dashed"), tr("not committed, or its node doesn't know")),
         ("● ✎ ⚑", tr("a breakpoint, a note, the marked event")),
     ]
     rows: list[Line] = [(Said(right_aligned(sign, _KEYS), "ink", BOLD), Said(f"   {words}")) for sign, words in signs]

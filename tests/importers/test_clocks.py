@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gzip
 import json
 import re
 from datetime import datetime, timedelta
@@ -303,7 +304,10 @@ def test_with_unreliable_times_the_only_advice_is_to_check_the_clocks(tmp_path: 
 def test_a_copy_of_a_log_with_a_jump_changes_no_event(tmp_path: Path) -> None:
     older = logs(COPY)[0].read_text().splitlines(keepends=True)
     log, *others = shifted(tmp_path, {"n1": -60})
-    lines = *older[: len(older) // 2], *log.read_text().splitlines(keepends=True)[len(older) // 2 :]
+    lines = *older[:140], *log.read_text().splitlines(keepends=True)[140:]
     files = [*others, write(log, *lines)]
 
-    assert read([*files, write(tmp_path / "n1.log.1", *lines)]).events == read(files).events
+    copy = tmp_path / "n1.log.gz"
+    copy.write_bytes(gzip.compress(log.read_bytes()))
+
+    assert read([*files, copy]).events == read(files).events
