@@ -60,7 +60,7 @@ class _WithTestCommand(click.Command):
     "names",
     multiple=True,
     metavar="NAME",
-    help=tr("Run this test. Write `{}` in your command where the name belongs. For more tests, give --test again."),
+    help=tr("Run this test. In your command, `{}` becomes the test's name. For more tests, give --test again."),
 )
 @click.option(
     "--timeout",
@@ -116,9 +116,7 @@ def command(
     for file in files:
         check_readable(file, TraceError)
         if os.path.isfile(file) and b'"raftlab_trace"' in Source(file).head[:20]:
-            text = tr(
-                "this is a trace, not a recording of your own Raft. To check the rules in it, use `raftlab diagnose`"
-            )
+            text = tr("this is a trace, not a recording of your own Raft. To check a trace, use `raftlab diagnose`")
             raise TraceError(text, file=file)
     _check_report_names(gradescope, html, files)
     pages = [it for it in files if os.path.isfile(it) and porcupine.recognises(Source(it).head)]

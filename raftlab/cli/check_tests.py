@@ -28,7 +28,7 @@ NOTHING_RECORDED: Final = tr(
 FAILED_UNRECORDED: Final = tr(
     "the tests failed and recorded nothing, so no rule was checked.\n"
     "  1. Run your command without raftlab, and check that it starts your nodes.\n"
-    "  2. If it does, check that each node starts the recorder. `raftlab adapter --help` shows how."
+    "  2. If they start, check that each node starts the recorder. `raftlab adapter --help` shows how."
 )
 
 

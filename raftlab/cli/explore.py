@@ -46,9 +46,7 @@ if TYPE_CHECKING:
     "--max-memory",
     metavar="SIZE",
     callback=memory_limit,
-    help=tr(
-        "Stop the search when it uses about this much memory, such as 500M or 4G. The default is half of all memory."
-    ),
+    help=tr("Stop the search near this memory limit, such as 500M or 4G. The default is half of all memory."),
 )
 @click.option(
     "--checkpoint",
@@ -155,7 +153,7 @@ def _draw(runs: AllRuns, path: str) -> None:
     if runs.search.distinct > MOST_STATES:
         say(
             tr(
-                "raftlab wrote no graph: it draws at most {most_states} states. Use smaller limits.",
+                "raftlab wrote no graph: a graph can have at most {most_states} states. Use smaller limits.",
                 most_states=MOST_STATES,
             ),
             err=True,

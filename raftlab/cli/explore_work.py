@@ -136,7 +136,7 @@ def _save(search: SharedSearch, question: Question, path: str) -> None:
         )
     else:
         text = tr(
-            "{checkpoint} already has more states of this search, so raftlab didn't replace it. "
+            "{checkpoint} already has more states of this search, so raftlab kept that file. "
             "To continue, run the command again."
         )
     with _if_anyone_listens():

@@ -62,7 +62,7 @@ CHAPTERS = (
         tr("4. Recovery"),
         tr(
             "The network works again. The old leader sees the higher term and steps down. The new leader overwrites\n"
-            "the old leader's uncommitted entries. That is safe: no client was told that they had succeeded."
+            "the old leader's uncommitted entries. That is safe: no client got an OK for these entries."
         ),
         10_000_000,
         {

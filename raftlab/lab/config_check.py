@@ -29,7 +29,7 @@ _SIDES: Final = (
     ("listen-client-urls", "advertise-client-urls", ""),
     ("listen-peer-urls", "initial-advertise-peer-urls", "peer-"),
 )
-_YAML_TEXT: Final = ("str", tr("Write a single text in quotes."))
+_YAML_TEXT: Final = ("str", tr("Write one text value, in quotes."))
 _YAML_TYPES: Final = {
     **dict.fromkeys(("count", "number"), ("int", tr("Write a whole number, without quotes or a unit."))),
     "time": ("int", tr("Write the number of nanoseconds.")),
@@ -204,7 +204,7 @@ def _bootstrap(config: ConfigFile) -> Iterator[_Found]:
         text = tr("With `existing`, the list must also name the other nodes. Add them, or write `new`.")
         yield "error", "initial-cluster-state", text
     if len(nodes) % 2 == 0 and _is_new(config):
-        text = tr("{count} nodes survive only as many crashes as a cluster with one node fewer.", count=len(nodes))
+        text = tr("{count} nodes survive no more crashes than a cluster with one node fewer.", count=len(nodes))
         yield "note", flag, text
 
 
@@ -218,7 +218,11 @@ def _risks(config: ConfigFile) -> Iterator[_Found]:
     if config.value("logger") != "zap" and config.value("log-outputs") not in ("default", "stderr", "stdout"):
         yield "error", "log-outputs", tr("In etcd 3.4, this value works only if <logger> is `zap`.")
     if config.line("config-file"):
-        yield "warning", "config-file", tr("etcd ignores all other lines here. Check the <config-file> instead.")
+        yield (
+            "warning",
+            "config-file",
+            tr("etcd ignores all other lines here. Check the file that <config-file> names."),
+        )
     flag = "listen-client-urls"
     if not any(it.is_local or it.is_any for it in config.addresses(flag)):
         yield "note", flag, tr("The node doesn't listen at 127.0.0.1. So `etcdctl` needs `--endpoints`.")

@@ -4,7 +4,7 @@ explained:
     meaning: "This is the name of the node. The list of nodes must use the same name."
     default: "default"
   data-dir:
-    meaning: "In this folder, the node keeps its id, the membership, its database, its snapshots, and normally its log."
+    meaning: "This folder has the node's id, membership, database and snapshots. Normally, the log is here too."
   wal-dir:
     meaning: "The log (WAL) can have its own folder, for example on a fast disk."
   listen-peer-urls:
@@ -28,7 +28,7 @@ explained:
     kind: nodes
     default: "default=http://localhost:2380"
   initial-cluster-token:
-    meaning: "At the first start, etcd makes the id of the cluster from this word and the addresses in the list."
+    meaning: "At the first start, etcd computes the cluster's id from this word and the addresses of the nodes."
     default: "etcd-cluster"
   initial-cluster-state:
     meaning: "At its first start, the node begins a cluster (`new`), or joins a running one (`existing`)."
@@ -39,7 +39,7 @@ explained:
     kind: count
     default: "100"
   election-timeout:
-    meaning: "A node that hears no leader normally waits at least this many milliseconds. Then it starts an election."
+    meaning: "Normally, a node starts an election only if it hears no leader for at least this many milliseconds."
     kind: count
     default: "1000"
   pre-vote:
@@ -53,15 +53,15 @@ explained:
     default: "100000"
     versions: "From etcd 3.6 on, the default is 10000."
   max-snapshots:
-    meaning: "The node keeps this many snapshot files. 0 means all."
+    meaning: "The node keeps this many snapshot files. With 0, it keeps all."
     kind: count
     default: "5"
   max-wals:
-    meaning: "The node keeps this many files of its log, or more if it needs them. 0 means all."
+    meaning: "The node keeps this many files of its log, or more if it needs them. With 0, it keeps all."
     kind: count
     default: "5"
   quota-backend-bytes:
-    meaning: "The database can grow to this many bytes. 0 means 2 GB. etcd recommends at most 8 GB."
+    meaning: "The database can grow to this many bytes. With 0, the limit is 2 GB. etcd recommends at most 8 GB."
     kind: number
     default: "0"
   auto-compaction-retention:
@@ -69,7 +69,7 @@ explained:
     kind: age
     default: "0"
   auto-compaction-mode:
-    meaning: "With `periodic`, etcd forgets old values by their age. With `revision`, it keeps a number of revisions."
+    meaning: "With `periodic`, etcd keeps old values for some time. With `revision`, it keeps a number of revisions."
     choices: ["periodic", "revision"]
     default: "periodic"
   max-request-bytes:
@@ -104,7 +104,7 @@ explained:
   discovery-srv:
     meaning: "At the first start, the node gets the list of nodes from the DNS records of this domain."
   strict-reconfig-check:
-    meaning: "With `true`, etcd refuses a membership change that leaves no running majority. Adding a second node is an exception."
+    meaning: "With `true`, etcd refuses a membership change that leaves no running majority. You can still add a second node."
     kind: switch
     default: "true"
   enable-v2:
@@ -133,12 +133,12 @@ explained:
     default: "1000"
     versions: "etcd 3.6 no longer has this setting."
   proxy-write-timeout:
-    meaning: "The proxy has this many milliseconds to send. 0 means no limit."
+    meaning: "The proxy has this many milliseconds to send data. 0 means no limit."
     kind: count
     default: "5000"
     versions: "etcd 3.6 no longer has this setting."
   proxy-read-timeout:
-    meaning: "The proxy has this many milliseconds to receive. 0 means no limit."
+    meaning: "The proxy has this many milliseconds to receive data. 0 means no limit."
     kind: count
     default: "0"
     versions: "etcd 3.6 no longer has this setting."
@@ -209,11 +209,11 @@ explained:
     kind: switch
     default: "false"
   enable-pprof:
-    meaning: "With `true`, etcd shows at `/debug/pprof/` where it uses time and memory."
+    meaning: "With `true`, the page `/debug/pprof/` shows where etcd uses time and memory."
     kind: switch
     default: "false"
   metrics:
-    meaning: "With `extensive`, etcd reports more measurements at `/metrics` than with `basic`."
+    meaning: "The page `/metrics` shows more measurements with `extensive` than with `basic`."
     default: "basic"
   config-file:
     meaning: "etcd reads this YAML file, and ignores all other settings."

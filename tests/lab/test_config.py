@@ -108,7 +108,7 @@ def test_both_forms_are_read_as_windows_saves_them(text: str, encoding: str, tmp
         (b"peer-transport-security:\n  auto-tls: true\n", 0, "other nodes"),
         (b"ETCD_NAME=a\nETCD_NAME=b", 1, "f:1: warning: Line 2"),
         (b"\xff\xfe\0", 2, "no etcd settings"),
-        (b"auto-compaction-retention: 1", 1, "text in quotes"),
+        (b"auto-compaction-retention: 1", 1, "text value, in quotes"),
         (b"election-timeout: '1000'", 1, "without quotes"),
         (b"grpc-keepalive-timeout: 20s", 1, "nanoseconds"),
         (b"log-outputs: stderr", 1, "a list"),

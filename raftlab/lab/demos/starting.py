@@ -39,7 +39,7 @@ def static(cluster: EtcdCluster) -> Generator[str]:
     )
     _start(cluster, n1)
     wait_for(lambda: b"is starting a new election" in n1.log_file.read_bytes())
-    yield tr("n1 starts, and tries to get votes. But 1 of 3 nodes is not a majority. Is a second node enough?")
+    yield tr("n1 starts, and tries to get votes. But 1 of 3 nodes is not a majority. Are two nodes enough?")
     _start(cluster, n2)
     Client(cluster).put("x", "1")
     yield tr(
@@ -47,7 +47,7 @@ def static(cluster: EtcdCluster) -> Generator[str]:
     )
     _start(cluster, n3)
     wait_for(lambda: n3.endpoint.get("x"))
-    yield tr("n3 starts, and gets `x=1` from the leader. **With a list, the cluster works once a majority runs.**")
+    yield tr("n3 starts, and gets `x=1` from the leader. **With a list, the cluster works when a majority runs.**")
 
 
 def discovery(cluster: EtcdCluster) -> Generator[str]:

@@ -77,7 +77,7 @@ def scheduling(cluster: EtcdCluster) -> Generator[str]:
     )
     expect(client.put_if("pod", revision, "pod", "machine1").value == "machine1")
     yield tr(
-        "One of them sends a transaction: if `pod` still has revision {revision}, write `machine1`. etcd writes it.",
+        "One of them sends a transaction: if `pod` still has revision {revision}, write `machine1`. This succeeds.",
         revision=revision,
     )
     yield crash_leader(cluster)
