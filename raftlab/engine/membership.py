@@ -173,7 +173,7 @@ def append_config(step: Step, config: Config) -> None:
 def count_round(step: Step, peer: str) -> None:
     """Check whether a new node has finished its round of catching up (dissertation 4.2.1).
 
-    A round ends when the node has all entries that existed at the round's start. If the round took less than an
+    A round ends when the node has all entries that existed when the round started. If the round took less than an
     election timeout, the node is ready to vote. Otherwise the next round starts. The limit is `catch_up_rounds` rounds.
     """
     node, parameters = step.node, step.cluster.parameters

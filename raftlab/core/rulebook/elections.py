@@ -98,7 +98,7 @@ ELECTIONS: tuple[Rule, ...] = (
             Variant(
                 "learner-refuses-vote",
                 tr(
-                    "A node refuses to vote if its own configuration does not name it as a voter. But this "
+                    "A node refuses to vote if it is not a voter in its own configuration. But this "
                     "configuration might be out of date."
                 ),
                 "promoted-learner",
@@ -143,8 +143,9 @@ ELECTIONS: tuple[Rule, ...] = (
         "compare_logs",
         "5.4.1",
         tr(
-            "A node does not vote for a candidate whose log is behind the node's own log. The log whose last entry has "
-            "the lower term is behind. If both last entries have the same term, the shorter log is behind."
+            "A node does not vote for a candidate whose log is behind the node's own log. To decide, the node "
+            "compares the last entries of the two logs. If one of them has a lower term, its log is behind. If both "
+            "last entries have the same term, the shorter log is behind."
         ),
         "Leader Completeness",
         (

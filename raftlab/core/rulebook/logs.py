@@ -10,9 +10,9 @@ LOGS: tuple[Rule, ...] = (
         "send_heartbeat",
         "5.2",
         tr(
-            "In each heartbeat interval, a leader sends a message to every other node. Usually this is a heartbeat: "
-            "a message without entries. If a follower lacks entries, the leader can send these entries instead. In "
-            "etcd, this regular message is always a heartbeat."
+            "In each heartbeat interval, a leader sends a message to every other node. Usually this message is a "
+            "heartbeat, which has no entries. If a follower lacks entries, the leader can send these entries "
+            "instead. In etcd, this regular message is always a heartbeat."
         ),
         "Liveness",
     ),
@@ -41,11 +41,11 @@ LOGS: tuple[Rule, ...] = (
         "replicate",
         "5.3",
         tr(
-            "For each follower, a leader keeps `nextIndex`: the index of the next entry to send. The leader sends the "
-            "entries from this index on. The message also has the index and term of the entry before them. With "
-            "pipelining, the leader sends further entries before the answer arrives, and does not repeat earlier "
-            "entries. If `max-inflight-msgs` is above 0, pipelining starts when the follower accepts an AppendEntries. "
-            "Pipelining stops when the follower refuses new entries."
+            "For each follower, a leader keeps `nextIndex`: the index of the next entry to send. The leader sends "
+            "the entries from this index on. The message also has the index and term of the entry just before "
+            "`nextIndex`. With pipelining, the leader sends further entries before the answer arrives, and does not "
+            "repeat earlier entries. If `max-inflight-msgs` is above 0, pipelining starts when the follower accepts "
+            "an AppendEntries. Pipelining stops when the follower refuses new entries."
         ),
         "Log Matching",
     ),
@@ -78,7 +78,7 @@ LOGS: tuple[Rule, ...] = (
         "append_entries",
         "5.3",
         tr(
-            "A follower deletes an entry if the leader's entry at the same index has another term. It also "
+            "A follower deletes an entry if the leader's entry at the same index has a different term. It also "
             "deletes all later entries. Then it stores the leader's entries."
         ),
         "Leader Completeness",
@@ -175,8 +175,8 @@ LOGS: tuple[Rule, ...] = (
         "commit_own_term",
         "5.4.2",
         tr(
-            "A leader never commits an entry of an older term just because a majority has stored it. When the leader "
-            "commits an entry of its own term, it also commits all earlier entries."
+            "For an entry of an older term, a majority is not enough: the leader doesn't commit such an entry "
+            "alone. When the leader commits an entry of its own term, it also commits all earlier entries."
         ),
         "Own Term",
         (
@@ -197,7 +197,7 @@ LOGS: tuple[Rule, ...] = (
             "When this entry is committed, all earlier entries are committed, too. The leader then knows what is "
             "committed, so it can answer linearizable reads (section 8 of the paper). If `noop-on-election` is off, "
             "the leader adds the empty entry only when necessary. A read, a key's lease or an unfinished membership "
-            "change can need this entry."
+            "change can make it necessary."
         ),
         "Liveness",
     ),
@@ -248,8 +248,8 @@ LOGS: tuple[Rule, ...] = (
         "refuse_torn_disk",
         "dissertation 3.8",
         tr(
-            "A node does not start if its disk has lost saved data. The node might have confirmed the lost entries, so "
-            "the other nodes might rely on them."
+            "A node does not start if its disk has lost saved data. The node might have confirmed entries that are "
+            "now lost. Then the leader would wrongly believe that the node still has them."
         ),
         "Leader Completeness",
         (

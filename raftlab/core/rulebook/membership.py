@@ -10,9 +10,9 @@ MEMBERS: tuple[Rule, ...] = (
         "see_config",
         "6",
         tr(
-            "A node uses a new configuration as soon as its log has an entry with this configuration. If this entry "
-            "is deleted, the node goes back to the previous configuration. With `config-on: apply`, as in etcd, the "
-            "node waits until it has applied the entry."
+            "A node uses a new configuration as soon as its log has an entry with this configuration. If the node "
+            "deletes this entry, it goes back to the previous configuration. With `config-on: apply`, as in etcd, "
+            "the node waits until it has applied the entry."
         ),
         "Election Safety",
         (
@@ -118,7 +118,7 @@ MEMBERS: tuple[Rule, ...] = (
         "dissertation 4.2.1",
         tr(
             "If `catch-up-rounds` is above 0, a future voter starts as a learner and copies the log in rounds. A round "
-            "ends when the learner has every entry that the leader had at the round's start. When a round takes "
+            "ends when the learner has every entry that the leader had when the round started. When a round takes "
             "less than "
             "an election timeout, the learner is ready. When all future voters are ready and no other rule forbids "
             "the change, the leader makes them voters. If a learner is too slow or doesn't answer, the leader gives "
@@ -146,7 +146,7 @@ MEMBERS: tuple[Rule, ...] = (
             "elections while it uses this configuration and knows that the configuration is committed. After a "
             "restart, the node might not know that the configuration is committed. "
             "With `config-on: apply`, raftlab has one exception that etcd "
-            "doesn't have. Suppose that a removed node or a learner refuses a candidate because the candidate's log "
+            "doesn't have. Suppose that a removed node or a learner refuses to vote because the candidate's log "
             "is behind. If the refusing node has entries after its commit index, it can start an election itself. "
             "Without this exception, the cluster might never get a leader. In etcd's Raft library, a removed leader "
             "steps down only if the option `StepDownOnRemoval` is on. The etcd program stops a removed node instead."

@@ -11,9 +11,9 @@ READING: tuple[Rule, ...] = (
         "dissertation 6.4",
         tr(
             "When a read arrives, the leader notes its commit index. Then a majority must confirm that this node "
-            "still leads. The leader applies its log up to the noted index, and answers. If the leader steps down "
-            "before the majority confirms, it refuses the read. With a valid read lease, the leader doesn't have to "
-            "ask the others. With `read-mode: log`, the leader adds the read to its log instead."
+            "still leads. The leader applies its log up to the noted index. Then it answers the read. If the leader "
+            "steps down before the majority confirms, it refuses the read. With a valid read lease, the leader "
+            "doesn't have to ask the others. With `read-mode: log`, the leader adds the read to its log instead."
         ),
         "Linearizable Read",
         (
@@ -87,7 +87,7 @@ READING: tuple[Rule, ...] = (
         tr(
             "A follower asks for the leader's commit index before it answers a linearizable read. It answers after "
             "applying its log up to this index. A node that is no longer the leader ignores the follower's question. "
-            "If no answer comes within an election timeout, the follower asks again at the leader's next heartbeat. "
+            "If no answer comes within an election timeout, the follower asks again when the next heartbeat arrives. "
             "If the follower knows no leader when the read arrives, it refuses the read. It also refuses if its term "
             "changes before the leader answers. With `read-mode: log`, the follower treats the read like a command "
             "instead."
