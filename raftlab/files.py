@@ -260,7 +260,9 @@ def _rename(part: Path, target: Path, check: Callable[[Path], None] | None) -> N
             check(target)
     except (RaftlabError, OSError):
         saved = part.rename(free_name(target, "other"))
-        text = tr("{path} now has other data, so raftlab saved its output in {saved}", path=target, saved=saved)
+        text = tr(
+            "{path} now contains different data. raftlab kept that file, and wrote to {saved}", path=target, saved=saved
+        )
         raise RaftlabError(text) from None
     with suppress(FileNotFoundError):
         part.chmod(target.stat().st_mode & 0o7777)

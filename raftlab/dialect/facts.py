@@ -116,7 +116,7 @@ def hard(name: str, term: int, vote: str | None, commit: int, line: int = 0) -> 
     return Fact(
         name,
         tr(
-            "node {name} has term {term}, vote {vote}, commit {commit}",
+            "node {name} is in term {term}, voted for {vote}, and has commit index {commit}",
             name=name,
             term=term,
             vote=_nobody(vote),

@@ -148,10 +148,7 @@ def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
     if 2 * len(empty) > len(recording.nodes):
         notes.insert(
             0,
-            tr(
-                "Most nodes start again in term 0. If a second test begins there, give each test its own file "
-                "(`--test`)."
-            ),
+            tr("Most nodes start again in term 0. If this is a second test, give each test its own file (`--test`)."),
         )
     if recording.clusters > 1:
         notes.append(

@@ -177,7 +177,7 @@ def _mistake(error: Exception, text: bytes) -> str:
     if field := re.search(r"`\$\.(\w+)", str(error)):
         return _HINTS.get(field[1], tr("`{field}` has a wrong value ({error})", field=field[1], error=error))
     return tr(
-        "this line is not one JSON object. Write each line with a single call, so that two nodes can't mix their lines"
+        "this line is not one JSON object. Write each line with one function call, so that lines of two nodes can't mix"
     )
 
 

@@ -52,21 +52,21 @@ RULES: Final = {
         tr("The term of a node never falls."),
         _TWO_LEADERS,
         tr("Look at all code that sets the term."),
-        tr("Copy the term of a message only if it is higher. After a restart, raise `boot` in your recording."),
+        tr("Copy the term of a message only if it is higher. After a restart, record a higher number in `boot`."),
     ),
     "Candidate Term": Rule(
         "5.2",
         tr("A node starts each election in a new term."),
         _TWO_LEADERS,
         tr("Look at the code that starts an election."),
-        tr("It must add 1 to the term before it asks for votes."),
+        tr("The node must add 1 to its term before it asks for votes."),
     ),
     "Step Down": Rule(
         "5.1",
         tr("A leader that sees a higher term becomes a follower."),
         _TWO_LEADERS,
         tr("Look at the code that handles a higher term."),
-        tr("It must also make the node a follower. Do this for requests and for answers."),
+        tr("This code must also make the node a follower. The higher term can come in a request or in an answer."),
     ),
     "Election Quorum": Rule(
         "5.2",
@@ -93,9 +93,7 @@ RULES: Final = {
         tr("A leader never deletes or changes its own entries."),
         _LOSS,
         _APPEND_ENTRIES,
-        tr(
-            "It must refuse a request with a lower term. After a request with a higher term, the leader must step down."
-        ),
+        tr("A node must refuse a request with a lower term. If a request has a higher term, a leader must step down."),
     ),
     "Needless Truncation": Rule(
         "5.3",
@@ -145,7 +143,7 @@ RULES: Final = {
         _LEADER_COMMIT,
         tr(
             "A majority is not enough. The entry at the new commit index must also be from the current term. Perhaps "
-            "an earlier leader has already committed the older entry. But the number of copies doesn't prove that."
+            "an earlier leader has already committed the older entry. But counting its copies doesn't prove this."
         ),
     ),
     "Quorum Commit": Rule(
@@ -182,7 +180,7 @@ RULES: Final = {
         tr("Look at all code that sets the commit index."),
         tr(
             "Change the commit index only if the new one is higher. An old AppendEntries or InstallSnapshot can "
-            "arrive late. After a restart, raise `boot` in your recording."
+            "arrive late. After a restart, record a higher number in `boot`."
         ),
     ),
     "Snapshot Term": Rule(
@@ -198,7 +196,7 @@ RULES: Final = {
         _FORGETS,
         tr("Look at the code that makes this change."),
         tr(
-            "It must save the new state before it releases the lock or sends a message. A follower's log "
+            "The node must save its new state before it releases the lock or sends a message. A follower's log "
             "usually changes in the code that answers AppendEntries."
         ),
     ),

@@ -51,7 +51,7 @@ def report_page(progress: Progress, name: str, exams: Sequence[tuple[Lesson, Wor
         language=LANGUAGE,
         title=tr("raftlab report"),
         day=tr("Report of {day}", day=time.strftime("%Y-%m-%d")),
-        footer=tr("raftlab wrote this page on the learner's computer. In an exam, only the first try counts."),
+        footer=tr("raftlab wrote this page on the student's computer. In an exam, only the first try counts."),
         body="\n".join([*parts, *_course(progress)]),
     )
 

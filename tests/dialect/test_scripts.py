@@ -58,7 +58,11 @@ def test_our_own_scripts(name: str) -> None:
     [
         ("1 became follower at term 1", "1 became follower at term 2", "node 1 became follower at term 1"),
         ("Lead:2 State:StateLeader", "Lead:2 State:StateCandidate", "node 2 is leader and follows 2"),
-        ("Term:1 Vote:2 Commit:6", "Term:1 Vote:2 Commit:7", "node 2 has term 1, vote 2, commit 6"),
+        (
+            "Term:1 Vote:2 Commit:6",
+            "Term:1 Vote:2 Commit:7",
+            "node 2 is in term 1, voted for 2, and has commit index 6",
+        ),
         ('1/7 EntryNormal "passed_on"', '2/7 EntryNormal "passed_on"', 'the log has entry 7:1 "passed_on"'),
         ('1/7 EntryNormal "passed_on"', '1/7 EntryNormal "other"', 'the log has entry 7:1 "passed_on"'),
         ('1/7 EntryNormal "passed_on"', "1/7 EntryConfChange v3", 'the log has entry 7:1 "passed_on"'),

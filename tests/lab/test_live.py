@@ -288,7 +288,7 @@ def test_three_confirmations_are_not_counted_as_two() -> None:
 
     confirmed = next(it for it in Show(timeline, start=write).beats if it.kind == "entry.yes")
 
-    assert confirmed.reason.endswith("it than necessary. 2 of 3 nodes are enough to commit `x=10`.")
+    assert confirmed.reason.endswith("copies than it needs. 2 of 3 nodes are enough to commit `x=10`.")
 
 
 def test_the_story_explains_two_leaders_and_the_return_of_the_old_one() -> None:

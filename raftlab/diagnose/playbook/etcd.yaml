@@ -378,7 +378,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: Then start them with empty directories.
     - text: "{?defaults}If {node} has only lost its settings, stop `{defaults}`. Start {node} with its old settings and data, and skip the next step."
       reason: With `--config-file`, etcd ignores all other flags and all `ETCD_` variables.
-    - text: Keep the side that has the data that you need. Stop each node of the other side, and keep a copy of its data.
+    - text: Choose the side whose data you need. Stop each node of the other side, and keep a copy of its data.
       wipes: true
       reason: If your side has a leader, remove each stopped node, and add it again with an empty directory. Start it with `--initial-cluster-state=existing`. If your side has no majority, restore all nodes from its data.
   stranger: *two-clusters

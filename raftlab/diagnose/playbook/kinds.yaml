@@ -67,7 +67,7 @@ wrong-id:
   steps:
     first: "The process refuses a connection for {node}, because its own ID is that of {owner}."
     stop: &stops [*begins, "{?stop.seen}{?stop.is_crash}{node} seems to end suddenly.", "{?stop.seen}{node} stops."]
-    panic: "A process with this ID stops: it lacks entries that {owner} had confirmed."
+    panic: "A process with {owner}'s ID stops: it lacks entries that {owner} had confirmed."
 empty-majority:
   until: unknown
   sign: wiped

@@ -212,7 +212,7 @@ class Entries:
                 itself = tr("{leader} counts itself, too.", leader=leader.name) if leader.name in have else ""
                 because = sentences(itself, majority)
                 if len(have) > len(enough(config, have)):
-                    because = sentences(itself, tr("So more nodes have it than necessary."), can_commit)
+                    because = sentences(itself, tr("So the entry has more copies than it needs."), can_commit)
                 walk.note("entry.yes", walk.position - 1, **facts, **subject(others), because=because)
             because = safe
             known = walk.timeline.state(walk.position - 1).nodes[leader.name].commit_index

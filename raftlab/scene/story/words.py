@@ -167,7 +167,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "client.wrong": (
         7,
         tr("{node} says that {leader} leads, but {leader} doesn't run."),
-        tr("The client must ask again until it finds a leader that runs."),
+        tr("The client must ask again until it reaches a working leader."),
     ),
     "client.lost": (5, tr("{node} knows no leader, so the client must wait."), ""),
     "client.down": (5, tr("{node} doesn't run, so the client gets no answer."), ""),
