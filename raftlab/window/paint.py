@@ -255,7 +255,8 @@ def _font_file(text: str, *, bold: bool, mono: bool) -> str:
 
 
 def _word(font: pygame.font.Font, text: str, colour: str) -> pygame.Surface:
-    big = font.render(screen_text(text), True, rgb(colour))
+    # No picture has room for a longer text, and a huge surface would crash pygame.
+    big = font.render(screen_text(text)[:1000], True, rgb(colour))
     width, height = big.get_size()
     return pygame.transform.smoothscale(big, (max(1, round(width / FINE)), max(1, round(height / FINE))))
 

@@ -6,6 +6,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
+import pygame
 import pytest
 from PIL import Image, ImageSequence
 
@@ -15,6 +16,7 @@ from raftlab.scene.colours import DARK, rgb
 from raftlab.scene.scene import Show
 from raftlab.window import film
 from raftlab.window.film import check_export, export, storyboard
+from raftlab.window.paint import _word
 from tests.scene.shows import show
 
 SIZE = (320, 180)
@@ -97,3 +99,10 @@ def test_ffmpeg_says_why_a_film_fails(short: Show, tmp_path: Path, monkeypatch: 
     with pytest.raises(RaftlabError, match="no such codec"):
         export(short, tmp_path / "film.mp4", DARK, SIZE, 5)
     assert not (tmp_path / "film.mp4").exists()
+
+
+def test_a_huge_name_does_not_crash_pygame() -> None:
+    pygame.font.init()
+    font = pygame.font.Font(None, 20)
+
+    assert _word(font, "W" * 20_000, "#000000").get_size() == _word(font, "W" * 2_000, "#000000").get_size()
