@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 NOT_RAFT: Final = stored("not about raft")
 INCOMPLETE: Final = stored("the end of the line is missing")
 NO_TIME: Final = stored("a line without a readable time")
-UNKNOWN_FORM: Final = stored("raft line of an unknown form")
+UNKNOWN_FORM: Final = stored("about Raft, in an unknown form")
 NAMES_ONLY: Final = stored("only names a node")
 NOTHING_NEW: Final = stored("repeats what other lines say")
 

@@ -114,7 +114,7 @@ class Show:
             if beat.kind == "entry.old":
                 beat.facts["is_simple"] = True
                 text = tr("{node} can't commit entry {index} yet: it is from before the election.")
-                reason = tr("When a majority has a new entry, {node} commits both. Lesson 7 shows why.")
+                reason = tr("When a majority has a new entry, {node} commits both entries. Lesson 7 shows why.")
                 beat.sentence, beat.reason = text.format(**beat.facts), reason.format(**beat.facts)
             elif beat.kind == "entry.commit" and beat.facts.get("with_older"):
                 beat.reason = tr("A majority has a new entry. So this entry and all entries before it are safe.")

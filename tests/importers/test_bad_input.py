@@ -164,7 +164,7 @@ def test_strange_lines_are_counted_and_the_rest_is_read(tmp_path: Path) -> None:
         "not a line of an etcd log": 4,
         "the end of the line is missing": 1,
         "a line without a readable time": 1,
-        "raft line of an unknown form": 2,
+        "about Raft, in an unknown form": 2,
     }
 
 

@@ -332,7 +332,7 @@ def test_an_early_lesson_explains_an_uncommitted_entry_on_a_majority_without_ter
     show.do(Crash("n1"))
 
     old = next(beat for beat in show.players[0].show.beats if beat.kind == "entry.old")
-    assert old.reason == "When a majority has a new entry, n3 commits both. Lesson 7 shows why."
+    assert old.reason == "When a majority has a new entry, n3 commits both entries. Lesson 7 shows why."
 
 
 def test_a_new_leader_in_the_repair_task_commits_the_old_entries_without_a_write() -> None:

@@ -436,7 +436,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: openssl x509 -noout -ext extendedKeyUsage -in CERT
       reason: A node also connects to other nodes, so it needs both `serverAuth` and `clientAuth`.
   client-expired:
-    - text: "{?refusal}Check the dates of `--cert-file` on each node. If it has expired, renew it and skip the next step."
+    - text: "{?refusal}Check the dates of `--cert-file` on each node. If a certificate has expired, renew it and skip the next step."
       reason: etcd also uses this certificate as a client, when it connects to itself.
     - text: "Check the clock of {first}. If it is right, renew the certificate of the program at {address}."
       command: openssl x509 -noout -subject -dates -in CERT
@@ -549,7 +549,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &fsync
       text: "Measure {node}'s disk."
       command: curl -s CLIENT_URL/metrics | grep wal_fsync_duration
-      reason: 99 % of the writes must take less than 10 ms.
+      reason: 99 % of the writes must take less than 10 ms. The line with `le="0.008"` counts the writes up to 8 ms. The line with `_count` counts all writes.
     - text: Move other programs off this disk, or give etcd its own SSD.
   slow-disks:
     - text: "Check what these nodes share: a disk, a storage system, or a job such as a backup."

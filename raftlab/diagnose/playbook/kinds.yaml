@@ -1042,7 +1042,7 @@ connections-hang:
       first: "{first}'s connection to {first.peer} breaks."
       connected: "{connected} is connected to {connected.peer} again."
       last: "{last}'s connection to {last.peer} breaks."
-  headline: "Open connections between {nodes} stopped carrying data again and again."
+  headline: "The connections between {nodes} stayed open, but they often carried no data."
 connections-close:
   sign: connection-broke
   <<: *unstable

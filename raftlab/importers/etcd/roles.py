@@ -49,7 +49,7 @@ def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> st
                 builder.places[member.id] = place
             elif fact.form == "settings" or f"--initial-advertise-peer-urls={DEFAULT_PEER_URL}" in fact.args:
                 builder.trace.emit(e.SourceNoted, member.name, text=place)
-    return stored("a process starts (Raft reports its start in another line)")
+    return stored("a process starts (raftlab uses another line for this start)")
 
 
 def process_ended(builder: Builder, member: Member, fact: Fact) -> str | None:
