@@ -156,7 +156,8 @@ def diagnose(
     findings = _with_name_notes(findings, history.files)
     if findings:
         remarks = writer.last_state(findings), writer.remarks(), writer.owners(), writer.zone(findings)
-        return Diagnosis(False, findings[0].headline, findings, sentences(*remarks), writer.surely_missing())
+        cut = tr("A part of the files is missing.") if timeline.cut_short else ""
+        return Diagnosis(False, findings[0].headline, findings, sentences(*remarks, cut), writer.surely_missing())
     return writer.without_findings()
 
 

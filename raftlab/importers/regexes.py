@@ -18,7 +18,10 @@ if TYPE_CHECKING:
 _POSIX_CLASS: Final = r"(?<!\\)\[:\^?[a-z]{4,6}:\]"
 """grep knows classes such as [:digit:]. Python would read such a class as a set of single letters."""
 _PATIENCE_S: Final = 10.0
-"""We stop a search that stays in one line for this many seconds. A normal search needs microseconds."""
+"""We stop a search if two checks, this many seconds apart, find it in the same line.
+
+A normal search needs microseconds.
+"""
 
 
 @contextmanager

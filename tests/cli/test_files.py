@@ -104,6 +104,7 @@ def test_a_trace_that_was_cut_says_so(trace: Path, tmp_path: Path) -> None:
 
     assert f"the trace was cut short: {whole - 10} of {whole} events are there" in raftlab("events", str(cut)).stderr
     assert "the trace was cut short" in raftlab("events", str(packed)).stderr
+    assert "A part of the files is missing." in raftlab("diagnose", str(cut), "--format", "markdown").stdout
     assert raftlab("events", str(trace)).stderr == ""
 
 

@@ -166,7 +166,7 @@ def election_ms(run: Run, node: str, after: float) -> int:
 
 
 TOLD: dict[str, Callable[[Run], str]] = {
-    "back-off-by-term": lambda run: f"with {len(run.all(e.AppendRefused, node='n3')) + 1} messages",
+    "back-off-by-term": lambda run: f"needed {len(run.all(e.AppendRefused, node='n3')) + 1} tries",
     "batching": lambda run: f"brings n3 all {run.entries(1, 1.1)[0]} entries",
     "etcd-defaults": lambda run: f"for {silence_s(run, 'n3'):.1f} s",
     "snapshot-in-chunks": lambda run: f"deleted entries 1 to {deleted(run, 4.5)}",

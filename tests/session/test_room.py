@@ -341,7 +341,7 @@ def test_after_a_repair_the_game_says_what_makes_two_leaders_talk(command: Propo
     for it in (SetTimer("n1", 0), Partition((("n1",), ("n2", "n3"))), SetTimer("n2", 0), Heal()):
         room.game.give(it)
     assert "no timer runs out" in room.panel().note
-    assert "send it a command or a read" in room.game.run.player.show.beats[-1].reason
+    assert "A command or a read" in room.game.run.player.show.beats[-1].reason
 
     room.game.give(command)
 
