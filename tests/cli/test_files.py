@@ -104,7 +104,6 @@ def test_a_trace_that_was_cut_says_so(trace: Path, tmp_path: Path) -> None:
 
     assert f"the trace was cut short: {whole - 10} of {whole} events are there" in raftlab("events", str(cut)).stderr
     assert "the trace was cut short" in raftlab("events", str(packed)).stderr
-    assert "A part of the files is missing." in raftlab("diagnose", str(cut), "--format", "markdown").stdout
     assert raftlab("events", str(trace)).stderr == ""
 
 
@@ -258,3 +257,11 @@ def test_strange_input_is_refused(trace: Path, tmp_path: Path, arguments: list[s
 
     assert ran.returncode == 2
     assert words in ran.stderr
+
+
+def test_a_diagnosis_with_findings_says_that_its_trace_is_cut(tmp_path: Path) -> None:
+    path = tmp_path / "a.trace"
+    raftlab("run", "figure-8", "-o", str(path))
+    path.write_bytes(b"".join(path.read_bytes().splitlines(keepends=True)[:1000]))
+
+    assert "A part of the files is missing." in raftlab("diagnose", str(path), "--format", "markdown").stdout
