@@ -21,40 +21,50 @@ if TYPE_CHECKING:
 
 _SHORTLY: Final = 600 * SECOND
 _SAME_START: Final = SECOND // 10
-_NEW_VERSION: Final = tr("{node} starts with etcd {new} instead of {old}.")
-_NEW_FLAG: Final = (
-    tr("{node} starts with `--{flag}` {new} instead of {old}."),
-    tr("{node} starts with the new flag `--{flag}={new}`."),
-    tr("{node} starts without its earlier flag `--{flag}={old}`."),
-)
-_ODD_VERSION: Final = tr("{node} starts with etcd {new}. At the time of the trouble, {others} use {old}.")
-_ODD_FLAG: Final = (
-    tr("{node} starts with `--{flag}` {new}. At the time of the trouble, {others} use {old}."),
-    tr("{node} starts with the flag `--{flag}={new}`. At the time of the trouble, {others} lack it."),
-    tr("{node} starts without the flag `--{flag}={old}`. At the time of the trouble, {others} have it."),
-)
-_REMOVAL: Final = tr("Somebody removes {node} from the cluster.")
-_ADDS: Final = tr("Somebody adds {node} as a voter."), tr("Somebody adds {node} as a learner.")
-_COMMANDS: Final = {
+_TEXTS: Final[dict[str, Sentences]] = {
+    "new-version": tr("{node} starts with etcd {new} instead of {old}."),
+    "new-flag": (
+        tr("{node} starts with `--{flag}` {new} instead of {old}."),
+        tr("{node} starts with the new flag `--{flag}={new}`."),
+        tr("{node} starts without its earlier flag `--{flag}={old}`."),
+    ),
+    "odd-version": tr("{node} starts with etcd {new}. At the time of the trouble, {others} use {old}."),
+    "odd-flag": (
+        tr("{node} starts with `--{flag}` {new}. At the time of the trouble, {others} use {old}."),
+        tr("{node} starts with the flag `--{flag}={new}`. At the time of the trouble, {others} lack it."),
+        tr("{node} starts without the flag `--{flag}={old}`. At the time of the trouble, {others} have it."),
+    ),
+    "removal": tr("Somebody removes {node} from the cluster."),
+    "new-voter": tr("Somebody adds {node} as a voter."),
+    "new-learner": tr("Somebody adds {node} as a learner."),
+    "promotion": tr("Somebody promotes {node} to a voter."),
     "address-updated": tr("Somebody sets the peer URL of {peer} to {url}."),
     "auth-enabled": tr("Somebody turns on authentication."),
     "password-changed": tr("Somebody changes the password of the user `{user}`."),
     "permission-revoked": tr("Somebody takes a permission away from the role `{role}`."),
 }
+"""Each kind of change has a sentence."""
+_COMMANDS: Final = ("address-updated", "auth-enabled", "password-changed", "permission-revoked")
+"""Each of these kinds has a sign with the same name."""
 
 
 class Change(NamedTuple):
-    """A change has the event that shows it (`sign`), the sentence that describes it, and the values to fill in."""
+    """A change has the event that shows it (`sign`), a kind, and the values for the sentence of this kind."""
 
     sign: Sign
-    text: Sentences
+    kind: str
     values: dict[str, Any]
+
+    @property
+    def text(self) -> Sentences:
+        """Return the sentence that describes the change, still without its values."""
+        return _TEXTS[self.kind]
 
     @property
     def is_new_flag(self) -> bool:
         """Return whether a flag has another value than at the node's previous start."""
         # `--initial-corrupt-check` causes no trouble. It only finds old damage.
-        return self.text is _NEW_FLAG and self.values["flag"] != "initial-corrupt-check"
+        return self.kind == "new-flag" and self.values["flag"] != "initial-corrupt-check"
 
 
 def changes_before(history: History, start_us: int, end_us: int) -> list[Change]:
@@ -73,14 +83,15 @@ def is_added_again(history: History, node: str, start_us: int, end_us: int) -> b
     found = (it for it in _commands(history) if it.values.get("node") == node and it.sign.at_us <= end_us)
     changes = sorted((it for it in found if _leads(history, it.sign)), key=lambda it: it.sign.at_us)
     return any(
-        one.text is _REMOVAL and other.text is not _REMOVAL and other.sign.at_us >= start_us
+        one.kind == "removal" and other.kind != "removal" and other.sign.at_us >= start_us
         for one, other in pairwise(changes)
     )
 
 
 def added_nodes(history: History) -> dict[str, int]:
     """Return when a leader adds each node. Leave out the nodes that the cluster has listed before."""
-    added = {it.values["node"]: it.sign for it in _commands(history) if it.text in _ADDS and _leads(history, it.sign)}
+    found = (it for it in _commands(history) if it.kind in ("new-voter", "new-learner"))
+    added = {it.values["node"]: it.sign for it in found if _leads(history, it.sign)}
     return {
         node: sign.at_us
         for node, sign in added.items()
@@ -99,7 +110,7 @@ def version_change(history: History, start_us: int, end_us: int) -> dict[str, An
 
     Return {} if there isn't exactly one new version.
     """
-    found = [it.values for it in _of_settings(history, start_us, end_us) if it.text is _NEW_VERSION]
+    found = [it.values for it in _of_settings(history, start_us, end_us) if it.kind == "new-version"]
     if len({it["new"] for it in found}) != 1:
         return {}
     changed = sorted(it["node"] for it in found)
@@ -112,7 +123,7 @@ def version_change(history: History, start_us: int, end_us: int) -> dict[str, An
 
 def _of_settings(history: History, since_us: int, end_us: int) -> Iterator[Change]:
     for (flag, _), nodes in _settings(history, end_us).items():
-        changed, odd = (_NEW_VERSION, _ODD_VERSION) if flag == "etcd-version" else (_NEW_FLAG, _ODD_FLAG)
+        changed, odd = ("new-version", "odd-version") if flag == "etcd-version" else ("new-flag", "odd-flag")
         for node, starts in nodes.items():
             values = {**starts[-1].values, "node": node, "flag": flag}
             others = {name: it[-1].values["new"] for name, it in nodes.items() if name != node}
@@ -151,20 +162,20 @@ def _settings(history: History, end_us: int) -> dict[tuple[str, bool], dict[str,
 
 
 def _commands(history: History) -> Iterator[Change]:
-    for name, text in _COMMANDS.items():
-        yield from (Change(it, text, it.values) for it in history.all(name))
+    for kind in _COMMANDS:
+        yield from (Change(it, kind, it.values) for it in history.all(kind))
     for node in history.files:
         for before, sign in pairwise(history.all("voters", node)):
             old_voters, old_learners, voters, learners = (
                 set(it.values.get(key, ())) for it in (before, sign) for key in ("voters", "learners")
             )
-            for text, names in (
-                (_ADDS[0], voters - old_voters - old_learners),
-                (_ADDS[1], learners - old_learners),
-                (tr("Somebody promotes {node} to a voter."), voters & old_learners),
-                (_REMOVAL, (old_voters | old_learners) - voters - learners),
+            for kind, names in (
+                ("new-voter", voters - old_voters - old_learners),
+                ("new-learner", learners - old_learners),
+                ("promotion", voters & old_learners),
+                ("removal", (old_voters | old_learners) - voters - learners),
             ):
-                yield from (Change(sign, text, {"node": it}) for it in sorted(names))
+                yield from (Change(sign, kind, {"node": it}) for it in sorted(names))
 
 
 def _leads(history: History, sign: Sign) -> bool:

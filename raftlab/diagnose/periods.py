@@ -66,7 +66,7 @@ def periods(history: History, findings: Sequence[Finding], end_us: int) -> list[
         lead.to_us = stop_us
     for lead in leads:
         down = history.first("down", lead.node, lead.from_us)
-        if down and "unseen" in down.values and lead.to_us >= _end_of(history, down, findings).at_us:
+        if down and "unseen" in down.values and lead.to_us >= _end_of_process(history, down, findings).at_us:
             # The files don't show how long this node stayed the leader after its last log line.
             line = history.last("line", lead.node, lead.from_us, min(lead.to_us, down.at_us - 1))
             if line and line.at_us < lead.to_us - SECOND:
@@ -151,7 +151,7 @@ def shown_at(step: Step, history: History, timeline: Timeline) -> int:
         return _first_at(timeline, step.at_us)
     for down in history.all("down", "", step.at_us, step.at_us):
         if down.position == step.event and down.values["how"] == "signal":
-            return min(_end_of(history, down).position, len(timeline) - 1)
+            return min(_end_of_process(history, down).position, len(timeline) - 1)
     if isinstance(event, MessageReceived | TermAdvanced) or event.rule == "check_quorum":
         for position in range(step.event, min(step.event + 4, len(timeline))):
             later = timeline.event(position)
@@ -189,7 +189,7 @@ def _leads(history: History, findings: Sequence[Finding], end_us: int) -> list[P
             for name in [it for it in leading if it == sign.peer or it not in history.files]:
                 leading[name].to_us = min(leading[name].to_us, sign.at_us)
             down = history.first("down", sign.peer, sign.at_us)
-            to_us = _end_of(history, down, findings).at_us if down else end_us
+            to_us = _end_of_process(history, down, findings).at_us if down else end_us
             found.append(Period("leads", sign.peer, sign.at_us, to_us, sign.values.get("term", 0)))
             leading[sign.peer] = found[-1]
     return found
@@ -270,14 +270,14 @@ def _ends(history: History, findings: Sequence[Finding]) -> Iterator[tuple[str, 
     """Yield a tuple for each process that ends: the kind of period, the end, and the next start (or None)."""
     for down in history.all("down"):
         kind = {"signal": "stopped", "unknown": "down"}.get(down.values["how"], "crashed")
-        yield kind, _end_of(history, down, findings), down.marks.get("back")
+        yield kind, _end_of_process(history, down, findings), down.marks.get("back")
     for sign in (*history.all("removed"), *history.all("removed-still-running")):
         if not history.period("down", sign.node, sign.at_us):
             starts = (history.first(name, sign.node, sign.at_us + 1) for name in ("restarted", "started"))
             yield "stopped", sign, min(filter(None, starts), key=lambda it: it.position, default=None)
 
 
-def _end_of(history: History, down: Sign, findings: Sequence[Finding] = ()) -> Sign:
+def _end_of_process(history: History, down: Sign, findings: Sequence[Finding] = ()) -> Sign:
     """Return the event at which the picture shows the end of this process.
 
     After a signal, that is the process's last line. If no line shows the end, it is the earliest evidence of the end.
@@ -324,7 +324,7 @@ def _silent(history: History, findings: Sequence[Finding], unsure: list[Period])
     """Yield the periods between a node's last log line and the first proof that this node has ended."""
     leaders = {(it.node, it.to_us) for it in unsure}
     for down in (it for it in history.all("down") if "unseen" in it.values):
-        to_us = _end_of(history, down, findings).at_us
+        to_us = _end_of_process(history, down, findings).at_us
         line = history.last("line", down.node, end_us=min(to_us, down.at_us - MOMENT))
         if line and line.at_us < to_us - SECOND and (down.node, to_us) not in leaders:
             yield Period("silent", down.node, line.at_us, to_us)

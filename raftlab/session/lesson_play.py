@@ -395,7 +395,7 @@ class LessonPlay:
             self.progress.move_to(self.lesson.name, step.id)
 
     def _pass_on_solution(self) -> None:
-        """If the learner has solved a task again, show the new result in the next steps that only talk about it."""
+        """If the learner has solved a task again, give the new run to the next steps that show this run."""
         played = self._current
         if played.step.allow and played.judge.done and any(lane.live for lane in played.lanes):
             for later in self._played[self._index + 1 :]:

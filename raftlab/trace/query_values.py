@@ -33,7 +33,12 @@ _NAMES: Final = frozenset(
 
 
 def check_values(tree: ast.AST) -> None:
-    """Raise QueryError if the query compares a field with a value that this field can never have."""
+    """Raise QueryError if the query compares a field with an impossible value, or uses a single value as a list."""
+    for call in ast.walk(tree):
+        match call:
+            case ast.Call(ast.Name(name), [one]) if name != "abs" and _field(one) in _NUMBERS | _FLAGS:
+                text = tr("`{name}` needs a list, but `{part}` is a single value")
+                raise QueryError(text.format(name=name, part=ast.unparse(one)))
     for field, part, value, must_equal in _comparisons(tree):
         if field in _WORDS and (must_equal or isinstance(value, str)) and value not in _WORDS[field]:
             words = ", ".join(f'"{it}"' for it in _WORDS[field])

@@ -87,9 +87,9 @@ def new_lesson(name: str) -> Path:
     try:
         for file in data_path("assets", "new-lesson").iterdir():
             (folder / file.name).write_bytes(file.read_bytes())
-    except OSError:
+    except OSError as error:
         shutil.rmtree(folder)
-        raise
+        raise OSError(error.errno, error.strerror, str(folder)) from None
     return folder
 
 

@@ -124,8 +124,9 @@ class _Check:
         """Return the sections as a tree."""
         tops: list[_Section] = []
         open_: list[_Section] = []
-        fence = ""
+        fence, code_line = "", 0
         for number, line in enumerate(text.splitlines(), 1):
+            code_line = code_line if fence else number
             fence = fence_after(line, fence)
             heading = None if fence else _HEADING.fullmatch(line)
             if heading is None:
@@ -148,6 +149,9 @@ class _Check:
             section = _Section(heading[2], number)
             (open_[level - 2].parts if level > 1 else tops).append(section)
             open_ = [*open_[: level - 1], section]
+        if fence:  # The code block hides all later sections, so more messages would only confuse the author.
+            self._wrong(code_line, tr("this code block has no end. Close it with {fence}", fence=fence))
+            self._finish()
         return tops
 
     def _by_name(self, sections: list[_Section], known: list[str]) -> dict[str, _Section]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 from pathlib import Path
 from unittest.mock import Mock
 
@@ -175,9 +176,9 @@ async def test_a_byte_order_mark_and_a_broken_link_do_not_stop_the_reload() -> N
 
 
 def test_a_full_disk_leaves_no_half_lesson(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(Path, "write_bytes", Mock(side_effect=OSError("full")))
+    monkeypatch.setattr(Path, "write_bytes", Mock(side_effect=OSError(errno.ENOSPC, "full")))
 
-    run("lessons --lessons mine --new first", 2)
+    assert "01-first: the disk is full" in run("lessons --lessons mine --new first", 2)
 
     assert not list(Path("mine").iterdir())
 

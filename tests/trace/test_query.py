@@ -87,6 +87,12 @@ def test_functions_work_and_one_true_part_of_an_or_is_enough(lane: Lane, text: s
     assert Query(text, nodes=["n4"]).holds(lane.state()) is holds
 
 
+@pytest.mark.parametrize("text", ["max(n1.term) > 0", "sum(commit) > 0", "any(n1.up)", "len(n1.last_index) > 0"])
+def test_a_single_value_instead_of_a_list_is_refused(text: str) -> None:
+    with pytest.raises(QueryError, match="needs a list"):
+        Query(text)
+
+
 @pytest.mark.parametrize("text", ["max()", "count(n1.up, n2.up)", "len()", "n1.log_has()", "n1.entry(1, 2)"])
 def test_a_wrong_number_of_arguments_is_refused(text: str) -> None:
     with pytest.raises(QueryError, match="wrong number of arguments"):

@@ -36,6 +36,7 @@ def test_words_are_read_by_step() -> None:
         ("### wrong no-leader\nThe leader is gone.\n", "", 50, "'stop-it' needs a section '### wrong no-leader'"),
         ("### right\nStopped.\n", "### right\n", 56, "'### right' is empty"),
         ("Good morning.\n\n```\n# no heading, but code\n```\n", "", 8, "'hello' needs a text"),
+        ("Good morning.\n", "Good morning.\n````\n", 10, "this code block has no end. Close it with ````"),
         ("# A small lesson\n", "", 1, "the title must be in the first line"),
         ("# A small lesson\n", "", 1, "a lesson needs one title, in its first line"),
         ("For tests.\n", "", 1, "the title needs one sentence below it"),
