@@ -29,8 +29,8 @@ def clock_sentences(header: TraceHeader) -> list[str]:
         found.append(sentence.format(node=node, time=span(round(abs(jump_us), -6))))
     for node, gap_us in header.unclear_gaps.items():
         sentence = tr(
-            "{node}'s log file has a gap of about {time}. "
-            "raftlab can't tell if {node} was quiet for so long, or if its clock jumped."
+            "{node}'s log file has a gap of about {time}. raftlab can't tell if {node} logged nothing in this time, or "
+            "if its clock jumped."
         )
         found.append(sentence.format(node=node, time=span(round(gap_us, -6))))
     if header.times_contradict:

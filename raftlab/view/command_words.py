@@ -108,7 +108,7 @@ def clock_text(texts: tuple[str, ...], node: str, rate_ppm: int) -> str:
 _DISKS = (
     tr("{node}'s disk now needs {write} to write an entry, and an fsync takes {fsync} to {most}"),
     tr("{node}'s disk now needs {write} to write an entry, and an fsync takes {fsync}"),
-    tr("{node}'s disk now needs no time"),
+    tr("{node}'s disk now has no delay"),
 )
 _DISK_COMMANDS = (
     tr(
@@ -116,7 +116,7 @@ _DISK_COMMANDS = (
         "{most}"
     ),
     tr("change the speed of a disk: {node}'s disk now needs {write} to write an entry, and an fsync takes {fsync}"),
-    tr("change the speed of a disk: {node}'s disk now needs no time"),
+    tr("change the speed of a disk: {node}'s disk now has no delay"),
 )
 
 

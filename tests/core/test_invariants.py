@@ -247,7 +247,7 @@ SAID: list[tuple[list[Event | list[Event]], str]] = [
     ),
     (
         [IMPORTED, leads("n1", 2), appends("n1", 1, 2), commits("n1", 1), leads("n3", 3)],
-        "n3 leads term 3, but lacks the entry that the leader of term 2 committed at index 1",
+        "n3 leads term 3, but lacks a committed entry. The leader of term 2 committed this entry at index 1",
     ),
     (
         [appends("n1", 1, 1, "a"), appends("n2", 1, 2, "b"), applies("n1", 1), applies("n2", 1)],
@@ -280,7 +280,7 @@ SAID: list[tuple[list[Event | list[Event]], str]] = [
     (
         [leads("n1", 1), *BOTH, acknowledges("n3", 1), PeerForgotten(0, "n1", None, None, "n3"), acknowledges("n4", 1),
          commits("n1", 1)],
-        "n1 commits entry 1 in term 1. It needs a majority of n1, n2 and n3. "
+        "n1 commits entry 1 in term 1. The entry needs a majority of n1, n2 and n3. "
 "Of these voters, only n1 has confirmed it",
     ),
     (

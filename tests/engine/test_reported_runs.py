@@ -280,7 +280,7 @@ def test_an_installed_snapshot_names_its_voters() -> None:
     [
         (
             "snapshot-deletes-log",
-            "n1 also deletes entries 3 to 5: entry 2 has different terms in its log and in the snapshot.",
+            "n1 also deletes entries 3 to 5: its log and the snapshot have different terms for entry 2.",
         ),
         ("transfer-forwarded", "n1 is transferring its leadership, so it ignores a command that n2 has forwarded."),
         ("removed-leader-asked", "n1 is not the leader, so it ignores a command that n2 has forwarded."),
@@ -304,7 +304,7 @@ def test_an_event_explains_a_surprise(name: str, sentence: str) -> None:
     [
         (
             "back-off-by-term",
-            "n3 reports that its entry at this index is from term 3. Its first entry of this term is entry 7.",
+            "n3 reports that its entry at this index is from term 3. In its log, this term begins at entry 7.",
         ),
         ("back-off-by-term", "n2 reports that its first missing entry is entry 10."),
         ("back-off-by-term", "The next entry that n1 plans to send to n3 is entry 7."),

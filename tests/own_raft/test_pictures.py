@@ -141,7 +141,7 @@ def test_the_story_shows_a_term_and_a_commit_index_that_fall(tmp_path):
     [
         ("b log=11 unsaved=true", "b stores entry 2,"),
         ("b log=111 unsaved=true", "b stores entries 2 to 3,"),
-        ("b term=2 vote=none; b log=2 unsaved=true", "b deletes its entries from entry 1 on,"),
+        ("b term=2 vote=none; b log=2 unsaved=true", "b deletes entry 1 and all later entries,"),
     ],
 )
 def test_an_unsaved_log_says_what_has_changed(tmp_path, changes, words):

@@ -121,13 +121,13 @@ def test_sections_of_other_books() -> None:
 def test_a_round_of_catching_up() -> None:
     assert at(e.CatchUpRound, "n4", 0, 9).startswith("n4 has caught up with n1")
     assert at(e.CatchUpRound, "n4", 2, 9) == "n1 starts catch-up round 2: n4 must have all entries up to entry 9."
-    assert at(e.CatchUpEnded, "slow", "n4") == "n1 gives up the membership change: n4 is too slow to catch up."
+    assert at(e.CatchUpEnded, "slow", "n4") == "n1 gives up the membership change: n4 copies the log too slowly."
 
 
 def test_a_snapshot_says_what_stays_in_the_log() -> None:
     config = Config(("n1",))
     assert at(e.SnapshotTaken, 12, 3, config, 8, 2) == (
-        "n1 takes a snapshot up to entry 12 and keeps its log from entry 9 on."
+        "n1 takes a snapshot up to entry 12 and keeps entry 9 and all later entries."
     )
     assert at(e.SnapshotTaken, 12, 3) == "n1 takes a snapshot up to entry 12."
     whole, piece, last = (

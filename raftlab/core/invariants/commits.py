@@ -131,8 +131,8 @@ class Commits:
         self._report(
             "Leader Completeness",
             stored(
-                "{name} leads term {term}, but lacks the entry that the leader of term {commit_term} committed "
-                "at index {index}",
+                "{name} leads term {term}, but lacks a committed entry. The leader of term {commit_term} committed "
+                "this entry at index {index}",
                 name=name,
                 term=term,
                 index=index,
@@ -146,8 +146,8 @@ class Commits:
             self._report(
                 "Own Term",
                 stored(
-                    "{name} leads term {term} and commits entry {index} of term {entry_term}. That is safe only if it "
-                    "also commits an entry of its own term",
+                    "{name} leads term {term} and commits entry {index} of term {entry_term}. That is safe only if "
+                    "{name} also commits an entry of its own term",
                     name=mirror.name,
                     term=mirror.term,
                     index=index,
@@ -179,7 +179,7 @@ class Commits:
             self._report(
                 name,
                 stored(
-                    "{name} commits entry {index} in term {term}. It needs a majority of {voters}. {finding}",
+                    "{name} commits entry {index} in term {term}. The entry needs a majority of {voters}. {finding}",
                     name=mirror.name,
                     index=index,
                     term=mirror.term,

@@ -49,7 +49,7 @@ def explain(
     fact, key = _timed(operation_words(offender), offender, when), offender.keys[0]
     if values:
         return _joined(fact, tr("But {key} could only be {values} at that time", key=key, values=_either(values)))
-    return _joined(fact, tr("But no order of the requests so far gives this answer"))
+    return _joined(fact, tr("But this answer is impossible in any order of the requests so far"))
 
 
 def operation_words(operation: Operation) -> str:

@@ -25,7 +25,7 @@ ELECTIONS: tuple[Rule, ...] = (
             Variant(
                 "timeout-below-round-trip",
                 tr(
-                    "The election timeout is too short for a message and its answer. So a candidate starts a new "
+                    "The election timeout ends before the answer to a message can arrive. So a candidate starts a new "
                     "election before the votes arrive."
                 ),
                 "wide-area",
@@ -57,9 +57,9 @@ ELECTIONS: tuple[Rule, ...] = (
         "5.1",
         tr(
             "A node refuses requests from an older term. Requests are messages such as AppendEntries, InstallSnapshot, "
-            "RequestVote and PreVote. The refusal tells the sender the higher term. The node ignores the other "
-            "messages from an older term: answers, `TimeoutNow`, and forwarded commands and reads. In a real etcd, "
-            "forwarded commands and reads have no term, so the leader accepts them."
+            "RequestVote and PreVote. The refusal contains the node's own term, which is higher. The node ignores the "
+            "other messages from an older term: answers, `TimeoutNow`, and forwarded commands and reads. In a real "
+            "etcd, forwarded commands and reads have no term, so the leader accepts them."
         ),
         "Election Safety",
     ),
@@ -68,17 +68,17 @@ ELECTIONS: tuple[Rule, ...] = (
         "5.2",
         tr(
             "A node raises its term when it starts an election. It votes for itself and asks the other voters for "
-            "their votes. Suppose that a membership change removes a voter, and this node already uses the new "
-            "configuration. Until the node knows that the change is committed, it can still start an election. But its "
-            "own vote doesn't count. The rule `leave_cluster` says more about removed nodes."
+            "their votes. Suppose that a membership change removes this node, and the node already uses the new "
+            "configuration. The node can start elections until it knows that the change is committed. But its own vote "
+            "doesn't count. The rule `leave_cluster` says more about removed nodes."
         ),
         "Candidate Term",
         (
             Variant(
                 "stand-without-raising-term",
                 tr(
-                    "A candidate starts an election without raising its term. So it can vote for itself although it "
-                    "has already voted for another node in this term."
+                    "A candidate starts an election without raising its term. So it can vote twice in one term: first "
+                    "for another node, and then for itself."
                 ),
                 "second-election",
                 ("Candidate Term", "Vote Once", "Election Safety"),
@@ -143,9 +143,9 @@ ELECTIONS: tuple[Rule, ...] = (
         "compare_logs",
         "5.4.1",
         tr(
-            "A node does not vote for a candidate whose log is behind the node's own log. To decide, the node "
-            "compares the last entries of the two logs. If one of them has a lower term, its log is behind. If both "
-            "last entries have the same term, the shorter log is behind."
+            "A node does not vote for a candidate whose log is behind the node's own log. To decide, the node compares "
+            "the last entries of the two logs. If these entries have different terms, the log with the lower term is "
+            "behind. If both last entries have the same term, the shorter log is behind."
         ),
         "Leader Completeness",
         (
@@ -179,8 +179,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "count_vote",
         "5.2",
         tr(
-            "A candidate counts each voter only once. It counts only votes for its current term. For a majority, "
-            "only the voters in its own configuration count."
+            "A candidate counts each voter only once. It counts only votes for its current term. It counts only the "
+            "votes of nodes that are voters in its own configuration."
         ),
         "Election Quorum",
         (
@@ -224,7 +224,7 @@ ELECTIONS: tuple[Rule, ...] = (
         "ask_first",
         "dissertation 9.6",
         tr(
-            "With PreVote, a node first asks the other voters if they would vote for it. If a majority says yes, the "
+            'With PreVote, a node first asks the other voters: "Would you vote for me?" If a majority says yes, the '
             "node starts an election. In a leadership transfer, the next leader doesn't ask first."
         ),
         "Liveness",
@@ -232,7 +232,7 @@ ELECTIONS: tuple[Rule, ...] = (
             Variant(
                 "no-pre-vote",
                 tr(
-                    "A node starts an election without asking the other nodes first. Its higher term can make a "
+                    "A node starts an election without asking the other nodes first. The node's higher term can make a "
                     "healthy leader step down."
                 ),
                 "flapping-link",
@@ -245,9 +245,9 @@ ELECTIONS: tuple[Rule, ...] = (
         "grant_pre_vote",
         "dissertation 9.6",
         tr(
-            "A node says yes to a PreVote only if the candidate's log is not behind the node's own log. This "
-            "yes is not a vote, so a node can say yes to several candidates. In raftlab, a node can learn a "
-            "higher term from a PreVote request. In etcd, it can't."
+            "A node says yes to a PreVote only if the candidate's log is not behind the node's own log. This yes is "
+            "not a vote, so a node can say yes to several candidates. In raftlab, a node can learn a higher term from "
+            "a PreVote request. An etcd node doesn't adopt the term of a PreVote request."
         ),
         "Liveness",
     ),
@@ -261,21 +261,22 @@ ELECTIONS: tuple[Rule, ...] = (
         "keep_to_leader",
         "dissertation 4.2.3",
         tr(
-            "While a node leads or still hears a leader, it gives no vote and doesn't adopt a candidate's term. A "
-            "leadership transfer is the exception. This rule is on if you use `vote-heeds-leader`, CheckQuorum or "
-            "`read-mode: lease`. With `pre-vote-heeds-leader` alone, the rule applies only to PreVote requests. A "
-            "read lease is safe only with this rule, so the rule also protects Linearizable Read. With `read-mode: "
-            "lease`, a restarted node gives no vote until the shortest election timeout has passed. Before the "
-            "restart, the node might have answered a leader whose read lease is still valid. In a leadership "
-            "transfer, even a restarted node can vote at once."
+            "While a node is the leader or hears from a leader, it doesn't vote. It also doesn't adopt a candidate's "
+            "term. The only exception is an election for a leadership transfer. This rule is on if you use "
+            "`vote-heeds-leader`, CheckQuorum or `read-mode: lease`. With `pre-vote-heeds-leader` alone, the rule "
+            "applies only to PreVote requests. A read lease is safe only with this rule. Without the rule, a leader "
+            "could answer a read with an old value. With `read-mode: lease`, a restarted node doesn't vote until the "
+            "shortest election timeout has passed. The node waits because it might have answered a leader just before "
+            "the restart. That leader's read lease might still be valid. In a leadership transfer, even a restarted "
+            "node can vote immediately."
         ),
         "Liveness",
         (
             Variant(
                 "listen-to-anybody",
                 tr(
-                    "A node answers vote requests even while it hears a leader. So a removed node can make a healthy "
-                    "leader step down."
+                    "A node answers vote requests even while it hears from a leader. So a removed node can make a "
+                    "healthy leader step down."
                 ),
                 "removed-server-disrupts",
                 ("Liveness",),
@@ -287,17 +288,17 @@ ELECTIONS: tuple[Rule, ...] = (
         "check_quorum",
         "dissertation 6.2",
         tr(
-            "With CheckQuorum, a leader checks its followers once in each election timeout. If no majority has "
-            "answered since the last check, the leader steps down. A new voter needs time to answer. So the leader's "
-            "next check treats a new voter as if it had answered."
+            "With CheckQuorum, a leader regularly checks which followers have answered. The time between two checks is "
+            "one election timeout. If no majority has answered in this time, the leader steps down. A new voter needs "
+            "time to answer. So at the next check, the leader assumes that the new voter has answered."
         ),
         "Liveness",
         (
             Variant(
                 "no-check-quorum",
                 tr(
-                    "A leader goes on leading although no majority answers it. As long as its followers hear it, they "
-                    "do not elect another leader."
+                    "A leader doesn't step down when it gets no answers from a majority. While the followers get its "
+                    "messages, they do not elect another leader."
                 ),
                 "star-partition",
                 ("Liveness",),
@@ -312,7 +313,7 @@ ELECTIONS: tuple[Rule, ...] = (
             "In a leadership transfer, the leader asks another node to become the next leader. First the leader sends "
             "the entries that this node doesn't have yet. During the transfer, the leader accepts no new commands and "
             "no membership changes. If a follower forwards a command during the transfer, the leader ignores this "
-            "command, and the client gets no answer. In a joint configuration, the next leader must be one of the new "
+            "command. The client then gets no answer. In a joint configuration, the next leader must be one of the new "
             "voters."
         ),
         "Liveness",
@@ -321,10 +322,10 @@ ELECTIONS: tuple[Rule, ...] = (
         "let_take_over",
         "dissertation 3.10",
         tr(
-            "In a leadership transfer, the leader waits until the next leader has all entries. Then it sends "
-            "`TimeoutNow`, which asks that node to start an election. There is one exception. If the leader commits "
-            "its own removal during the transfer, it does not wait. It sends `TimeoutNow` and steps down, even if the "
-            "next leader lacks some entries."
+            "In a leadership transfer, the leader waits until the next leader has all entries. Then the leader sends "
+            "`TimeoutNow`. This message asks the next leader to start an election. There is one exception: the leader "
+            "doesn't wait if it commits its own removal during the transfer. It sends `TimeoutNow` and steps down, "
+            "even if the next leader lacks some entries."
         ),
         "Liveness",
     ),
@@ -342,11 +343,12 @@ ELECTIONS: tuple[Rule, ...] = (
         "give_up_transfer",
         "dissertation 3.10",
         tr(
-            "If a leadership transfer takes longer than an election timeout, the leader gives it up. Then the leader "
-            "accepts new commands again. If a membership change removes the next leader from the voters, the leader "
-            "gives up at once. The leader also gives up if you ask for a transfer to the leader itself. A late "
-            "`TimeoutNow` can still start an election. That election can replace the leader during its read lease. So "
-            "after a transfer has started, the leader uses no read lease for the rest of its term."
+            "If a leadership transfer takes longer than an election timeout, the leader cancels the transfer. Then the "
+            "leader accepts new commands again. If a membership change removes the next leader from the voters, the "
+            "leader cancels the transfer immediately. You can also cancel a transfer: ask for a transfer to the "
+            "current leader. Even after a transfer is canceled, a late `TimeoutNow` can start an election. Another "
+            "node could then become the leader while the old leader's read lease is valid. So after a transfer has "
+            "started, the leader uses no read lease for the rest of its term."
         ),
         "Liveness",
     ),

@@ -21,10 +21,10 @@ LOGS: tuple[Rule, ...] = (
         "5.3",
         tr(
             "A leader stores a client's command in its log and sends the command to the other nodes. A follower "
-            "refuses a client's command. If the follower knows the leader, it tells the client the leader's name. With "
-            "`forward-proposals`, as in etcd, the follower forwards the command to the leader instead. A node that no "
-            "longer leads ignores a forwarded command. In a real etcd, this node can forward the command to the new "
-            "leader."
+            "refuses a client's command. If the follower knows the leader, it sends the leader's name to the client. "
+            "With `forward-proposals`, as in etcd, the follower forwards the command to the leader instead. A node "
+            "that no longer leads ignores a forwarded command. In a real etcd, this node can forward the command to "
+            "the new leader."
         ),
         "Leader Append-Only",
     ),
@@ -41,11 +41,11 @@ LOGS: tuple[Rule, ...] = (
         "replicate",
         "5.3",
         tr(
-            "For each follower, a leader keeps `nextIndex`: the index of the next entry to send. The leader sends "
-            "the entries from this index on. The message also has the index and term of the entry just before "
-            "`nextIndex`. With pipelining, the leader sends further entries before the answer arrives, and does not "
-            "repeat earlier entries. If `max-inflight-msgs` is above 0, pipelining starts when the follower accepts "
-            "an AppendEntries. Pipelining stops when the follower refuses new entries."
+            "For each follower, a leader keeps `nextIndex`: the index of the next entry to send. The leader sends the "
+            "entries that start at this index. The message also has the index and term of the entry just before "
+            "`nextIndex`. With pipelining, the leader sends more entries before the answer arrives. It does not repeat "
+            "the entries that it has already sent. If `max-inflight-msgs` is above 0, pipelining starts when the "
+            "follower accepts an AppendEntries. Pipelining stops when the follower refuses new entries."
         ),
         "Log Matching",
     ),
@@ -53,8 +53,8 @@ LOGS: tuple[Rule, ...] = (
         "check_consistency",
         "5.3",
         tr(
-            "A follower checks the entry just before the new entries. If that entry is missing or differs "
-            "from the leader's entry, the follower refuses the new entries."
+            "Before a follower stores new entries, it checks the previous entry in its own log. If that entry is "
+            "missing or differs from the leader's entry, the follower refuses the new entries."
         ),
         "Log Matching",
         (
@@ -96,8 +96,8 @@ LOGS: tuple[Rule, ...] = (
         "follow_commit",
         "5.3",
         tr(
-            "A follower commits an entry when it hears that the leader has committed this entry. But first "
-            "the follower must know that both logs are equal up to this entry."
+            "A follower commits an entry when it hears that the leader has committed this entry. But first the "
+            "follower must know that its log matches the leader's log up to this entry."
         ),
         "State Machine Safety",
         (
@@ -110,7 +110,7 @@ LOGS: tuple[Rule, ...] = (
             ),
             Variant(
                 "commit-on-rejection",
-                tr("A follower refuses the leader's entries, but still copies the leader's commit index."),
+                tr("A follower refuses the leader's entries, but copies the leader's commit index anyway."),
                 "conflicting-entry",
                 ("State Machine Safety",),
                 tr("paper 5.3"),
@@ -150,8 +150,8 @@ LOGS: tuple[Rule, ...] = (
             Variant(
                 "match-on-rejection",
                 tr(
-                    "When a follower refuses entries, the leader tries again from an earlier entry. The leader "
-                    "wrongly assumes that both logs match before this earlier entry."
+                    "When a follower refuses entries, the leader tries again from an earlier entry. The leader wrongly "
+                    "assumes that the two logs match before this earlier entry."
                 ),
                 "refusal-with-a-hint",
                 ("Quorum Commit", "Leader Completeness", "State Machine Safety"),
@@ -175,8 +175,8 @@ LOGS: tuple[Rule, ...] = (
         "commit_own_term",
         "5.4.2",
         tr(
-            "For an entry of an older term, a majority is not enough: the leader doesn't commit such an entry "
-            "alone. When the leader commits an entry of its own term, it also commits all earlier entries."
+            "For an entry of an older term, a majority is not enough. The leader must also commit an entry of its own "
+            "term. When the leader commits an entry of its own term, it also commits all earlier entries."
         ),
         "Own Term",
         (
@@ -196,8 +196,8 @@ LOGS: tuple[Rule, ...] = (
             "If `noop-on-election` is on, a new leader starts its term with an empty entry. etcd always does this. "
             "When this entry is committed, all earlier entries are committed, too. The leader then knows what is "
             "committed, so it can answer linearizable reads (section 8 of the paper). If `noop-on-election` is off, "
-            "the leader adds the empty entry only when necessary. A read, a key's lease or an unfinished membership "
-            "change can make it necessary."
+            "the leader adds the empty entry only when necessary. The leader can need this entry for a read, for a "
+            "key's lease, or for an unfinished membership change."
         ),
         "Liveness",
     ),

@@ -10,9 +10,9 @@ MEMBERS: tuple[Rule, ...] = (
         "see_config",
         "6",
         tr(
-            "A node uses a new configuration as soon as its log has an entry with this configuration. If the node "
-            "deletes this entry, it goes back to the previous configuration. With `config-on: apply`, as in etcd, "
-            "the node waits until it has applied the entry."
+            "A node uses a new configuration as soon as it stores the entry with this configuration. If the node "
+            "deletes this entry, it goes back to the previous configuration. With `config-on: apply`, as in etcd, the "
+            "node waits until it has applied the entry."
         ),
         "Election Safety",
         (
@@ -49,9 +49,7 @@ MEMBERS: tuple[Rule, ...] = (
         (
             Variant(
                 "quorum-of-the-union",
-                tr(
-                    "A node counts the old and the new voters as one group. It waits only for a majority of this group."
-                ),
+                tr("A node counts the old and the new voters as one group. It needs only a majority of this group."),
                 "both-halves",
                 ("Joint Quorum", "Leader Completeness", "State Machine Safety"),
                 "CCF (NSDI 2025)",
@@ -80,8 +78,8 @@ MEMBERS: tuple[Rule, ...] = (
         "one_at_a_time",
         "dissertation 4.1",
         tr(
-            "Without a joint configuration, a leader adds or removes only one voter at a time. So an old "
-            "majority and a new majority always share a node."
+            "Without a joint configuration, a leader adds or removes only one voter at a time. So a majority of the "
+            "old voters and a majority of the new voters always share a node."
         ),
         "Election Safety",
         (
@@ -117,15 +115,14 @@ MEMBERS: tuple[Rule, ...] = (
         "catch_up",
         "dissertation 4.2.1",
         tr(
-            "If `catch-up-rounds` is above 0, a future voter starts as a learner and copies the log in rounds. A round "
-            "ends when the learner has every entry that the leader had when the round started. When a round takes "
-            "less than "
-            "an election timeout, the learner is ready. When all future voters are ready and no other rule forbids "
-            "the change, the leader makes them voters. If a learner is too slow or doesn't answer, the leader gives "
-            "up, and this node stays a learner. If the leader crashes or steps down during the rounds, you must ask "
-            "for the membership change again. In etcd, a plain `member add` adds a voter without these rounds. A real "
-            "etcd refuses to promote a learner that is far behind the leader. raftlab's preset `etcd` promotes such a "
-            "learner anyway."
+            "If `catch-up-rounds` is above 0, a future voter starts as a learner and copies the log in rounds. At the "
+            "start of each round, the leader notes its last entry. The round ends when the learner has this entry. "
+            "When a round takes less than an election timeout, the learner is ready. When all future voters are ready, "
+            "the leader makes them voters, unless another rule forbids this change. If a learner is too slow or "
+            "doesn't answer, the leader cancels the change. The learner doesn't become a voter. If the leader crashes "
+            "or steps down during the rounds, you must ask for the membership change again. In etcd, a plain `member "
+            "add` adds a voter without these rounds. A real etcd refuses to promote a learner that is far behind the "
+            "leader. raftlab's preset `etcd` promotes such a learner anyway."
         ),
         "Liveness",
     ),
@@ -142,14 +139,13 @@ MEMBERS: tuple[Rule, ...] = (
         "leave_cluster",
         "6",
         tr(
-            "A leader steps down after committing a configuration in which it is not a voter. The node starts no "
-            "elections while it uses this configuration and knows that the configuration is committed. After a "
-            "restart, the node might not know that the configuration is committed. "
-            "With `config-on: apply`, raftlab has one exception that etcd "
-            "doesn't have. Suppose that a removed node or a learner refuses to vote because the candidate's log "
-            "is behind. If the refusing node has entries after its commit index, it can start an election itself. "
-            "Without this exception, the cluster might never get a leader. In etcd's Raft library, a removed leader "
-            "steps down only if the option `StepDownOnRemoval` is on. The etcd program stops a removed node instead."
+            "A leader steps down after committing a configuration in which it is not a voter. While the node uses this "
+            "configuration, it starts no elections. But a restarted node can start elections until it learns again "
+            "that the configuration is committed. With `config-on: apply`, raftlab has one exception that etcd doesn't "
+            "have. Suppose that a removed node or a learner refuses to vote because the candidate's log is behind. If "
+            "this node has entries after its commit index, it can start an election itself. Without this exception, "
+            "the cluster might never get a leader. In etcd's Raft library, a removed leader steps down only if the "
+            "option `StepDownOnRemoval` is on. The etcd program stops a removed node instead."
         ),
         "Liveness",
     ),

@@ -10,10 +10,10 @@ READING: tuple[Rule, ...] = (
         "read_index",
         "dissertation 6.4",
         tr(
-            "When a read arrives, the leader notes its commit index. Then a majority must confirm that this node "
-            "still leads. The leader applies its log up to the noted index. Then it answers the read. If the leader "
-            "steps down before the majority confirms, it refuses the read. With a valid read lease, the leader "
-            "doesn't have to ask the others. With `read-mode: log`, the leader adds the read to its log instead."
+            "When a read arrives, the leader notes its commit index. Then a majority must confirm that this node still "
+            "leads. The leader applies its log up to the noted index. Then it answers the read. If the leader steps "
+            "down before the majority confirms, it refuses the read. With a valid read lease, the leader doesn't have "
+            "to ask the other nodes. With `read-mode: log`, the leader adds the read to its log instead."
         ),
         "Linearizable Read",
         (
@@ -62,10 +62,10 @@ READING: tuple[Rule, ...] = (
         "dissertation 6.4.1",
         tr(
             "During a read lease, a leader answers a read without asking other nodes. The leader gets a lease when a "
-            "majority answers one of its messages. But the leader measures the lease from the moment when it sent this "
-            "message. The lease lasts for the shortest election timeout, minus a safety margin. The margin is needed "
-            "because clocks run at different speeds. After a leadership transfer has started, the leader uses no read "
-            "lease for the rest of its term."
+            "majority answers one of its messages. But the lease's time starts earlier, at the moment when the leader "
+            "sent this message. The lease lasts for the shortest election timeout, minus a safety margin. The margin "
+            "is needed because clocks run at different speeds. After a leadership transfer has started, the leader "
+            "uses no read lease for the rest of its term."
         ),
         "Linearizable Read",
         (
@@ -85,12 +85,12 @@ READING: tuple[Rule, ...] = (
         "follower_read",
         "dissertation 6.4",
         tr(
-            "A follower asks for the leader's commit index before it answers a linearizable read. It answers after "
-            "applying its log up to this index. A node that is no longer the leader ignores the follower's question. "
-            "If no answer comes within an election timeout, the follower asks again when the next heartbeat arrives. "
-            "If the follower knows no leader when the read arrives, it refuses the read. It also refuses if its term "
-            "changes before the leader answers. With `read-mode: log`, the follower treats the read like a command "
-            "instead."
+            "A follower asks for the leader's commit index before it answers a linearizable read. The follower applies "
+            "its log up to this index, and then answers the read. A node that is no longer the leader ignores the "
+            "follower's question. The follower waits one election timeout for the leader's answer. After that time, it "
+            "asks again when the next heartbeat arrives. If the follower knows no leader when the read arrives, it "
+            "refuses the read. It also refuses if its term changes before the leader answers. With `read-mode: log`, "
+            "the follower treats the read like a command instead."
         ),
         "Linearizable Read",
     ),
@@ -107,9 +107,9 @@ READING: tuple[Rule, ...] = (
         "notify_watches",
         "etcd",
         tr(
-            "A client can watch a key at a node. When the node applies a change to this key, it tells the client. The "
-            "client gets the changes in the order of the log. A crash of the node ends the watch. Unlike etcd, "
-            "raftlab doesn't report changes that arrive in a snapshot."
+            "A client can ask a node to watch a key. When the node applies a change to this key, it tells the client. "
+            "The client gets the changes in the order of the log. If the node crashes, the client gets no more "
+            "changes. Unlike etcd, raftlab doesn't report changes that arrive in a snapshot."
         ),
         "Order",
     ),
@@ -118,9 +118,10 @@ READING: tuple[Rule, ...] = (
         "etcd",
         tr(
             "Keys can belong to a lease, which has a timer. Only the leader runs this timer. When the timer runs out, "
-            "the leader adds an entry that deletes the lease and its keys. During a leadership transfer, this entry "
-            "must wait. A new leader gives each lease its full time again. A new leader might find an uncommitted "
-            "entry that creates or ends a lease. To commit this entry, the leader adds an empty entry of its own term."
+            "the leader adds an entry that deletes the lease and its keys. The leader doesn't add this entry during a "
+            "leadership transfer. A new leader restarts the timer of each lease. A new leader might find an "
+            "uncommitted entry that creates or ends a lease. To commit this entry, the leader adds an empty entry of "
+            "its own term."
         ),
         "Liveness",
     ),

@@ -49,7 +49,7 @@ GUARANTEES = {
     "Leader Completeness": tr("A leader has every entry that was committed in an older term."),
     "State Machine Safety": tr("Two nodes never apply different entries at the same index."),
     "Linearizable Read": tr(
-        "A linearizable read sees every change that a client had finished or seen before this read began."
+        "If a client has finished or seen a change, every later linearizable read sees this change."
     ),
     "At Most Once": tr("With a session, a request takes effect only once, even if the client repeats it."),
 }
@@ -61,7 +61,9 @@ OTHER_PROPERTIES = {
     "Vote Once": tr("A node votes for at most one candidate in a term."),
     "Candidate Term": tr("A candidate's term is higher than the term of each entry in its log."),
     "Election Quorum": tr("A candidate wins only with the votes of a majority."),
-    "Joint Quorum": tr("In a joint configuration, each decision needs majorities of both the old and the new voters."),
+    "Joint Quorum": tr(
+        "In a joint configuration, each decision needs a majority of the old voters and a majority of the new voters."
+    ),
     "Quorum Commit": tr("A leader commits an entry only if a majority has it."),
     "Own Term": tr("A leader commits an entry of an older term only together with an entry of its own term."),
     "Only Committed Values": tr("A client never reads a value that isn't committed."),

@@ -74,7 +74,7 @@ def _config(event: e.ConfigChanged) -> str:
     if event.starting and not event.config.members():
         return tr("{node} is starting and doesn't know the voters yet", node=event.node)
     if event.starting:
-        words = tr("{node} is starting and has read this configuration so far: {config}")
+        words = tr("{node} is starting. So far, it has read this configuration: {config}")
     elif event.config.outgoing and event.index:
         words = tr("{node} now uses the joint configuration of entry {index}: {config}")
     elif event.config.outgoing:
@@ -96,7 +96,7 @@ _REFUSALS: Final = {
     "several": tr("{node} refuses a membership change ({config}): only one voter can change at a time"),
     "joint": tr("{node} refuses a membership change ({config}): the cluster must leave the joint configuration first"),
     "same": tr("{node} refuses a membership change ({config}): nothing would change"),
-    "empty": tr("{node} refuses a membership change ({config}): no voter would be left"),
+    "empty": tr("{node} refuses a membership change ({config}): the cluster would have no voters"),
 }
 _REFUSALS_TO_LEAVE: Final = {
     "pending": tr(
@@ -168,7 +168,7 @@ def _catch_up_ended(event: e.CatchUpEnded) -> str:
             "{node} gives up the membership change: {new} has not answered for a long time", node=event.node, new=new
         )
     else:
-        fact = tr("{node} gives up the membership change: {new} is too slow to catch up", node=event.node, new=new)
+        fact = tr("{node} gives up the membership change: {new} copies the log too slowly", node=event.node, new=new)
     return followed_by(fact, tr("{new} stays a learner", new=new) if event.stays_learner else "")
 
 

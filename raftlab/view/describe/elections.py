@@ -15,7 +15,7 @@ from raftlab.view.clauses import (
 from raftlab.view.describe.phrases import Words, recorded_reason, short
 
 _NEW_TERMS: Final = {
-    "take_over": tr("{node} is now in term {term}, because the leader asked it to start an election"),
+    "take_over": tr("{node} is now in term {term}, because the leader asked {node} to start an election"),
     "vote_once": tr("{node} is in term {term} and does not remember if it has voted"),
 }
 
@@ -76,7 +76,9 @@ _STEPS_DOWN: Final = {
 def _candidate(event: e.BecameCandidate) -> str:
     if event.rule == "take_over":
         return tr(
-            "{node} starts an election in term {term}, because the leader asked it to", node=event.node, term=event.term
+            "{node} starts an election in term {term}, because the leader asked for this election",
+            node=event.node,
+            term=event.term,
         )
     return by_term(
         event.term, tr("{node} starts an election in term {term}"), tr("{node} starts an election"), node=event.node

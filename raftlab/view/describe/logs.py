@@ -83,7 +83,7 @@ def _stored_parts(entries: tuple[Entry, ...]) -> tuple[str, str, str, str, str]:
 def _truncated(event: e.LogTruncated) -> str:
     if event.last_index is UNKNOWN:
         return tr(
-            "{node} deletes its entries from entry {from_index} on",
+            "{node} deletes its entry {from_index} and all later entries",
             node=event.node,
             from_index=event.from_index,
         )
@@ -110,7 +110,7 @@ def _refused(event: e.AppendRefused) -> str:
         return fact
     if event.conflict_term:
         hint = tr(
-            "{node} reports that its entry at this index is from term {term}. Its first entry of this term is entry "
+            "{node} reports that its entry at this index is from term {term}. In its log, this term begins at entry "
             "{index}"
         )
     else:
@@ -214,7 +214,7 @@ def _snapshot_taken(event: e.SnapshotTaken) -> str:
             index=event.index,
         )
     return tr(
-        "{node} takes a snapshot up to entry {index} and keeps its log from entry {kept} on",
+        "{node} takes a snapshot up to entry {index} and keeps entry {kept} and all later entries",
         node=event.node,
         index=event.index,
         kept=kept + 1,
@@ -233,7 +233,7 @@ def _installed(event: e.SnapshotInstalled) -> str:
     fact = tr("{node} installs the leader's snapshot up to entry {index}", node=event.node, index=event.index)
     if event.deleted_up_to:
         deleted = tr(
-            "{node} also deletes {entries}: entry {index} has different terms in its log and in the snapshot",
+            "{node} also deletes {entries}: its log and the snapshot have different terms for entry {index}",
             node=event.node,
             entries=indices(event.index + 1, event.deleted_up_to),
             index=event.index,

@@ -177,6 +177,8 @@ WORDS |= (
     ),
     short(
         e.HeldReleased,
-        lambda event: tr("The fsync is done, so {node} checks if it can send its waiting messages", node=event.node),
+        lambda event: tr(
+            "The fsync is done, so {node} checks if it can send the messages that were waiting", node=event.node
+        ),
     ),
 )

@@ -35,7 +35,7 @@ class Disks:
         elif state.has_new_vote:
             text = stored("{node} votes for {vote}, but doesn't save its vote.", node=node, vote=state.vote)
         elif state.term != old.term:
-            text = stored("{node} goes to term {term}, but doesn't save it.", node=node, term=state.term)
+            text = stored("{node} moves to term {term}, but doesn't save this term.", node=node, term=state.term)
         elif state.log is not old.log:
             text = _unsaved_log(state)
         else:
@@ -43,7 +43,7 @@ class Disks:
         self._found.add(
             "Saved Before Seen",
             text,
-            Proof(old, "unsaved", stored("Before this change, {node} has saved everything.", node=node)),
+            Proof(old, "unsaved", stored("Before this change, all data of {node} is on disk.", node=node)),
             Proof(
                 state, "unsaved", stored("Other nodes can see this state of {node}, but it isn't on disk.", node=node)
             ),
@@ -161,7 +161,7 @@ def _unsaved_log(state: State) -> str:
     node, added = state.node, state.added
     if state.deleted is not None:
         return stored(
-            "{node} deletes its entries from entry {index} on, but doesn't save its log.",
+            "{node} deletes entry {index} and all later entries, but doesn't save its log.",
             node=node,
             index=state.deleted.index,
         )

@@ -137,8 +137,8 @@ class Elections:
                     )
                     if mine.last_term > theirs.last_term
                     else stored(
-                        "The log of {node} ends with entry {last_index} from term {last_term}. "
-                        "With equal last terms, the longer log wins.",
+                        "The log of {node} ends with entry {last_index} from term {last_term}. If the last terms are "
+                        "equal, the longer log wins.",
                         node=state.node,
                         last_index=mine.last_index,
                         last_term=mine.last_term,

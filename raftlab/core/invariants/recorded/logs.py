@@ -55,7 +55,7 @@ class Logs:
             other, other_before, first = self._stored.setdefault((entry.index, entry.term), (entry, before, state))
             if before != other_before and before and other_before:
                 text = stored(
-                    "Two logs have entry {index} from term {term}, but they differ before it.",
+                    "Two logs have entry {index} from term {term}, but their earlier entries differ.",
                     index=entry.index,
                     term=entry.term,
                 )
@@ -261,7 +261,9 @@ class Logs:
                     state,
                     "commit",
                     stored(
-                        "{node} commits this entry, but no entry from its own term {term}.", node=node, term=state.term
+                        "{node} commits this entry without an entry from its own term {term}.",
+                        node=node,
+                        term=state.term,
                     ),
                 ),
                 needs=(Claim.VOTERS,),  # In a cluster with one voter, the leader can safely commit any entry.
@@ -274,7 +276,7 @@ class Logs:
             self._found.add(
                 "Quorum Commit",
                 stored(
-                    "{node} commits entry {index}, but it is on only {copies} of {size} nodes.",
+                    "{node} commits entry {index}, but the entry is on only {copies} of {size} nodes.",
                     node=node,
                     index=index,
                     copies=copies,
