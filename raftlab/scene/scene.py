@@ -155,14 +155,17 @@ class Show:
             if self.hidden:
                 act = Act(act.start.without(self.hidden), act.end.without(self.hidden), act.flights)
             if self._cuts:
-                act = replace(act, start=self._with_cuts(act.start, number), end=self._with_cuts(act.end, number))
+                act = self._with_cuts(act, number)
             self._acts[number] = act
         return self._acts[number]
 
-    def _with_cuts(self, picture: Picture, number: int) -> Picture:
-        """Return the picture with the partition lines that the lecture's author has set for this beat."""
+    def _with_cuts(self, act: Act, number: int) -> Act:
+        """Add the partition lines that the lecture's author has set for this beat. No message crosses such a line."""
         above = {node for node, beats in self._cuts if number in beats}
-        return replace(picture, cuts=tuple(at for at, row in enumerate(picture.rows[:-1], 1) if row.name in above))
+        cuts = tuple(at for at, row in enumerate(act.end.rows[:-1], 1) if row.name in above)
+        side = {row.name: sum(cut <= at for cut in cuts) for at, row in enumerate(act.end.rows)}
+        flights = tuple(it for it in act.flights if len({side.get(it.source), side.get(it.target)} - {None}) < 2)
+        return Act(replace(act.start, cuts=cuts), replace(act.end, cuts=cuts), flights)
 
     def _whole_act(self, number: int) -> Act:
         """Return the pictures and messages of a beat, before `act` removes the hidden details."""

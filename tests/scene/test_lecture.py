@@ -150,3 +150,10 @@ def test_the_real_logs_that_a_caption_compares_are_all_in_its_picture() -> None:
 def test_the_hall_sees_n5_in_term_4_before_term_5(number: int) -> None:
     terms = [scene(number).act(step).end.row("n5").term for step in range(len(scene(number).beats))]
     assert list(dict.fromkeys(terms))[:3] == [3, 4, 5]
+
+
+def test_no_message_crosses_the_line_that_the_author_has_drawn() -> None:
+    show = scene(12)
+    acts = [show.act(number) for number in range(1, 5)]
+
+    assert {name for act in acts for it in act.flights for name in (it.source, it.target)} == {"n2", "n3"}
