@@ -25,7 +25,7 @@ COMMANDS: Final[dict[str, str]] = {
     "show": tr("Show a cluster in a large window for a classroom."),
     "debug": tr("Step through a trace, or through the logs of a real cluster."),
     "diagnose": tr("Read the logs of a cluster, and say what went wrong."),
-    "check": tr("Check your own Raft, and show the first rule that breaks."),
+    "check": tr("Check your own Raft, and show the first broken rule."),
     "etcd": tr("Start, watch and measure a real etcd, or check its settings."),
     "adapter": tr("Print code that records your Raft in Go, Python, Rust or Java."),
     "run": tr("Run a scenario, and check the rules of Raft."),

@@ -106,7 +106,7 @@ def command(
     html: Path | None,
     form: str,
 ) -> None:
-    """Check your own Raft, and show the first rule that breaks.
+    """Check your own Raft, and show the first broken rule.
 
     First add a recorder to your code: see `raftlab adapter --help`. Exit code 1 means that a rule is broken or a test
     has failed.

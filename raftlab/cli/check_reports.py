@@ -52,7 +52,7 @@ def _rule_words(runs: list[Run]) -> str:
     if any(it.error for it in runs):
         return tr("can't read the recording")
     if any(it.restarts_empty for it in runs):
-        return tr("all nodes restarted without state")
+        return tr("all nodes restarted with no saved state")
     return tr("no rule broken") if any(it.answer for it in runs) else tr("no recording")
 
 

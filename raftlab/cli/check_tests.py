@@ -126,7 +126,7 @@ def _progress(runs: list[Run], total: int) -> None:
     if sys.stderr.isatty():
         wrong = sum(it.went_wrong for it in runs)
         text = tr(
-            "Finished runs: {count} of {total}. With a problem: {wrong}. Press Ctrl+C to stop.",
+            "Finished runs: {count} of {total}. Runs with a problem: {wrong}. Press Ctrl+C to stop.",
             count=len(runs),
             total=total,
             wrong=wrong,

@@ -42,7 +42,7 @@ _LABELS = {
 def command(names: tuple[str, ...], etcd: Path | None, form: str) -> None:
     """Compare the simulation with a real etcd.
 
-    Both get the same commands and faults. Without CASE, raftlab plays all cases. That takes about a minute.
+    The simulation and etcd get the same commands and faults. Without CASE, raftlab runs all cases in about a minute.
     raftlab knows the reasons for some differences. If it finds any other difference, the exit code is 1.
     """
     from raftlab.lab.cluster import find_etcd

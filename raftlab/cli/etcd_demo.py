@@ -34,7 +34,11 @@ def command(names: tuple[str, ...], etcd: Path | None, form: str) -> None:
     if not names and form == "json":
         print_json({name: demo.title for name, demo in DEMOS.items()})
     elif not names:
-        say(*(f"{name:<15}{demo.title}" for name, demo in DEMOS.items()), "", tr("Run one: raftlab etcd demo NAME"))
+        say(
+            *(f"{name:<15}{demo.title}" for name, demo in DEMOS.items()),
+            "",
+            tr("To run a demonstration: raftlab etcd demo NAME"),
+        )
     for name in names:
         demo = DEMOS[name]
         with demo.cluster(etcd) as cluster:

@@ -165,7 +165,7 @@ def attach(
 
 _WITHOUT = {
     "etcd-wire": tr("raftlab can't see the network between the nodes."),
-    "etcd-log": tr("Without log files, raftlab can miss some elections, and can't see why they began."),
+    "etcd-log": tr("Without log files, raftlab can't see why an election began. It can also miss some elections."),
     "etcd-wal": tr("Without data folders, raftlab can't see the entries."),
 }
 

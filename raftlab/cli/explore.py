@@ -87,9 +87,9 @@ def command(
 
     raftlab tries all possible runs within limits. For example, the limits can be 3 nodes and 2 terms.
 
-    With --off, raftlab chooses limits that fit the broken rule. If this rule depends on clocks, raftlab tries only
-    random runs. If a guarantee breaks, the exit code is 1. With --reach, the exit code is 0 whether or not raftlab
-    finds a run.
+    With --off, raftlab chooses the limits for the rule that you switch off. If this rule depends on clocks, raftlab
+    tries only random runs. If a guarantee breaks, the exit code is 1. With --reach, the exit code is 0 whether or not
+    raftlab finds a run.
     """
     from raftlab.explore import AllRuns, default_limits, reference
     from raftlab.jobs.question import Question

@@ -136,8 +136,8 @@ def _save(search: SharedSearch, question: Question, path: str) -> None:
         )
     else:
         text = tr(
-            "{checkpoint} already has more states of this search, so raftlab kept that file. "
-            "To continue, run the command again."
+            "{checkpoint} already has more progress than this search, so raftlab didn't change the file. To continue, "
+            "run the command again."
         )
     with _if_anyone_listens():
         say(text.format(checkpoint=path, saved=shlex.quote(saved or "")), err=True)
@@ -177,8 +177,8 @@ def progress_line(progress: Progress, known: int, seconds: float) -> str:
         return progress.words()
     left_s = seconds * (progress.estimate - progress.distinct) / (progress.distinct - known)
     left = (
-        tr("Perhaps {left_s:.0f} s left", left_s=left_s)
+        tr("About {left_s:.0f} s to wait", left_s=left_s)
         if left_s < 100
-        else tr("Perhaps {minutes:,.0f} min left", minutes=left_s / 60)
+        else tr("About {minutes:,.0f} min to wait", minutes=left_s / 60)
     )
     return f"{progress.words()} · {left}"

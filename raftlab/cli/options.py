@@ -91,7 +91,10 @@ language_option = click.option(
     callback=_use_language,
     is_eager=True,
     expose_value=False,
-    help=tr("Choose English or Chinese. The default is RAFTLAB_LANG, or else your system's language."),
+    help=tr(
+        "Choose English or Chinese. By default, raftlab uses RAFTLAB_LANG. If that isn't set, it uses your system's "
+        "language."
+    ),
 )
 
 

@@ -45,7 +45,7 @@ def export(file: Path) -> None:
 def import_(file: Path) -> None:
     """Add the progress in FILE to yours.
 
-    In an exam, the worse result counts: a hint or a wrong first try in FILE replaces your right answer.
+    For an exam, raftlab keeps the worse result. So a hint or a wrong first try in FILE replaces your right answer.
     """
     progress = Progress.open()
     copy = progress.add(file)
@@ -103,7 +103,8 @@ def _name_copy(copy: Path | None) -> None:
     if copy is not None:
         say(
             tr(
-                "In an exam, the worse result counts, so you have lost a right answer. The old answers are in {copy}.",
+                "For an exam, raftlab keeps the worse result. So you have lost a right answer. The old answers are in "
+                "{copy}.",
                 copy=copy,
             )
         )

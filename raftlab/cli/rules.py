@@ -18,7 +18,7 @@ from raftlab.language import shown, tr
 def command(form: str) -> None:
     """List the rules of Raft, and ways to break them.
 
-    For each rule, you see where it comes from, such as section 5.2 of the paper. The words in [brackets] name the
+    You see the source of each rule, such as section 5.2 of the Raft paper. The words in [brackets] name the
     guarantee that the rule protects. Below some rules, you see ways to break them, and a command to try each way.
     """
     from raftlab.view.describe import mark_section

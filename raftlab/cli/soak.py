@@ -72,7 +72,7 @@ class SeedResult(Struct, frozen=True):
 @click.option(
     "--save",
     metavar="FOLDER",
-    help=tr("Save each failing scenario in this folder. To repeat one, use `raftlab run FILE`."),
+    help=tr("Save each failing scenario in this folder. To run a saved scenario, use `raftlab run FILE`."),
 )
 @format_option
 def command(
@@ -138,7 +138,7 @@ def _print(run: SeedResult, path: Path | None, shrink: bool) -> None:
         say(
             "  "
             + tr(
-                "shrunk to {nodes}, {commands}, {time} (runs tried: {tried}): {problem}",
+                "shortened to {nodes}, {commands}, {time} (runs tried: {tried}): {problem}",
                 nodes=nodes,
                 commands=commands,
                 time=format_us(small.simulated_us),
@@ -147,7 +147,7 @@ def _print(run: SeedResult, path: Path | None, shrink: bool) -> None:
             )
         )
     elif shrink:
-        say("  " + tr("not shrunk: the failure did not happen again when raftlab replayed the run"))
+        say("  " + tr("not shortened: the failure did not happen again when raftlab replayed the run"))
     if path is not None:
         say(f"  raftlab run {shlex.quote(str(path))}")  # not for people
 

@@ -53,7 +53,7 @@ CHAPTERS = (
         tr("3. Partition"),
         tr(
             "The leader and one follower are cut off. They still store commands, but can't commit them:\n"
-            "2 of 5 nodes are not a majority. The other three nodes elect a new leader and go on."
+            "2 of 5 nodes are not a majority. The other three nodes elect a new leader and continue."
         ),
         5_900_000,
         {"CommandGiven": 3, "EntryAppended": 4, "BecameCandidate": 1, "BecameLeader": 1, "CommitAdvanced": 2},
@@ -105,7 +105,7 @@ def tour() -> Iterator[str]:
     yield tr("`raftlab show symmetric-partition` shows this run in a window. `raftlab --help` lists all commands.")
     yield tr("Do you have the logs of a real cluster? `raftlab diagnose LOGS` says what went wrong.")
     yield tr(
-        "`raftlab debug LOGS` steps through them. If your shell doesn't find raftlab, type .venv/bin/raftlab instead."
+        "`raftlab debug LOGS` shows each event. If your shell doesn't find raftlab, type .venv/bin/raftlab instead."
     )
 
 

@@ -110,7 +110,9 @@ class AllRuns(SearchedRuns):
         if not self.limits.messages:
             sentences.append(tr("In these runs, no message arrives late or twice."))
         elif self.limits.step == "message" and self.limits.messages == 1:
-            sentences.append(tr("Only one message can be on its way, and all others are lost. Try `messages=2`, too."))
+            sentences.append(
+                tr("The network carries only one message at a time, and loses the rest. Try `messages=2`, too.")
+            )
         if self.model.n1_begins and self.limits.step == "round":
             sentences.append(tr("In each run, n1 starts the first election."))
         if self.limits.elections == "won":
@@ -126,13 +128,13 @@ class AllRuns(SearchedRuns):
         timeline, broken = replay(self.model, actions, "" if self.reach else name)
         steps = len(path) - 1
         shortest = tr(
-            "The run has {steps} steps. A step can fill several lines above. "
-            "No run within the limits needs fewer steps.",
+            "The run has {steps} steps. Above, one step can have several lines. No run within the limits needs fewer "
+            "steps.",
             steps=steps,
         )
         if self._is_standard:
             shortest = tr(
-                "No shorter run exists within the limits `{limits}`. docs/explore.md explains them.",
+                "No shorter run exists within the limits `{limits}`. docs/explore.md explains these limits.",
                 limits=self._pasteable(self.limits),
             )
         elif steps < 2:
@@ -168,7 +170,10 @@ class AllRuns(SearchedRuns):
             yield tr("No run within the limits reaches `{text}` at the end of a step.", text=self.reach.text)
             yield from self._doubts(self.reach)
             if self.limits.step == "round":
-                yield tr("A step includes the answers to its messages. For the states between, try `step=message`.")
+                yield tr(
+                    "A step includes the answers to its messages. To check the states inside a step, try "
+                    "`step=message`."
+                )
             yield tr("The search leaves out some parts of Raft, such as PreVote and leases.")
             yield tr("In a search, a new leader stores an empty entry only if a read or a membership change needs one.")
             if self.limits.restarts:
@@ -181,7 +186,10 @@ class AllRuns(SearchedRuns):
             yield from self._never_happened()
             yield tr("This proves nothing about larger limits.")
         if self.model.nodes.stuck:
-            yield tr("In some runs, the broken rule gave a node an impossible state. The search left out these steps.")
+            yield tr(
+                "Because of the broken rule, some steps gave a node an impossible state. The search ignored these "
+                "steps."
+            )
         for variant in () if self.reach else self.off:
             if needs_clocks(variant):
                 yield tr("This search has no clocks, so it can't show what `{variant}` breaks.", variant=variant)
@@ -204,8 +212,8 @@ class AllRuns(SearchedRuns):
             yield tr("But raftlab couldn't calculate this condition in any state. Check each part of the condition.")
         elif not all(reach.has_answer(cluster(it)) for it in islice(states, _SAMPLE)):
             yield tr(
-                "In some states, a part of the condition can't be calculated, like `leader.term` without a leader. "
-                "There the whole condition counts as false."
+                "In some states, a part of the condition has no value, such as `leader.term` without a leader. In "
+                "these states, the whole condition is false."
             )
         for field in sorted(reach.fields & _NEEDED.keys()):
             for limit in _NEEDED[field]:

@@ -112,8 +112,8 @@ SETTINGS: Final = {
         ),
         (
             tr(
-                "These runs use `read-mode: lease` and `clock-drift: 50%`. So the true rules are safe even if a clock"
-                " runs at half speed. With the default of 1%, such a clock can make the true rules fail, too."
+                "These runs use `read-mode: lease` and `clock-drift: 50%`. So correct Raft is safe even if a clock "
+                "runs at half speed. With the default of 1%, even correct Raft can fail with such a clock."
             ),
         ),
         "Linearizable Read",

@@ -220,6 +220,6 @@ class ReferenceRuns(SearchedRuns):
             distinct=search.distinct,
             depth=depth,
         )
-        why = tr("TLC's depth counts the first state, too. So it is one more than the number of steps.")
+        why = tr("TLC's depth counts the first state, too. So the depth is the number of steps plus 1.")
         sentences = answer, tr("The limits are `{limits}`.", limits=limits), counts, why
         return Result(bool(name), self.done, name, None, self.progress(), self._limits, sentences)

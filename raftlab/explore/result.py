@@ -35,7 +35,7 @@ class Progress(Struct, frozen=True):
         if self.estimate is None:
             return tr("States: {distinct:,} · Steps: {depth}", distinct=self.distinct, depth=self.depth)
         return tr(
-            "States: {distinct:,} of perhaps {estimate:,} · Steps: {depth}",
+            "States: {distinct:,} of about {estimate:,} · Steps: {depth}",
             distinct=self.distinct,
             estimate=self.estimate,
             depth=self.depth,

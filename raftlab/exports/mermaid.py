@@ -145,8 +145,8 @@ class _Diagram:
                 lines.append(f"{self._people[str(sent.node)]}-){self._people[sent.to]}: {label}")
         if self._hidden:
             hidden = tr_count(
-                "{count} heartbeat or answer to a heartbeat isn't drawn",
-                "{count} heartbeats and answers to them aren't drawn",
+                "{count} message isn't drawn: a heartbeat or its answer",
+                "{count} messages aren't drawn: heartbeats and their answers",
                 self._hidden,
             )
             lines.append(self._note_line(None, hidden))

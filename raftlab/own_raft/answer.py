@@ -153,7 +153,7 @@ def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
     if recording.clusters > 1:
         notes.append(
             tr(
-                "The nodes start again with no state, so raftlab reads this file as {count} clusters. The debugger "
+                "The nodes restart with no saved state, so raftlab reads this file as {count} clusters. The debugger "
                 "shows only the cluster that begins at line {line}. If your test starts several clusters, this is "
                 "normal. To run each subtest alone, use `--test`. If your test has only one cluster, its nodes have "
                 "lost their saved state.",

@@ -104,7 +104,10 @@ def read_history(source: Source, trace: Imported | None) -> History:
     if not since_1970:
         start, note = (
             first,
-            stored("The page doesn't say when the test started. So its times can be a few milliseconds late."),
+            stored(
+                "The page doesn't say when the test started. So raftlab can show the page's events a few milliseconds "
+                "too late."
+            ),
         )
     elif rows[0][0] // 1000 > last + _SAME_RUN_US or rows[-1][0] // 1000 < first:
         raise TraceError(

@@ -36,7 +36,7 @@ RULES: Final = {
         _TWO_LEADERS,
         _REQUEST_VOTE,
         tr(
-            "It must refuse if this node has already voted for another candidate in this term. Reset the vote "
+            "If the node has already voted for another candidate in this term, it must refuse to vote. Reset the vote "
             "only when a new term begins."
         ),
     ),
@@ -101,8 +101,8 @@ RULES: Final = {
         _LOSS,
         _APPEND_ENTRIES,
         tr(
-            "An old request with fewer entries can arrive late. Delete entries only from the first index at "
-            "which the terms differ."
+            "An old request with fewer entries can arrive late. If no terms differ, delete nothing. Otherwise start to"
+            " delete at the first index with different terms."
         ),
     ),
     "Commit Is Final": Rule(
@@ -111,19 +111,18 @@ RULES: Final = {
         _DIFFERENT,
         _APPEND_ENTRIES,
         tr(
-            "Commit only entries that match the leader's log. Delete entries only from the first index at "
-            "which the terms differ."
+            "Commit only entries that match the leader's log. If no terms differ, delete nothing. Otherwise start to "
+            "delete at the first index with different terms."
         ),
     ),
     "Log Matching": Rule(
         "5.3",
-        tr("If two logs have an entry with the same index and term, they are equal up to there."),
+        tr("If two logs have an entry with the same index and term, the logs match up to this entry."),
         _DIFFERENT,
         _APPEND_ENTRIES,
         tr(
-            "It must refuse if the entry at `prevLogIndex` is missing, or its term is not `prevLogTerm`. If "
-            "an entry conflicts "
-            "with a new one, delete it and all entries after it."
+            "If the node has no entry at `prevLogIndex` with the term `prevLogTerm`, it must refuse the request. If an"
+            " old entry conflicts with a new entry, delete the old entry and all entries after it."
         ),
     ),
     "Leader Completeness": Rule(
@@ -132,8 +131,8 @@ RULES: Final = {
         _LOSS,
         _REQUEST_VOTE,
         tr(
-            "It must refuse a candidate whose log is behind. If that code is right, check whether a leader committed "
-            "the entry too early."
+            "A node must refuse to vote for a candidate whose log is behind. If that code is right, check whether a "
+            "leader committed the entry too early."
         ),
     ),
     "Own Term": Rule(
@@ -143,7 +142,8 @@ RULES: Final = {
         _LEADER_COMMIT,
         tr(
             "A majority is not enough. The entry at the new commit index must also be from the current term. Perhaps "
-            "an earlier leader has already committed the older entry. But counting its copies doesn't prove this."
+            "an earlier leader has already committed the older entry. But the number of copies doesn't prove that the "
+            "entry is committed."
         ),
     ),
     "Quorum Commit": Rule(
@@ -152,8 +152,8 @@ RULES: Final = {
         _LOSS,
         _LEADER_COMMIT,
         tr(
-            "When a follower confirms a request, set its `matchIndex` to `prevLogIndex` plus the number of entries "
-            "in that request. Ignore answers from older terms, and reset `matchIndex` after each election."
+            "When a follower confirms a request, set the follower's `matchIndex` to that request's `prevLogIndex + "
+            "len(entries)`. Ignore answers from older terms, and reset `matchIndex` after each election."
         ),
     ),
     "State Machine Safety": Rule(
@@ -162,8 +162,8 @@ RULES: Final = {
         _DIFFERENT,
         _FOLLOWER_COMMIT,
         tr(
-            "First check that the entry at `prevLogIndex` has the term `prevLogTerm`, even for a heartbeat. "
-            "Then commit at most up to `prevLogIndex` plus the number of entries in the request."
+            "First check that the entry at `prevLogIndex` has the term `prevLogTerm`, even for a heartbeat. The new "
+            "commit index must not be higher than the request's `prevLogIndex + len(entries)`."
         ),
     ),
     "Commit Within Log": Rule(

@@ -71,6 +71,7 @@ def find_unrest(events: Iterable[e.Event]) -> Unrest | None:
     if len(longest) < max(_IN_A_ROW, min(10, 0.6 * len(ends))):
         return None
     effect = tr(
-        "This happens to {count} leaders in a row. Probably an election timer is not reset.", count=len(longest)
+        "This happens to {count} leaders in a row. Your code probably doesn't reset an election timer.",
+        count=len(longest),
     )
     return Unrest(effect, longest[0])

@@ -124,7 +124,7 @@ class DemoScreen(Screen[None]):
         if run.is_over and not run.problem:
             self.app.pop_screen()
             return
-        nodes = [_node_line(*node) for node in run.nodes.items()] or [(Said(tr("No node runs yet."), "muted"),)]
+        nodes = [_node_line(*node) for node in run.nodes.items()] or [(Said(tr("No node is running yet."), "muted"),)]
         self.query_one("#real-nodes", Pane).show_lines([(), *nodes])
         lines = [line for step in run.steps for line in (*prose(step), ())]
         lines += prose(tr("Waiting for etcd ..."), "muted") if run.is_busy else prose(run.problem, "bad_text")

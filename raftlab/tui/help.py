@@ -79,10 +79,10 @@ def _signs(of_screen: Iterable[tuple[str, str]]) -> list[Line]:
         ("║", tr("paused")),
         ("┆n4  2┆", tr("a node that is not a voter")),
         ("3 x=5", tr("an entry from term 3")),
-        ("x=6", tr("no number: the previous entry's term")),
+        ("x=6", tr("no number: same term as the entry before")),
         *of_screen,
         (tr("filled"), tr("a committed entry: it is safe for ever")),
-        (tr("dashed"), tr("not committed, or its node doesn't know")),
+        (tr("dashed"), tr("not committed, as far as this node knows")),
         ("● ✎ ⚑", tr("a breakpoint, a note, the marked event")),
     ]
     rows: list[Line] = [(Said(right_aligned(sign, _KEYS), "ink", BOLD), Said(f"   {words}")) for sign, words in signs]

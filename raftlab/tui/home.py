@@ -41,8 +41,8 @@ if TYPE_CHECKING:
 _WIDE: Final = 106
 """The smallest width that shows a lesson's description beside the list. Otherwise it is under the list."""
 _RAFT: Final = tr(
-    "**Raft** lets several computers agree on the same data, even if some of them crash. You learn it "
-    "here on a small cluster that you can break."
+    "**Raft** lets several computers agree on the same data, even if some of them crash. Here you learn Raft on a "
+    "small cluster that you can break."
 )
 
 

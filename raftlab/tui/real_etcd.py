@@ -97,7 +97,7 @@ class Guide(ProsePane):
             return self._guide.next_try() or self._etcdctl()
         if player.playing:
             return tr("Watch the picture. `space` stops it, and `←` goes back.")
-        return tr("The picture has stopped. `space` plays it again.")
+        return tr("The picture has stopped. Press `space` to continue.")
 
     def _meanings(self) -> list[str]:
         """Return a line about terms and a line about logs. If the picture has etcd's own entries, add a third line."""

@@ -48,8 +48,8 @@ def legend(browser: Browser) -> Element:
             "An entry without this number has the same term as the entry before it."
         ): (_FIRST, Cell(2, 2, "y=2", "committed")),
         tr(
-            "A **filled** entry is committed in the cluster. A follower learns this later, and only then applies it. "
-            "An entry with a **dashed** border isn't committed yet."
+            "A **filled** entry is committed in the cluster. A follower learns this later, and only then applies the "
+            "entry. An entry with a **dashed** border isn't committed yet."
         ): (_FIRST, replace(_SECOND, state="waiting")),
         tr("A node with a **ring** but no crown is a candidate: it asks the others for their votes."): (
             Row("n2", "candidate", term=2),

@@ -53,7 +53,7 @@ def test_a_failure_is_shrunk_and_can_be_played_again(tmp_path: Path) -> None:
     assert summary.startswith("1 run, ")
     assert summary.endswith("1 failed")
     assert failed.startswith("seed 12: Vote Once at event ")
-    assert shrunk.startswith("  shrunk to ")
+    assert shrunk.startswith("  shortened to ")
     for part in (" nodes, ", " command", " s (runs tried: ", "): Vote Once at event "):
         assert part in shrunk
     path = folder / "seed-12.yaml"

@@ -250,7 +250,7 @@ def test_the_command_says_why_it_stops(words: str, code: int, text: str) -> None
 
 
 def test_the_time_that_is_left_comes_from_the_new_states() -> None:
-    assert progress_line(Progress(distinct=300, estimate=500), known=200, seconds=10).endswith(" 20 s left")
+    assert progress_line(Progress(distinct=300, estimate=500), known=200, seconds=10).endswith(" 20 s to wait")
 
 
 def test_the_graph_has_each_state_and_the_shortest_run(tmp_path: Path) -> None:

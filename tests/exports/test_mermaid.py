@@ -91,7 +91,7 @@ def test_heartbeats_and_their_answers_are_counted_and_not_drawn() -> None:
         return mermaid(timeline, whole(timeline)).splitlines()[3:]
 
     assert exchange(AppendEntries(1, 0, 0, (), 0)) == [
-        "    Note over p0,p1: 2 heartbeats and answers to them aren't drawn"
+        "    Note over p0,p1: 2 messages aren't drawn: heartbeats and their answers"
     ]
     assert exchange(AppendEntries(1, 0, 0, (Entry(1, 1, "normal", "x=1"),))) == [
         "    p0->>p1: AE 1:x=1",

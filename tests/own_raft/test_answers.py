@@ -62,7 +62,7 @@ def test_elections_against_a_connected_leader_point_to_the_timer(path, late_ms, 
     path.write_text(text if has_clock else re.sub(r'"t": [\d.]+, ', "", text))
 
     for result in (run("check", path), run("diagnose", path)):
-        assert (result.exit_code, "timer is not reset" in " ".join(result.stdout.split())) == (0, is_found)
+        assert (result.exit_code, "reset an election timer" in " ".join(result.stdout.split())) == (0, is_found)
 
 
 @pytest.mark.parametrize(

@@ -807,7 +807,7 @@ def test_a_removed_voter_that_caused_the_outage_is_drawn():
 def test_the_page_says_which_node_has_another_name_in_the_picture():
     reader = dropped(*sorted((OUTAGES / "token-35").glob("*.gz")))
 
-    assert "n3 is called n3+" in texts(reader, "remarks")[0]
+    assert "call this node n3+" in texts(reader, "remarks")[0]
 
 
 def test_files_with_the_same_name_keep_their_folders(tmp_path):

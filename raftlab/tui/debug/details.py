@@ -56,7 +56,7 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
     """Return lines that say what went wrong and what to do. `advice_first` moves the first advice to the top."""
     found = view.diagnosis
     if found is None:
-        return _muted(tr("This run has not been diagnosed."))
+        return _muted(tr("There is no diagnosis for this run."))
     lines: list[Line] = [(Said(found.headline, "ink", BOLD),)]
     for finding in found.findings[:1]:
         lines += _muted(sentences(finding.effect, found.remarks))
@@ -145,7 +145,7 @@ def diff(view: View) -> list[Line]:
     if position < 0:
         return _muted(tr("Nothing has changed yet."))
     lines = cluster_lines(timeline.state(position - 1), timeline.state(position))
-    hint = tr("Press m to mark this event. Then go to another event to see what changes between them.")
+    hint = tr("Press m to mark this event. Then go to another event to see what changes between the two events.")
     return [*(lines or _muted(tr("This event changes nothing."))), (), *_muted(hint)]
 
 

@@ -63,7 +63,7 @@ DEBUG_KEYS: list[BindingType] = [
     ),
     *group(
         tr_as("key", "see"),
-        shown("tab", "tab(1)", tr_as("key", "view"), tr("next view. In a narrow window: picture on or off")),
+        shown("tab", "tab(1)", tr_as("key", "view"), tr("next view (narrow window: show or hide the picture)")),
         hidden("shift+tab", "tab(-1)", tr("previous view, such as `why` or `node`")),
         hidden("t", "diagram", tr("show the space-time diagram")),
         hidden("1", "number(1)", tr("choose a diagnosis step or a node by its number"), display="1-9"),

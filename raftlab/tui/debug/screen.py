@@ -330,8 +330,8 @@ class DebugScreen(Screen[None]):
                 self._said = tr("This trace is too long to diagnose here. Use `raftlab diagnose`.")
             if moved := workbench.notes.settle(timeline):
                 self._said = tr_count(
-                    "{count} note moved, because the events have changed.",
-                    "{count} notes moved, because the events have changed.",
+                    "raftlab moved {count} note, because the events have changed.",
+                    "raftlab moved {count} notes, because the events have changed.",
                     moved,
                 )
         if self._is_behind and self._working is None:
@@ -648,7 +648,7 @@ class DebugScreen(Screen[None]):
         self.workbench.mark = None if self.workbench.mark == position else position
         self.update_views()
         self.say(
-            tr("The mark is gone.")
+            tr("You removed the mark.")
             if self.workbench.mark is None
             else tr("Now go to another event: the view `diff` compares the two states.")
         )

@@ -88,7 +88,7 @@ class Searches:
     def text(self) -> None:
         """Ask for a text to find."""
         hint = tr(
-            "the text to find. After the search, enter goes to the next match, and backspace to the previous one."
+            "the text to find. After the search, press enter for the next match, or backspace for the previous match."
         )
         value = "" if self._last[1] else self._last[0]
 

@@ -66,7 +66,7 @@ class Breaks:
         breakpoints = self.screen.workbench.breakpoints
         if not breakpoints.enabled:
             off = tr("All breakpoints are off.") if breakpoints.all else ""
-            self.screen.say(sentences(tr("There is no breakpoint to run to."), off, tr("Press b to set one.")))
+            self.screen.say(sentences(tr("There is no active breakpoint."), off, tr("Press b to set one.")))
             return
         search = breakpoints.search(self.screen.session.position, way)
         nothing = (
@@ -205,7 +205,7 @@ class Watches:
         """Go to the next (`way` = 1) or the previous (-1) event that changes a watched value."""
         screen, watches = self.screen, watches or self.screen.workbench.watches.all
         if not watches:
-            screen.say(tr("No value is watched. Press v to add one."))
+            screen.say(tr("You aren't watching any value. Press v to add one."))
             return
 
         def arrived(position: int) -> str:
@@ -242,7 +242,7 @@ class Watches:
             RowAction("a", tr_as("key", "add"), lambda _: self.ask(), adds=True),
         )
         options = lambda: watch_options(self.screen.view)  # noqa: E731
-        Chooser(tr_as("tab", "watches"), options, 0, actions, tr("No value is watched.")).ask(self.screen, go)
+        Chooser(tr_as("tab", "watches"), options, 0, actions, tr("You aren't watching any value.")).ask(self.screen, go)
 
 
 def watch_options(view: View) -> list[Option]:
@@ -315,7 +315,7 @@ class Notes:
         notes.settle(self.screen.session.timeline)  # Saving also loads the notes that another debugger has saved.
         self.screen.update_views()
         if notes.where is None:
-            where = tr("The note is stored until you leave.") if text else tr("The bookmark is stored until you leave.")
+            where = tr("You lose this note when you leave.") if text else tr("You lose this bookmark when you leave.")
         elif text:
             where = tr("The note is stored in {name}.", name=notes.where.name)
         else:
@@ -397,7 +397,7 @@ def note_lines(view: View) -> list[Line]:
     if notes.problem:
         lines.append((Said(followed_by(notes.problem, tr("raftlab won't change this file")), "bad_text"),))
     where = (
-        tr("These notes are gone when you leave.")
+        tr("You lose these notes when you leave.")
         if notes.where is None
         else tr("The notes are in {where}.", where=notes.where)
     )

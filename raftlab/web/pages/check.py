@@ -151,10 +151,14 @@ class Check(Page):
                 tr("Set `RAFTLAB` to a file name for the recording. Use a new file for each run."),
                 command("RAFTLAB=run1.jsonl go test -run ReElection"),  # not for people
             ),
-            (tr("Drop the recording here"), tr("You can drop many at once. Your files stay on this computer."), choose),
+            (
+                tr("Drop the recording here"),
+                tr("You can drop many files together. Your files stay on this computer."),
+                choose,
+            ),
         )
         promise = tr(
-            "Your tests can pass although your code breaks a rule of Raft. raftlab shows the rule and the moment."
+            "Your tests can pass although your code breaks a rule of Raft. raftlab shows which rule breaks, and when."
         )
         return tag(
             "div.check-start",

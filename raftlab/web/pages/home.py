@@ -152,7 +152,7 @@ def _cards(browser: Browser) -> Element:
         "a.card",
         _icon("twice", "", "", ""),
         tag("h2", tr("Your own Raft")),
-        tag("p.muted", tr("Record a test of your code. See the first rule of Raft that it breaks.")),
+        tag("p.muted", tr("Record a test of your code. See which rule of Raft your code breaks first.")),
         tag("b", tr("Go, Python, Rust or Java")),
         href="#/check",
     )

@@ -60,7 +60,7 @@ class RoomPage(Page):
         if panel.id != "entrance":
             result = prose(paragraphs(panel.news, panel.harm))
             news = tag("div.news", result, role="status", data_reveal=panel.news or None, data_look=panel.look)
-            own = panel.can_act and (tag("h2", tr("Act on your own")), self._acting.view())
+            own = panel.can_act and (tag("h2", tr("Try it yourself")), self._acting.view())
             onward = tag("div.onward", buttons, tag("div.note", prose(panel.note)), news, own)
             body = tag("main.trial", tag("div.intro", intro), self._card(panel), onward)
         else:

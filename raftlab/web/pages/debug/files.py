@@ -164,7 +164,9 @@ class Debug(Page):
             said = tr("The new files are from the same cluster, so raftlab added them.")
             offer = tag("button", tr("Open only the new files"), on_click=lambda: self.take_files(drop.new))
         else:
-            said = tr("raftlab closed the earlier files. It found no proof that they belong with the new ones.")
+            said = tr(
+                "raftlab closed the earlier files. It found no proof that the new files are from the same cluster."
+            )
             offer = tag(
                 "button", tr("Open all files together"), on_click=lambda: self.take_files(_joined(drop.old, drop.new))
             )

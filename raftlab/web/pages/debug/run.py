@@ -150,7 +150,10 @@ class RunView:
         return tag(
             "div.scrolls",
             tag("div", bool(self._table) and table(self._table), data_centre=self._other and self._other.title),
-            tag("p.muted", tr("Add an action at this event, or leave one out. raftlab then runs the cluster again.")),
+            tag(
+                "p.muted",
+                tr("Add an action at this event, or remove an action. raftlab then runs the cluster again."),
+            ),
             self._acting.view(),
             tag("ul.items", map(leave_out, sorted(commands[:_MOST_COMMANDS]))),
         )
@@ -179,7 +182,7 @@ def _name_of_the_leader(history: History, timeline: Timeline) -> str:
     name = start and timeline.event(start.position).node
     if not name or name == node or not name.endswith("+"):
         return ""
-    text = tr("After its start with a new ID, {node} is called {name} in the picture and in the events.")
+    text = tr("{node} starts with a new ID. After that, the picture and the events call this node {name}.")
     return text.format(node=node, name=name)
 
 

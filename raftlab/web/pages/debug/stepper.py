@@ -42,7 +42,9 @@ _WENT_ON: Final = {
     -1: tr("The search started again at the last event."),
 }
 _ENDS: Final = tr("This error ends the process, so the picture shows {node} as down.")
-_NOT_RUNNING: Final = tr("{node} wrote this line while it was stopping or trying to start. So it counts as down.")
+_NOT_RUNNING: Final = tr(
+    "{node} wrote this line while it was stopping or trying to start. So the picture shows {node} as down."
+)
 _TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")
 
 
@@ -217,7 +219,7 @@ class Stepper:
         """Find the search text in the raw log files. List the first matching lines, and show the first one in full."""
         if lines := [(file, line) for file in self._files for line in sorted(hunt.lines_in(file))]:
             places = ", ".join(self._place(*it) for it in lines[:_NAMED_LINES]) + " …" * (len(lines) > _NAMED_LINES)
-            self._said = tr("No event matches, but the log files do: {places}", places=places)
+            self._said = tr("No event matches, but the log files have this text: {places}", places=places)
             self._found_line = self._raw(*lines[0])
 
     def _find(self, way: int) -> None:
@@ -279,7 +281,7 @@ class Stepper:
                     "{node} means a node with the same name as {name}, but with another ID.", node=node, name=name
                 )
                 return tag("p.muted", screen_text(text))
-        text = tr("{node} is the node in {file}. raftlab found no name for it.")
+        text = tr("{node} is the node in {file}. raftlab didn't find the node's real name.")
         return [tag("p.muted", screen_text(text.format(node=node, file=file))) for node, file in self.unnamed.items()]
 
     def _proof(self) -> Child:
