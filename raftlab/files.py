@@ -81,14 +81,14 @@ def check_unpacked(unpacked: int, packed: int, file: str, lines: int = 0) -> Non
     """
     if lines > max(_MANY_LINES, packed):
         text = tr(
-            "this compressed file has more lines than bytes. That is strange for a log. "
+            "this compressed file has more lines than bytes. That is unusual for a log. "
             "If you trust the file, unpack it"
         )
         raise TraceError(text, file=file)
     if unpacked > _MANY_UNPACKED and unpacked > _MOST_TIMES * packed:
         raise TraceError(
             tr(
-                "this file is more than {most_times} times larger when it is unpacked. That is strange for a log. "
+                "this file is more than {most_times} times larger when it is unpacked. That is unusual for a log. "
                 "If you trust the file, unpack it yourself",
                 most_times=_MOST_TIMES,
             ),
@@ -127,7 +127,7 @@ def read_text_file(path: Path | str, error: type[Located]) -> str:
         return data.decode("utf-8").removeprefix("\ufeff").replace("\r\n", "\n")
     except UnicodeDecodeError as wrong:
         line = data.count(b"\n", 0, wrong.start) + 1
-        message = tr("this isn't text in UTF-8. Name a text file, or save this one as UTF-8")
+        message = tr("this file isn't text in UTF-8. Name a text file, or save this file as UTF-8")
         raise error(message, file=str(path), line=line) from None
 
 
@@ -261,7 +261,9 @@ def _rename(part: Path, target: Path, check: Callable[[Path], None] | None) -> N
     except (RaftlabError, OSError):
         saved = part.rename(free_name(target, "other"))
         text = tr(
-            "{path} now contains different data. raftlab kept that file, and wrote to {saved}", path=target, saved=saved
+            "{path} now contains different data. raftlab kept this file, and saved the output in {saved}",
+            path=target,
+            saved=saved,
         )
         raise RaftlabError(text) from None
     with suppress(FileNotFoundError):

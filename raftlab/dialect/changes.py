@@ -60,7 +60,7 @@ def changed(config: Config, changes: tuple[Change, ...], transition: str) -> Con
             raise ValueError(tr("there is no joint configuration to leave"))
         return ordered(Config(config.voters, (), (*config.learners, *config.learners_next)))
     if config.outgoing:
-        raise ValueError(tr("there is already a joint configuration: leave it first"))
+        raise ValueError(tr("the cluster is already in a joint configuration. Leave this configuration first"))
     if transition == "auto" and len(changes) == 1:
         simple = _applied(config, (), changes)
         if len(set(simple.voters) ^ set(config.voters)) > 1:
@@ -83,7 +83,7 @@ def _applied(config: Config, outgoing: tuple[str, ...], changes: Iterable[Change
         elif change.what == "l":
             (waiting if known and name in outgoing else learners).add(name)
     if not voters:
-        raise ValueError(tr("this change removes the last voter"))
+        raise ValueError(tr("this change would remove the last voter"))
     return ordered(Config(tuple(voters), outgoing, tuple(learners), tuple(waiting)))
 
 

@@ -51,7 +51,7 @@ def run_script(text: str, file: str, *, only_agreeing: bool = False) -> Outcome:
     """
     blocks = parse_script(text, file)
     if not blocks:
-        raise TraceError(tr("there is no command in this file. A script needs at least one"), file=file)
+        raise TraceError(tr("this file has no command. A script needs at least one command"), file=file)
     world = World(_parameters(blocks))
     found: tuple[str, int | None, str] | None = None
     compared = 0
@@ -129,7 +129,7 @@ def compare(
                 etcd_said = tr("nothing more") if want is None else want.text
                 first = (
                     line,
-                    tr("we have: {ours_said}; etcd printed: {etcd_said}", ours_said=ours_said, etcd_said=etcd_said),
+                    tr("raftlab has: {ours_said}; etcd printed: {etcd_said}", ours_said=ours_said, etcd_said=etcd_said),
                 )
             break
     return count, None if first is None else (DIFFERS, *first)

@@ -152,7 +152,7 @@ def _blocks(lines: list[str], file: str) -> Iterator[Block]:
             raise TraceError(
                 tr(
                     "the line {separator!r} is missing below the command {command!r}. "
-                    "The command's output comes after it",
+                    "Add this line between the command and its output",
                     separator=SEPARATOR,
                     command=command,
                 ),
@@ -241,4 +241,4 @@ def _argument(scanner: _Scanner) -> Argument:
         depth += (character == "(") - (character == ")")
         value += character
     scanner.at = opened - 1
-    raise scanner.mistake(tr("the list of `{key}` isn't closed: add `)` after its last value", key=key))
+    raise scanner.mistake(tr("the list after `{key}` isn't closed: add `)` after the last value", key=key))

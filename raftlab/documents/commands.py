@@ -171,7 +171,7 @@ def read_commands(fields: dict[str, Reader], at: Reader) -> list[c.AnyCommand]:
     words = [name for name in fields if name in COMMANDS]
     if len(words) != 1:
         found = (
-            tr("there are {count} commands here ({words}): keep one", count=len(words), words=", ".join(words))
+            tr("there are {count} commands here ({words}): keep only one", count=len(words), words=", ".join(words))
             if words
             else ""
         )

@@ -79,7 +79,7 @@ def _scene(item: Reader) -> LectureScene:
     if ("scenario" in fields) == ("trace" in fields):
         item.wrong(tr("a scene needs either a scenario or a trace"))
     if "beats_without" in fields and "without" not in fields:
-        item.wrong(tr("`beats_without` needs `without`. Name the rule to turn off"))
+        item.wrong(tr("`beats_without` needs the key `without`. Add this key, and name the rule to turn off"))
     words = {
         key: fields[key].text() for key in ("title", "scenario", "trace", "rule", "notes", "without") if key in fields
     }

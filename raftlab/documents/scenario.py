@@ -124,7 +124,7 @@ def _nodes(reader: Reader) -> tuple[str, ...]:
         if not _NAME.fullmatch(item.text()) or is_alias(item.text()):
             item.wrong(tr("{text!r} can't be the name of a node: write a name such as n1", text=item.text()))
     if len(set(names)) != len(names):
-        reader.wrong(tr("two nodes have the same name: change one"))
+        reader.wrong(tr("two nodes have the same name: rename one of them"))
     if not 1 <= len(names) <= MOST_NODES:
         reader.wrong(
             tr("a cluster can have 1 to {most_nodes} nodes, not {count}", most_nodes=MOST_NODES, count=len(names))
@@ -139,7 +139,7 @@ def _learners(reader: Reader, nodes: tuple[str, ...]) -> tuple[str, ...]:
     if len(set(names)) != len(names):
         reader.wrong(tr("a learner is here twice: name it only once"))
     if set(nodes) <= set(names):
-        reader.wrong(tr("all nodes are learners, so nobody can vote: remove at least one from this list"))
+        reader.wrong(tr("all nodes are learners, so nobody can vote: remove at least one node from this list"))
     return names
 
 
@@ -183,7 +183,7 @@ def _workload(reader: Reader, number: int, nodes: tuple[str, ...]) -> Workload:
         )
     given: dict[str, Any] = {"every_us": 1_000_000, "client": f"c{number}", **settings.read_words(fields, WORKLOAD)}
     if "reads" in fields and "text" not in fields:
-        fields["reads"].wrong(tr("a client that reads needs a key. Name it with `text`, as in `text: x`"))
+        fields["reads"].wrong(tr("this client reads, so it needs a key. Name the key with `text`, as in `text: x`"))
     elif "reads" in fields and wrong_key(given["text"].replace("{n}", "1")):
         fields["text"].wrong(shown(wrong_key(given["text"])))
     return Workload(**given)
@@ -209,7 +209,7 @@ def _script(reader: Reader, nodes: tuple[str, ...], parameters: Parameters) -> t
         if len(known) > MOST_NODES:
             item.wrong(
                 tr(
-                    "a cluster can have at most {most_nodes} nodes, including removed ones. This cluster has {count}",
+                    "a cluster can have at most {most_nodes} nodes, including removed nodes. This cluster has {count}",
                     most_nodes=MOST_NODES,
                     count=len(known),
                 )
@@ -243,7 +243,7 @@ def _histories(reader: Reader, nodes: tuple[str, ...]) -> dict[str, History]:
         log = tuple(_entry(index, item) for index, item in enumerate(items, 1))
         terms = [entry.term for entry in log]
         if terms != sorted(terms):
-            fields["log"].wrong(tr("the terms in a log can't go down: sort the entries by term"))
+            fields["log"].wrong(tr("the terms in a log can't decrease: sort the entries by term"))
         last = terms[-1] if terms else 0
         term = fields["term"].integer(0) if "term" in fields else last
         if term < last:

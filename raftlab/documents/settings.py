@@ -109,7 +109,7 @@ def read_parameters(reader: Reader | None, base: Parameters, disk: Reader | None
         word = _DISK_PARAMETERS[name]
         if word in fields:
             (value.key or value).wrong(
-                tr("the parameter {word!r} sets the same value as this key: keep only one of them", word=word)
+                tr("the parameter {word!r} and this key control the same setting: keep only one of them", word=word)
             )
         fields[word] = value
     if PRESET in fields:
@@ -137,7 +137,7 @@ def conflicts(it: Parameters) -> list[tuple[tuple[str, ...], str]]:
     if it.read_mode == "lease" and it.read_lease_us <= beat_us < shortest_us:
         message = tr(
             "with a clock-drift of {drift}, a read lease lasts {lease} and ends before the next heartbeat "
-            "({interval}): lower the clock-drift, raise the election-timeout, or set read-mode to read-index",
+            "({interval}). Lower the clock-drift, raise the election-timeout, or set read-mode to read-index",
             drift=kinds.PART.write(drift),
             lease=write(it.read_lease_us),
             interval=write(beat_us),

@@ -157,7 +157,7 @@ class Reader:
             elif name in found:
                 at.wrong(
                     tr(
-                        "the key {name!r} is here twice (first in line {line}): keep one",
+                        "the key {name!r} is here twice (first in line {line}): keep it only once",
                         name=name,
                         line=found[name].line,
                     )
@@ -195,7 +195,7 @@ class Reader:
         if other is None or not other.is_mapping:
             own[key].wrong(
                 tr(
-                    "there is no {text!r} with keys and values above this line. Define {text!r} before you use it",
+                    "above this line, there is no {text!r} with keys and values. Define {text!r} before you use it",
                     text=own[key].text(),
                 )
             )

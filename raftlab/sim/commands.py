@@ -230,7 +230,7 @@ def _check_members(cluster: Cluster, command: ChangeMembers) -> None:
         raise CommandError(_why_missing(cluster, nobody[0]))
     if len(cluster.nodes) + len(strangers) > MOST_NODES:
         raise CommandError(
-            stored("a cluster can have at most {most_nodes} nodes, including removed ones", most_nodes=MOST_NODES)
+            stored("a cluster can have at most {most_nodes} nodes, including removed nodes", most_nodes=MOST_NODES)
         )
     gone = [name for name in names if name in cluster.nodes and cluster.nodes[name].status is REMOVED]
     if gone:
@@ -253,7 +253,7 @@ def _why_useless(cluster: Cluster, command: AnyCommand) -> str:
         # If the newer request arrived first, the cluster could confirm the older request without applying it.
         client = cluster.clients.get(command.client)
         if client is not None and any(it.retry_us is not None for it in client.outstanding):
-            return stored("this client still waits for an answer. Wait, or use another client")
+            return stored("this client is still waiting for an answer. Wait, or use another client")
     if isinstance(command, TakeSnapshot):
         owner = cluster.nodes[command.node]
         if owner.last_applied <= (owner.log.snapshot_index if owner.snapshot is None else owner.snapshot.index):
@@ -276,7 +276,9 @@ def _why_no_transfer(leader: Node, target: str) -> str:
     if target == leader.transfer_to:
         return stored("the transfer to {node} has already started", node=target)
     if target in leader.config.outgoing and target not in leader.config.voters:
-        return stored("{node} is only an old voter of the joint configuration. Choose a new voter", node=target)
+        return stored(
+            "{node} is an old voter, and isn't in the new list of voters. Choose a node from the new list", node=target
+        )
     if target not in leader.config.voters:
         return stored("{node} isn't in the leader's list of voters", node=target)
     return ""

@@ -260,14 +260,14 @@ class Simulation:
         position, now_us = self.cluster.position, self.cluster.now_us
         if position > self._last_position:
             text = tr(
-                "this run stopped after {most:,} events, so that the memory doesn't fill up. "
+                "this run stopped after {most:,} events, to limit its use of memory. "
                 "For a longer run, use `raftlab run` with --until",
                 most=MOST_LIVE_EVENTS,
             )
             raise ScenarioError(text)
         if now_us - self._checked_us < _LEAST_PROGRESS_US:
             text = tr(
-                "this run stopped: too many events happen in very little simulated time. Use longer timers and delays"
+                "this run stopped: it had too many events in a very short simulated time. Use longer timers and delays"
             )
             raise ScenarioError(text)
         self._next_check, self._checked_us = min(position + _CHECK_EVERY, self._last_position), now_us

@@ -305,7 +305,7 @@ def _check(tree: ast.AST, text: str) -> None:
                 )
             _check_arguments(found, text)
     if _work(tree, {}) > _MOST_WORK:
-        raise QueryError(tr("{text!r} could take too long. Use fewer loops inside each other", text=text))
+        raise QueryError(tr("{text!r} could take too long. Put fewer loops inside other loops", text=text))
 
 
 def _check_arguments(call: ast.Call, text: str) -> None:

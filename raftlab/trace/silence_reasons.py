@@ -82,7 +82,7 @@ def _notes(past: Past, name: str | None, other: str, since: int) -> list[Reason]
     """Look in the log file of the node `name`, and find up to 3 lines that mention the node `other`."""
     notes = (at for at, note in past.back(e.SourceNoted, node=name, since=since) if _names(note.text, other))
     return [
-        Reason(at, tr("this line mentions {other}, so perhaps it shows the cause", other=other), True)
+        Reason(at, tr("this line mentions {other}, and perhaps shows the cause", other=other), True)
         for at in islice(notes, _NOTES)
     ]
 
@@ -135,7 +135,7 @@ def quorum_lost(past: Past, event: e.Event) -> list[Reason]:
     elected = past.last(e.BecameLeader, node=name) or 0
     found = [reason for other in others for reason in _silent_peer(past, name, other, elected)]
     if unseen := sorted({*voters} - {*nodes}):
-        words = tr("the voters also included {nodes}, with no events so far", nodes=listed(unseen))
+        words = tr("the voters also included {nodes}, which had no events so far", nodes=listed(unseen))
         found.append(Reason(changed, words, True))
     return found
 

@@ -131,10 +131,12 @@ class TraceFile:
         try:
             there = self.path.stat()
         except OSError:
-            raise TraceError(tr("the file is gone. You still see what raftlab has read"), file=str(self.path)) from None
+            raise TraceError(
+                tr("the file no longer exists. You can still see the events that raftlab has read"), file=str(self.path)
+            ) from None
         if not os.path.samestat(ours, there):
             raise TraceError(
-                tr("another file has replaced this one. Open it again to see the new one"), file=str(self.path)
+                tr("another file has replaced this file. Open the file again to see the new data"), file=str(self.path)
             )
         if ours.st_size < end or (ours.st_size != self.size and self.seal(end) != seal):
             raise TraceError(tr("the file has changed. Open it again"), file=str(self.path))

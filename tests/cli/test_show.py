@@ -43,7 +43,7 @@ def test_a_file_that_is_not_utf_8_is_refused_with_its_line(before: bytes, tmp_pa
 
     said = raftlab("show", str(path), "--export", str(tmp_path / "x.png"), code=2).output
 
-    assert said.startswith(f"raftlab: {path}:{before.count(10) + 1}: this isn't text in UTF-8")
+    assert said.startswith(f"raftlab: {path}:{before.count(10) + 1}: this file isn't text in UTF-8")
 
 
 def test_an_export_of_a_lecture_says_that_it_has_only_the_first_scene(tmp_path: Path) -> None:

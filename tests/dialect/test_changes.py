@@ -40,8 +40,8 @@ def test_a_learner_becomes_a_voter() -> None:
     ("before", "changes", "why"),
     [
         (THREE, "", "no joint configuration to leave"),
-        (JOINT, "v4", "already a joint"),
-        (Config(("1",)), "r1", "this change removes the last voter"),
+        (JOINT, "v4", "already in a joint"),
+        (Config(("1",)), "r1", "this change would remove the last voter"),
     ],
 )
 def test_what_cannot_be(before: Config, changes: str, why: str) -> None:

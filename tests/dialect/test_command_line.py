@@ -50,7 +50,7 @@ def test_what_differs_ends_with_1(good: str, bad: str) -> None:
             "file": bad,
             "verdict": "differs",
             "line": 15,
-            "text": "we have: node 2 became candidate at term 2; etcd printed: node 2 became candidate at term 3",
+            "text": "raftlab has: node 2 became candidate at term 2; etcd printed: node 2 became candidate at term 3",
         },
     ]
 
@@ -77,7 +77,7 @@ def test_a_run_is_a_trace_without_a_clock(good: str, tmp_path: Path) -> None:
         (["nowhere.txt"], "nowhere.txt: No such file"),
         (["{good}", "{good}", "-o", "x.trace"], "a trace contains the run of one script"),
         (["{good}", "--seed", "1"], "Change the settings in the script"),
-        (["{binary}"], "this isn't text"),
+        (["{binary}"], "this file isn't text"),
         ([], "Missing argument"),
     ],
 )

@@ -80,7 +80,7 @@ def test_what_etcd_would_have_to_print_otherwise_is_found_in_its_line(printed: s
     outcome = run_script("\n".join(lines), "doctored.txt")
 
     assert (outcome.verdict, outcome.line) == (DIFFERS, place + 1)
-    assert outcome.text.startswith(f"we have: {ours}; etcd printed: ")
+    assert outcome.text.startswith(f"raftlab has: {ours}; etcd printed: ")
 
 
 def test_a_line_that_is_missing_and_one_too_many_are_differences() -> None:
@@ -91,7 +91,7 @@ def test_a_line_that_is_missing_and_one_too_many_are_differences() -> None:
     more = run_script(ELECTION.replace(entry, entry + '1/8 EntryNormal "more"\n'), "x")
 
     assert (more.verdict, more.line) == (DIFFERS, ELECTION[: ELECTION.index(entry)].count("\n") + 2)
-    assert more.text == 'we have: nothing here; etcd printed: the log has entry 8:1 "more"'
+    assert more.text == 'raftlab has: nothing here; etcd printed: the log has entry 8:1 "more"'
 
 
 def test_an_unknown_command_stops_the_run_at_its_line() -> None:
@@ -126,8 +126,8 @@ def test_a_change_of_members_that_cannot_be_is_unsupported(change: str) -> None:
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        ("", "x: there is no command in this file. A script needs at least one"),
-        ("# words\n", "x: there is no command in this file. A script needs at least one"),
+        ("", "x: this file has no command. A script needs at least one command"),
+        ("# words\n", "x: this file has no command. A script needs at least one command"),
         ("campaign 1\n----\nok\n", "x:1: campaign: there is no node '1'. Create it with add-nodes"),
         ("add-nodes many\n----\nok\n", "x:1: add-nodes: write the number of nodes here, such as 3"),
         (

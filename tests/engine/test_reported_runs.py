@@ -290,7 +290,7 @@ def test_an_installed_snapshot_names_its_voters() -> None:
         ("forwarded-old-term", "`read-mode` is now `read-index`."),
         ("forwarded-old-term", "this command needs a running leader, but leader n3 is paused."),
         ("transfer-ends-lease", "n1 has started a leadership transfer in this term, so it uses no read lease."),
-        ("transfer-to-old-voter", "n3 is only an old voter of the joint configuration"),
+        ("transfer-to-old-voter", "n3 is an old voter, and isn't in the new list of voters"),
         ("old-copy-of-request", "its result is no longer stored"),
         ("single-before-write", "Send a command, wait until it is committed, and try again."),
     ],

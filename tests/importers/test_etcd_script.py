@@ -41,7 +41,7 @@ def test_the_trace_ends_before_a_command_that_differs(tmp_path: Path) -> None:
 
     last, origin = imported.events[-1], imported.origins[-1]
     assert isinstance(last, SourceNoted)
-    assert f"at line {line} (we have: " in last.text
+    assert f"at line {line} (raftlab has: " in last.text
     assert origin is not None
     assert origin.line == line
     assert not of(imported, BecameLeader)

@@ -69,7 +69,8 @@ MEASURED: dict[str, Callable[[Run], str]] = {
     "pipelining": lambda run: f"{round(run.committed(1.2, 2) / run.committed(2.2, 3))} times as many",
     "snapshot-in-chunks": lambda run: f"in {len({it.offset for it in run.sent(InstallSnapshot)})} pieces",
     "wan-regions": lambda run: (
-        f"takes about {commit_ms(run, 1, 3)} ms. With the leader in Asia, it takes about {commit_ms(run, 4, 6)} ms"
+        f"takes about {commit_ms(run, 1, 3)} ms. With the leader in Asia, "
+        f"a commit takes about {commit_ms(run, 4, 6)} ms"
     ),
 }
 
@@ -106,17 +107,17 @@ def stop_s(run: Run, after: float) -> int:
 
 SHOWN: dict[str, tuple[str, Callable[[Run], object]]] = {
     "leader-crash": ("No committed entry is lost.", keeps_all),
-    "lagging-follower": ("it gets all of them in one message.", lambda run: catches_up_at_once(run, "n5")),
+    "lagging-follower": ("gets all these entries in one message.", lambda run: catches_up_at_once(run, "n5")),
     "etcd-defaults": (
         "After 1 to 2 s without a heartbeat, a follower asks if it could win an election.",
         lambda run: 1 <= silence_s(run, "n3") <= 2,
     ),
     "snapshot-in-chunks": (
-        "One piece is lost, so the leader sends it again.",
+        "One piece is lost, so the leader sends this piece again.",
         lambda run: len(run.sent(InstallSnapshot, 4.5)) == len({it.offset for it in run.sent(InstallSnapshot)}) + 1,
     ),
     "log-read": (
-        "The leader answers after applying this new entry",
+        "The leader applies this new entry and then answers",
         lambda run: (
             [it.at_us for it in run.all(e.ClientAnswered, 2)]
             == [it.at_us for it in run.all(e.EntryApplied, 2, node="n1")]
@@ -167,7 +168,7 @@ def election_ms(run: Run, node: str, after: float) -> int:
 
 TOLD: dict[str, Callable[[Run], str]] = {
     "back-off-by-term": lambda run: f"needed {len(run.all(e.AppendRefused, node='n3')) + 1} tries",
-    "batching": lambda run: f"brings n3 all {run.entries(1, 1.1)[0]} entries",
+    "batching": lambda run: f"n3 gets all {run.entries(1, 1.1)[0]} entries",
     "etcd-defaults": lambda run: f"for {silence_s(run, 'n3'):.1f} s",
     "snapshot-in-chunks": lambda run: f"deleted entries 1 to {deleted(run, 4.5)}",
     "snapshot-install": lambda run: f"deleted entries 1 to {deleted(run, 4.5)}",

@@ -100,5 +100,5 @@ def test_a_table_of_words_shows_each_page_and_keeps_its_rows() -> None:
 
 
 def test_a_cluster_can_only_be_like_one_above_it() -> None:
-    with pytest.raises(LessonError, match="there is no 'three' with keys and values above"):
+    with pytest.raises(LessonError, match="there is no 'three' with keys and values"):
         play("", "{wait: 1s}", STRUCTURE.replace("like: five", "like: three"))

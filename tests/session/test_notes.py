@@ -182,7 +182,7 @@ def test_a_damaged_file_is_told_with_its_line_and_kept(trace: Path, text: str, s
 def test_bytes_that_are_no_text_are_told_with_their_line(trace: Path) -> None:
     beside_of(trace).write_bytes(b"notes:\n  - {event: 3, at: 30, text: \xff}\n")
 
-    assert "n1.log.notes.yaml:2: this isn't text" in Notes(trace).problem
+    assert "n1.log.notes.yaml:2: this file isn't text" in Notes(trace).problem
 
 
 def test_notes_are_found_again_by_their_time_when_the_trace_is_read_differently(trace: Path) -> None:

@@ -122,7 +122,7 @@ def test_standard_input_is_a_file_like_any_other(monkeypatch: pytest.MonkeyPatch
         ("xyz", "are acknowledge-before-fsync, "),
         ("missing.yaml", "there is no such file"),
         ("folder.yaml", "this is a folder"),
-        ("bytes.yaml", "this isn't text"),
+        ("bytes.yaml", "this file isn't text"),
     ],
 )
 def test_a_scenario_that_cant_be_opened(name: str, says: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -105,7 +105,7 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
     ),
     "a check of the quorum, by what the source says about a peer": (
         [LEADS, happens(e.SourceNoted, "n1", "n3 is slow"), happens(e.SourceNoted, "n1", "n33 is slow"), QUORUM],
-        [(1, "only a leader has this timer"), (2, "this line mentions n3, so perhaps it shows the cause")],
+        [(1, "only a leader has this timer"), (2, "this line mentions n3, and perhaps shows the cause")],
     ),
     "a leader that steps down because of its quorum": (
         [LEADS, happens(e.NodePaused, "n3"), happens(e.BecameFollower, "n1", 2, None, "no quorum", cause=1)],
@@ -173,7 +173,7 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
         [FOLLOWS_N1, *(happens(e.SourceNoted, "n2", f"lost n1, {number}") for number in range(4)), TIMEOUT],
         [
             (1, "after this, n2 heard no leader for a while"),
-            *((at, "this line mentions n1, so perhaps it shows the cause") for at in (5, 4, 3)),
+            *((at, "this line mentions n1, and perhaps shows the cause") for at in (5, 4, 3)),
         ],
     ),
     "the election timeout of an old leader": (

@@ -475,5 +475,5 @@ def test_a_trace_whose_timer_takes_no_time_stops_when_it_continues(path: Path, m
     path.write_text(re.sub(r'"heartbeat_interval_us":\d+', '"heartbeat_interval_us":0', path.read_text()))
     lane = Lane.forked(opened(path), 0, "")
 
-    with pytest.raises(ScenarioError, match="too many events happen in very little simulated time"):
+    with pytest.raises(ScenarioError, match="it had too many events in a very short simulated time"):
         lane.move_to(2_000_000)
