@@ -153,7 +153,7 @@ def test_the_hall_sees_n5_in_term_4_before_term_5(number: int) -> None:
 
 
 def test_no_message_crosses_the_line_that_the_author_has_drawn() -> None:
-    show = scene(12)
-    acts = [show.act(number) for number in range(1, 5)]
+    cut_off, connected = scene(12).act(3), scene(12).act(5)
 
-    assert {name for act in acts for it in act.flights for name in (it.source, it.target)} == {"n2", "n3"}
+    assert (cut_off.end.cuts, cut_off.flights) == ((1,), ())
+    assert [(it.source, it.target) for it in connected.flights] == [("n1", "n3")]
