@@ -160,6 +160,6 @@ def _error(config: ConfigFile) -> str:
     for it in sorted(config.addresses("listen-peer-urls") | config.addresses("listen-client-urls")):
         if not (it.is_local or it.is_any or it.host == config.file):
             errors.append(
-                tr("It can't listen at {host}, because its computer is {file}.", host=it.host, file=config.file)
+                tr("It can't listen at {host}: its computer has the address {file}.", host=it.host, file=config.file)
             )
     return errors[0] if errors else ""

@@ -166,7 +166,7 @@ class Recording(Board, frozen=True):
         )
         files = tr("These are Raft's lines in all log files. Press 1 for the first file only.")
         if self.only:
-            files = tr("These are Raft's lines in {node}'s log file. Press 0 for all.", node=self.only)
+            files = tr("These are Raft's lines in {node}'s log file. Press 0 for all files.", node=self.only)
         return Sheet(" · ".join(nodes), files, tuple(rows), cursor, act, tuple(moves))
 
     def _places(self) -> list[int]:

@@ -156,7 +156,7 @@ class AllRuns(SearchedRuns):
             return timeline, [tr("A run breaks {name}.", name=shown(name)), shortest]
         if name == "Linearizable Read":  # The checker's text has revision numbers, which the user doesn't see.
             return timeline, [
-                tr("A run breaks {name}: a node answers a read from an old state.", name=shown(name)),
+                tr("A run breaks {name}: a node answers a read with old data.", name=shown(name)),
                 shortest,
             ]
         return timeline, [tr("A run breaks {name}: {text}.", name=shown(name), text=shown(texts[0])), shortest]

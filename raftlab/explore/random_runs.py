@@ -157,7 +157,7 @@ class RandomRuns:
         text = self._broken(found, timeline.append)
         sentences = [tr("A run breaks {name}. {text}.", name=shown(name), text=shown(text))]
         if name == "Linearizable Read":  # The checker's text has revision numbers, which the user doesn't see.
-            sentences = [tr("A run breaks {name}: a node answers a read from an old state.", name=shown(name))]
+            sentences = [tr("A run breaks {name}: a node answers a read with old data.", name=shown(name))]
         for variant in [it for rule in RULES for it in rule.variants if it.id in self.off]:
             sentences.append(tr("`{variant}` means: {sentence}", variant=variant.id, sentence=variant.sentence))
         if name == LIVENESS:

@@ -83,7 +83,7 @@ ACTIONS: Final = {
     ),
     "read-old": Action(
         tr("read what a node has"),
-        tr("the answer comes at once, but can be old"),
+        tr("the answer is fast, but it can be old"),
         "read",
         lambda node, key: Read(key, node or None, "serializable"),
         tr("Which node should answer?"),

@@ -70,8 +70,8 @@ class KeptLogs:
                 self._catch_up(list(present))
         except OSError as error:
             words = tr(
-                "raftlab can't copy the log files to {folder}: {reason}. Make room there, or set TMPDIR to another "
-                "folder",
+                "raftlab can't copy the log files to {folder}: {reason}. Free some space there, or set TMPDIR to "
+                "another folder",
                 folder=tempfile.gettempdir(),
                 reason=error.strerror,
             )

@@ -62,7 +62,7 @@ def _step_problems(play: LessonPlay) -> Iterator[str]:
     if step.allow:
         play.let_pass(_IDLE_US)
         if play.verdict is not None and play.verdict.right:
-            yield tr("doing nothing solves the step")
+            yield tr("the student can solve the step without any action")
     for number, path in enumerate(step.wrong, 1):
         led_to = _try(play, path.actions, wait=path.leads_to != NOT_YET)
         if led_to != path.leads_to:

@@ -114,9 +114,9 @@ class LessonControls:
     @property
     def remark(self) -> str:
         """Return the reply to the learner's last action."""
-        still = tr("It is your turn. Time stands still until you act or press `space`.")
+        still = tr("It is your turn. The simulation waits until you act or press `space`.")
         if self.show.stands_still:
-            still = tr("The task isn't finished yet. Time stands still: act now, or press `space` to watch.")
+            still = tr("The task isn't finished yet. The simulation waits. Act now, or press `space` to watch.")
         return self.said or (still if self.show.learners_turn else "")
 
     def reply(self) -> tuple[bool, str, str, str] | None:

@@ -405,7 +405,9 @@ class LessonShow:
             if any(row.term is not None and row.term < nodes[row.name].current_term for row in rows):
                 reason = tr("Some time has passed.")
                 if any(it.role is CANDIDATE for it in nodes.values()):
-                    reason = sentences(reason, tr("Each new election raises the term, the node's small number."))
+                    reason = sentences(
+                        reason, tr("Each new election raises the term. A node's small number is its term.")
+                    )
                 self.players[number] = self._still(lane, reason)
 
     # -- time -----------------------------------------------------------------------------------------------------

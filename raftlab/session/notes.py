@@ -169,7 +169,7 @@ class Notes:
             self._take_away(old)
         told = "" if self.where is None else self._save()
         is_back = old and position in self._all and self._all[position].is_about_same_event(old)
-        return tr("Somebody else has written a note here. It stays.") if is_back else told
+        return tr("Somebody else has written a note here. raftlab keeps that note.") if is_back else told
 
     def save_again(self) -> list[str]:
         """Try once more to write unsaved changes. If that fails, return lines that show the notes to the user."""
@@ -222,7 +222,7 @@ class Notes:
     def _save(self) -> str:
         """Write the changes to the file. Keep the notes that another raftlab process has written there."""
         if self.where is None:
-            return tr("this run has no file, so notes stay only until you leave")
+            return tr("this run has no file, so raftlab keeps your notes only until you leave")
         for file in filter(_is_read_only, self._files):
             self._follow(file)
         try:
@@ -253,7 +253,7 @@ class Notes:
                 raise error
             self._write(self._apart)
         except OSError as last:
-            raise TraceError(tr("the notes can't be written: {reason}", reason=last.strerror)) from None
+            raise TraceError(tr("raftlab can't write the notes: {reason}", reason=last.strerror)) from None
         self.where = self._apart
         if os.path.lexists(beside):
             return tr("raftlab can't write {name}. Your notes are in {where}", name=beside.name, where=self.where)
@@ -278,7 +278,9 @@ class Notes:
                 try:
                     found = _read(file)
                 except TraceError:
-                    told = tr("{name} is damaged. It is kept as {copy}", name=file.name, copy=set_aside(file).name)
+                    told = tr(
+                        "{name} is damaged. raftlab keeps it as {copy}", name=file.name, copy=set_aside(file).name
+                    )
                     self.problem = ""
                 else:
                     if old != _written(found):  # Keep a copy: the new file loses the user's comments.
@@ -395,7 +397,7 @@ def _read(file: Path) -> list[Note]:
     try:
         text = read_text_file(file, TraceError)
     except OSError as error:
-        raise TraceError(tr("the notes can't be read: {reason}", reason=error.strerror), file=str(file)) from None
+        raise TraceError(tr("raftlab can't read the notes: {reason}", reason=error.strerror), file=str(file)) from None
     document = Document(text, str(file), TraceError)
     fields = document.reader().fields(("notes",))
     listed = fields.get("notes")

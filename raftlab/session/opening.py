@@ -179,7 +179,7 @@ def _standard_input() -> Iterator[str]:
         except OSError as error:
             raise TraceError(
                 tr(
-                    "raftlab can't copy standard input to {folder}: {reason}. Make room there, or "
+                    "raftlab can't copy standard input to {folder}: {reason}. Free some space there, or "
                     "set TMPDIR to another folder",
                     folder=tempfile.gettempdir(),
                     reason=error.strerror,
@@ -188,7 +188,7 @@ def _standard_input() -> Iterator[str]:
         if copy.stat().st_size > MOST_INPUT_BYTES:
             raise TraceError(
                 tr(
-                    "standard input has more than {most} GB. Save the part that matters in a file, and open this file",
+                    "standard input has more than {most} GB. Save the important part in a file, and open this file",
                     most=MOST_INPUT_BYTES >> 30,
                 )
             )

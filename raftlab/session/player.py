@@ -82,7 +82,7 @@ class Player:
     @classmethod
     def finding(cls, lane: Lane, find: Callable[[], Show]) -> Player:
         """Return a player that shows a waiting message, while a background thread calls `find` to get the beats."""
-        line = StoryLine(at_us=0, say=tr("One moment: raftlab reads all events."))
+        line = StoryLine(at_us=0, say=tr("Please wait: raftlab is reading all events."))
         player = cls(lane, Show(lane.timeline, stop=1, lines=(line,), only_lines=True))
         player.finish()
 

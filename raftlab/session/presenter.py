@@ -201,7 +201,7 @@ class Presenter:
                 )
         elif not self.part.is_live and self.player.leave_actions():
             self._leaving = False
-            self._message = tr("Your changes are undone. The scene goes on from here.")
+            self._message = tr("raftlab has undone your changes. The scene continues here.")
         elif self.at + 1 < len(self.parts):
             if self.player.has_acted:
                 self._message = tr("This scene starts with a new cluster.")

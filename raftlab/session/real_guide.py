@@ -91,7 +91,9 @@ class RealGuide:
                 return text.format(command=event.text, node=event.node)
             case e.ClientAsked(reads="serializable"):
                 return tr(
-                    "You ask {node} for its own value of `{key}`, which can be old.", node=event.node, key=event.text
+                    "You ask {node} for its own value of `{key}`. This value can be old.",
+                    node=event.node,
+                    key=event.text,
                 )
             case e.ClientAsked():
                 return tr("You ask {node} for the newest value of `{key}`.", node=event.node, key=event.text)

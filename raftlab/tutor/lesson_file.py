@@ -180,7 +180,7 @@ class StepFields:
             if not 1 <= len({each.text() for each in items}) == len(names) <= 2:
                 fields["show"].wrong(tr("'show' needs one name, or two different names"))
             elif len(names) == 2 and set(names) <= set(boards):
-                fields["show"].wrong(tr("a step can show only one board: leave one out"))
+                fields["show"].wrong(tr("a step can show only one board: remove one"))
             self.show = names or show
             self.focus = self.show[0]
         if "focus" in fields:

@@ -136,7 +136,7 @@ class Progress:
             except OSError as error:
                 self.path = None
                 self.notice = tr(
-                    "progress can't be read from {path}: {reason}. raftlab won't save what you do now",
+                    "raftlab can't read your progress from {path}: {reason}. raftlab won't save what you do now",
                     path=path,
                     reason=error.strerror,
                 )
@@ -237,7 +237,7 @@ class Progress:
             change_file(path, merge)
         except OSError as error:
             self.notice = self._save_problem = tr(
-                "progress can't be saved in {path}: {reason}", path=path, reason=error.strerror or error
+                "raftlab can't save your progress in {path}: {reason}", path=path, reason=error.strerror or error
             )
         else:
             self._unsaved.clear()
@@ -267,7 +267,7 @@ class Progress:
         except JSON_ERRORS as error:
             aside = set_aside(path)
             self.notice = tr(
-                "{path} was damaged ({error}). It is kept as {name}, and raftlab begins a new file",
+                "{path} was damaged ({error}). raftlab keeps it as {name}, and begins a new file",
                 path=path,
                 error=error,
                 name=aside.name,

@@ -67,9 +67,9 @@ def _exam(lesson: Lesson, words: Words, record: LessonRecord) -> Iterator[str]:
     left = sum(it.mark == "open" for it in asked)
     yield f'<section><div class="top"><h2>{_text(words.title)}</h2>'  # not for people
     if record.was_reset:
-        yield _p(tr("The learner had seen some questions before, and then reset this exam."))
+        yield _p(tr("The student saw some questions, and then reset this exam."))
     if left == len(asked):
-        yield _p(tr("No question is answered yet.")) + "</div></section>"
+        yield _p(tr("The student hasn't answered any question yet.")) + "</div></section>"
         return
     yield _p(tr("<strong>{score}</strong> questions right at the first try, without a hint", score=score(asked)))
     if left:

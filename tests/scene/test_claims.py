@@ -147,9 +147,7 @@ CLAIMS: dict[str, Callable[..., object]] = {
     r"(n\d) (?:leads\.|leads, and (?:all|both)|becomes the leader)": lambda m, who: m.nodes[who].role is LEADER,
     r"^(n\d.*) confirms? ": lambda m, who: names(who) <= m.confirmed(),
     r"(\d of .*) have confirmed": lambda m, count: m.counts(count, m.confirmed()),
-    r"new voters have (?:confirmed )?it(?<!\d new voters have confirmed it)|so it is safe": lambda m: m.is_majority(
-        m.confirmed()
-    ),
+    r"new voters have it|both lists of voters has confirmed|so it is safe": lambda m: m.is_majority(m.confirmed()),
     r"That isn't enough": lambda m: not m.is_majority(m.confirmed()),
     r"on its own disk": lambda m: m.node.name in m.confirmed(),
     r"n\d commits": lambda m: m.node.commit_index >= m.index,
@@ -192,7 +190,7 @@ CLAIMS: dict[str, Callable[..., object]] = {
     r"no new entry can be|can't commit it": lambda m: not m.commits_soon(),
     r"no other node has confirmed": lambda m: m.confirmed() <= {m.node.name},
     r"(n\d) is cut off": lambda m, who: all(m.cluster.is_cut(who, it) for it in m.running - {who}),
-    r"(?:is in term|term stays|hears of term|leader of term) (\d+)": lambda m, term: m.node.current_term == int(term),
+    r"(?:is in term|term stays|sees term|leader of term) (\d+)": lambda m, term: m.node.current_term == int(term),
     r"removes (.*) from": lambda m, who: not names(who) & m.voters(),
     r"There is no leader\.": lambda m: all(m.nodes[it].role is not LEADER for it in m.running),
     r"gets no answers from (.*)": lambda m, who: not names(who) & m.can_answer(),

@@ -38,8 +38,8 @@ APART = "partition: [[n1, n2], [n3]]"
         (5, "", "100 partition: [[n1], [n2], [n3, n4, n5]]", "and from each other", "from the others."),
         (3, "", "100 set: {max-inflight-msgs: 2, back-off: by-term}", "`max-inflight-msgs` is 2", "by_term"),
         (3, "", "100 set: {separate-heartbeats: true}", "`separate-heartbeats`", "separate_heartbeats"),
-        (3, "", "100 propose: x=1|300 propose: x=2|315 crash: n2|315 crash: n3", "still count", "sends `x=2`. n"),
-        (3, "", "300 propose: x=2|315 crash: n2|315 crash: n3", "still count", "confirms `x=2`"),
+        (3, "", "100 propose: x=1|300 propose: x=2|315 crash: n2|315 crash: n3", "stay valid", "sends `x=2`. n"),
+        (3, "", "300 propose: x=2|315 crash: n2|315 crash: n3", "stay valid", "confirms `x=2`"),
         (3, "batch-delay: 40ms", "100 propose: x=1", "n1 commits `x=1`", "and sends it"),
         (
             5, "membership: single", "50 propose: x=1|100 members: [n1, n2, n3, n4]|140 members: [n1, n2, n3]|"
@@ -60,7 +60,7 @@ APART = "partition: [[n1, n2], [n3]]"
         (3, "", "100 disk: {node: n2, fsync: 1ms, jitter: 90ms}", "at least 1 ms", "takes 1 ms"),
         (
             3, "", "100 crash: n2|110 transfer: n2|111 timer: {node: n1, timer: transfer, after: 1ms}",
-            "no new leader in time", "within an election timeout",
+            "too long for a new leader", "within an election timeout",
         ),
         (
             3, "read-mode: lease, check-quorum: true, noop-on-election: true", "100 propose: x=1|"

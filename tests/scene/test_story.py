@@ -211,7 +211,7 @@ def test_an_author_is_told_when_a_line_is_not_true() -> None:
     ("name", "sentence", "reason"),
     [
         ("follower-read", "n3 asks leader n1 for its commit index.", "A follower can't know by itself"),
-        ("acknowledge-before-fsync", "n1, n2 and n3 crash.", "n1, n2 and n3 lose their newest entries, because they"),
+        ("acknowledge-before-fsync", "n1, n2 and n3 crash.", "n1, n2 and n3 lose their newest entries. These entries"),
         ("learner-promotion", "n4 crashes.", "It has no vote, so the majority stays the same."),
         ("config-before-commit", "n3 crashes.", "2 of 3 voters still run."),
         ("refusal-with-a-hint", "Leader n2 crashes. n3 restarts.", "2 of 3 nodes run now."),
@@ -233,7 +233,7 @@ def test_the_first_commit_is_told_in_three_beats_or_in_one() -> None:
 
 def test_a_rule_of_raft_is_given_as_a_reason_only_once() -> None:
     reasons = [beat.reason for beat in Show(show("one-way-partition").timeline, "elections").beats]
-    rule = "Each node waits for a random time. The first one asks in a new term."
+    rule = "Timeouts are random. When the first timeout ends, a new election starts."
 
     assert reasons.count(rule) == 1
 
@@ -244,7 +244,7 @@ def test_a_joint_change_shows_that_one_majority_is_not_enough() -> None:
     assert first.reason == "3 of 3 old voters and 1 of 3 new voters have confirmed it. That isn't enough."
     assert (last.sentence, last.reason) == (
         'n5 confirms "old+new", too.',
-        "Now a majority of the old voters and of the new voters have confirmed it.",
+        "Now a majority in both lists of voters has confirmed the entry.",
     )
 
 

@@ -159,7 +159,7 @@ def test_entries_from_before_an_action_get_their_commit_and_repeated_ones_are_ex
     press(it, *"4r")
 
     said = [beat.sentence for beat in it.player.show.beats]
-    assert said.index("n1 commits `t=3`.") < said.index("The log repeats `t=3`, but it runs only once.")
+    assert said.index("n1 commits `t=3`.") < said.index("The log repeats `t=3`. The command runs only once.")
 
 
 def test_logs_that_stay_different_get_their_reason_and_the_key_that_helps() -> None:
@@ -180,7 +180,7 @@ def test_a_client_that_asks_a_follower_is_sent_on_to_the_leader() -> None:
     press(it, *"2c3c4c")
 
     (again,) = (beat for beat in it.player.show.beats if beat.kind == "client.again")
-    assert again.sentence == "Office sends `t=3` again. n5 says: ask n1."
+    assert again.sentence == "Office sends `t=3` again. n5 says that n1 leads."
 
 
 def test_after_three_quick_crashes_the_question_comes_before_the_third_one() -> None:

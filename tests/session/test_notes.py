@@ -102,7 +102,7 @@ def test_a_deleted_bookmark_leaves_the_note_that_another_raftlab_wrote_there(tra
     mine.put(5, 50)
     Notes(trace).put(5, 50, "theirs")
 
-    assert "It stays" in mine.remove(5)
+    assert "keeps that note" in mine.remove(5)
     assert list(Notes(trace)) == list(mine) == [Note(5, 50, "theirs")]
 
 

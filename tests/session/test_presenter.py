@@ -207,7 +207,7 @@ def test_the_beats_of_a_long_run_are_found_while_the_window_is_open(
             writer.append(event)
     monkeypatch.setattr(parts, "LONG", 100)
     player = trace_part([str(path)]).begin()
-    assert "raftlab reads all events" in player.scene().sentence
+    assert "raftlab is reading all events" in player.scene().sentence
     assert player.moving
     player.next()
 
@@ -381,7 +381,7 @@ def test_after_an_action_the_prepared_story_goes_on_where_it_was() -> None:
     press(it, "pagedown")
 
     assert (it.part.name, it.player.beat, given(it)) == ("one", 1, [])
-    assert "Your changes are undone" in it.view().message
+    assert "has undone your changes" in it.view().message
 
 
 def test_after_the_end_of_a_scenario_the_teacher_can_still_act() -> None:

@@ -52,7 +52,7 @@ def test_a_reader_predicts_watches_and_checks_the_true_rule(guess: str, verdict:
     reader.use("with the rule on")
     reader.wait()
     assert "found no run that goes wrong" in reader.view.text
-    assert all(it in reader.view.text for it in ("lets 3 nodes", "up to term 1", "not a proof"))
+    assert all(it in reader.view.text for it in ("for 3 nodes", "up to term 1", "not a proof"))
     reader.use("Back")
     assert "Why the rule exists" in reader.view.text
     reader.use("Back")
@@ -113,7 +113,7 @@ def test_an_own_action_leaves_the_experiment_and_undo_returns_to_it() -> None:
     room.game.give(Propose("x=1", "n2"))
     assert "doesn't store" in room.game.run.player.scene().sentence
     assert room.panel().title == "Your own experiment"
-    assert 'left experiment 2. "Undo step"' in room.panel().text
+    assert 'no longer follow experiment 2. "Undo step"' in room.panel().text
     press(room, "u")
     assert room.panel().title == "Experiment 2: Two candidates"
 
@@ -221,7 +221,7 @@ def at_the_end(variant: str, guess: str) -> Room:
     press(room, guess)
     while room.is_moving():
         room.tick(0)
-    assert "stopped the search" in room.panel().news
+    assert "the search has stopped" in room.panel().news
     while room.panel().id != "why":
         press(room, "enter")
     press(room, "left")
@@ -340,8 +340,8 @@ def test_after_a_repair_the_game_says_what_makes_two_leaders_talk(command: Propo
     press(room, "7")
     for it in (SetTimer("n1", 0), Partition((("n1",), ("n2", "n3"))), SetTimer("n2", 0), Heal()):
         room.game.give(it)
-    assert "no timer runs out" in room.panel().note
-    assert "A command or a read" in room.game.run.player.show.beats[-1].reason
+    assert "they never run out" in room.panel().note
+    assert "a command or a read" in room.game.run.player.show.beats[-1].reason
 
     room.game.give(command)
 

@@ -106,7 +106,7 @@ WRONG = [
     (
         "goal: max(n.last_index for n in up) > commit",
         "goal: leader is not None",
-        "stop-it: doing nothing solves the step",
+        "stop-it: the student can solve the step without any action",
     ),
     ("until: leader is not None", "until: commit >= 1", "leader: the goal isn't reached in time"),
     ("fail: {no-leader: leader is None}", "fail: {no-leader: len(up) < 2}", "the later steps can't be reached"),

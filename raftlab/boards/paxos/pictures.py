@@ -70,7 +70,7 @@ def _cut_links(paxos: Paxos) -> str:
 
 def still(paxos: Paxos) -> Sheet:
     """Return the picture and its texts before the first move."""
-    reason = tr("A node shows the ballot it promised. Its box shows what it accepted.")
+    reason = tr("A node shows the ballot that it promised. Its box shows what it accepted.")
     return Sheet(
         "" if paxos.ballot else tr("No node has promised or accepted anything yet."),
         reason,
@@ -124,9 +124,9 @@ def _after_promises(paxos: Paxos, name: str) -> tuple[str, str]:
     else:
         sentence = tr("{name} gets {count} of {total} promises, and must send {value}.")
         reason = (
-            tr("The highest ballot in the answers is {ballot}, with {value}.")
+            tr("In the answers, {value} has the highest ballot: {ballot}.")
             if wants == own.value
-            else tr("{name} wants {wants}. But the highest ballot in the answers is {ballot}, with {value}.")
+            else tr("{name} wants {wants}. But in the answers, {value} has the highest ballot: {ballot}.")
         ).format(name=name, wants=wants, ballot=highest.ballot, value=own.value)
     return sentence.format(name=name, count=len(own.promises), total=len(paxos.nodes), value=own.value), reason
 
@@ -147,7 +147,7 @@ def accepted(before: Paxos, after: Paxos, name: str) -> list[Sheet]:
     return [
         Sheet(
             tr("Round 2: {name} sends {value} with ballot {ballot}.", name=name, value=own.value, ballot=own.ballot),
-            _missing(after, name) or tr("A node accepts it, unless the node has promised a higher ballot."),
+            _missing(after, name) or tr("A node accepts the value, unless it has promised a higher ballot."),
             act=Act(start, sent, values),
         ),
         Sheet(*_after_accepts(before, after, name), act=Act(sent, end, _answers(answers))),

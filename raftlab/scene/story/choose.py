@@ -170,9 +170,9 @@ def _why_it_leads(cluster: Cluster) -> str:
     if group or total < 2 or not runs(cluster, leader.name):
         return ""
     if count < majority(total):
-        text = tr("{leader} reaches only {count} of {total} voters, itself included. A leader needs more than half.")
+        text = tr("{leader} reaches only {count} of {total} voters, including itself. A leader needs more than half.")
     else:
-        text = tr("{leader} can lead: with itself, it reaches {count} of {total} voters. That is more than half.")
+        text = tr("{leader} can lead: it reaches {count} of {total} voters, including itself. That is more than half.")
     text = text.format(leader=leader.name, count=count, total=total)
     return (
         text
@@ -205,8 +205,8 @@ def _explain_terms(beats: list[Beat], timeline: Timeline) -> list[Beat]:
         leaders = timeline.state(win.position).leaders()
         if old := next((it for it in leaders if it.current_term < win.facts["term"]), None):
             text = tr(
-                "{old} still leads the older term {term}. This is safe: no majority follows {old}, so it can't finish "
-                "new writes."
+                "{old} still leads the older term {term}. This is safe: {old} has no majority, so it can't commit "
+                "new entries."
             )
             win.reason = sentences(win.reason, text.format(old=old.name, term=old.current_term))
         elif number == 0:

@@ -208,9 +208,11 @@ class Elections:
         if kind == "down.term" and self._leads.get(name) == term:
             kind = "down.seen" if walk.cluster.off or walk.timeline.header.source == OWN_RAFT else "down.quorum"
         sender = self._sender(event)
-        text = tr("{name} hears of term {term} and steps down.", name=name, term=term)
+        text = tr("{name} sees term {term} and steps down.", name=name, term=term)
         if sender:
-            text = tr("{name} hears of term {term} from {sender} and steps down.", name=name, term=term, sender=sender)
+            text = tr(
+                "{name} sees term {term} in {sender}'s message and steps down.", name=name, term=term, sender=sender
+            )
         walk.note(kind, node=name, term=term, by=sender, text=text)
         walk.situation += 1
 
@@ -241,9 +243,9 @@ class Elections:
         if event.target:
             self.walk.note("transfer", node=event.node, target=event.target)
         else:
-            because = tr("{node} has given up the transfer.", node=event.node)
+            because = tr("{node} has stopped the transfer.", node=event.node)
             if event.cause is not None and isinstance(self.walk.timeline.event(event.cause), e.TimerFired):
-                because = tr("{node} has heard of no new leader in time.", node=event.node)
+                because = tr("{node} has waited too long for a new leader.", node=event.node)
             self.walk.note("transfer.end", node=event.node, because=because)
 
     # -- at the end of the run ------------------------------------------------------------------------------------
@@ -373,7 +375,7 @@ class Elections:
         if len({weakest(it.config, it.yes) for it in group}) == 1:
             wait = tr("After a timeout, the candidates can ask again in a new term.")
             if self._is_random:
-                wait = tr("Each node waits for a random time. The first one asks in a new term.")
+                wait = tr("Timeouts are random. When the first timeout ends, a new election starts.")
             yes, n, title = weakest(first.config, first.yes)
             text = _SPLIT[title].format(yes=yes, n=n, need=majority(n))
             self._note("elect.split", end + 1, first, text=text, candidates=counted, wait=wait)

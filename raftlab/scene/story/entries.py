@@ -198,7 +198,7 @@ class Entries:
         near = reached(walk.cluster, leader.name)
         gone = [name for name in others if name not in near]
         if is_own and gone and walk.timeline.header.source != OWN_RAFT:
-            because = tr("{node} has lost contact with {nodes}, but earlier confirmations still count.")
+            because = tr("{node} has lost contact with {nodes}, but earlier confirmations stay valid.")
             because = because.format(node=leader.name, nodes=list_or_count(gone))
             if not walk.has("entry.commit"):
                 walk.note("entry.commit", **facts, because=because, situation=walk.situation)
@@ -242,11 +242,15 @@ class Entries:
         elif self._more is not None:
             count = self._more.facts["count"] + 1
             self._more.facts.update(
-                count=count, text=tr("{count} more entries follow in the same way.", count=count), index=entry.index
+                count=count,
+                text=tr("{count} more entries are committed in the same way.", count=count),
+                index=entry.index,
             )
             self._more.position, self._more.at_us = walk.position, walk.now_us
         else:
-            self._more = walk.note("entry.more", count=1, text=tr("One more entry follows in the same way."), **facts)
+            self._more = walk.note(
+                "entry.more", count=1, text=tr("One more entry is committed in the same way."), **facts
+            )
 
     def apply(self, event: e.EntryApplied | e.EntriesApplied) -> None:
         """Add a beat when a leader first skips an entry that repeats an earlier request in its log."""
@@ -296,7 +300,7 @@ class Entries:
             if self._can_be_replaced(entry, config):
                 because = tr(
                     "{leader} leads term {current_term}, but entry {index} is from term {term}. "
-                    "It can still be replaced.",
+                    "A new leader could replace it.",
                     leader=leader.name,
                     current_term=leader.current_term,
                     index=index,
@@ -354,7 +358,7 @@ class Entries:
         if any(walk.commits.has(entry.index, entry.term) for entry in lost):
             was = tr_count("But a leader had committed it.", "But at least one of them was committed.", len(lost))
         leader = walk.cluster.nodes[name].leader or getattr(walk.cluster.leader(), "name", tr("the new leader"))
-        because = sentences(was, tr("{leader} leads, and its log is different there.", leader=leader))
+        because = sentences(was, tr("{leader} leads, and its log is different.", leader=leader))
         if has_stopped_leading(walk.cluster, leader):
             because = was
         walk.note(

@@ -155,13 +155,13 @@ class Faults:
             if kind in _BACK:
                 disk = tr_count(
                     "It reads its term, vote and log from its disk.",
-                    "Each reads its term, vote and log from its disk.",
+                    "Each of them reads its term, vote and log from its disk.",
                     len(who),
                 )
                 if "forget-vote-at-restart" in cluster.off:
                     disk = tr_count(
                         "It reads its term and log from its disk, but not its vote.",
-                        "Each reads its term and log from its disk, but not its vote.",
+                        "Each of them reads its term and log from its disk, but not its vote.",
                         len(who),
                     )
                 about_them = disk if kind is e.NodeRestarted else ""
@@ -279,7 +279,7 @@ class Faults:
         best = [name for name in live if len(near[name]) == most]
         if len(best) == len(live) and 1 < most < len(live) - 1:
             return tr("Now each node reaches only {most} others.", most=most), tr(
-                "With itself, that is {most} of {total} nodes.", most=most + 1, total=n
+                "That is {most} of {total} nodes, including the node itself.", most=most + 1, total=n
             )
         if len(best) < len(live) / 2 and most > 1:
             return _only(best, near[best[0]], n), ""
@@ -304,7 +304,7 @@ class Faults:
             elif isinstance(event, e.ClockChanged):
                 said.append(
                     tr(
-                        "{node}'s clock runs {rate:.9g} times as fast.",
+                        "{node}'s clock runs at {rate:.9g} times the normal speed.",
                         node=event.node,
                         rate=event.rate_ppm / 1000000.0,
                     )
@@ -440,8 +440,8 @@ def _lost_entries(crashes: list[e.NodeCrashed]) -> str:
             nodes=list_or_count(names),
         )
     return tr_count(
-        "{nodes} loses its newest entries, because they were not on disk yet.",
-        "{nodes} lose their newest entries, because they were not on disk yet.",
+        "{nodes} loses its newest entries. These entries were not on disk yet.",
+        "{nodes} lose their newest entries. These entries were not on disk yet.",
         len(names),
         nodes=list_or_count(names),
     )
@@ -489,7 +489,7 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
     if not is_quorum(config, live):
         return sentences(running, tr("Without a majority, no new entry can be committed."))
     if not works and group:
-        return tr("No part of the network has a majority of the old and of the new voters.")
+        return tr("No part of the network has a majority in both lists of voters.")
     if not works:
         return sentences(running, tr("But no part of the network has a majority."))
     if group:

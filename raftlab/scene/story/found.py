@@ -65,7 +65,7 @@ def broken_reason(timeline: Timeline, position: int, broken: e.InvariantBroken) 
 def _old_answer(timeline: Timeline, position: int) -> str:
     """Return a text that says why the last read got an old value. If possible, name a command that the read missed."""
     events, answer = timeline.events(0, position + 1), ""
-    missed = tr("A client knew newer data before this read began.")
+    missed = tr("Before this read began, a client already knew newer data.")
     for read in [it for it in events if isinstance(it, e.ReadAnswered)][-1:]:
         answer = (
             tr("The answer `{key}={value}` is old.", key=read.key, value=read.value)
@@ -262,7 +262,7 @@ def _own_step(step: NodeStep) -> tuple[str, ...]:
 def _voter_changes(old: Config, new: Config) -> Iterator[str]:
     """Yield sentences that say how a new list of voters differs from the old list."""
     if new.outgoing:
-        yield tr("The old voters still count, too.")
+        yield tr("The old list is still valid, too.")
         return
     if removed := [it for it in voters_of(old) if it not in new.voters]:
         yield tr("This removes {nodes}.", nodes=list_or_count(removed, 9))
@@ -298,7 +298,7 @@ def _arrival(event: e.MessageReceived, *, is_copy: bool, is_late: bool) -> str:
         return tr("{name} gets a late message from {sender}.", name=name, sender=sender)
     if isinstance(message, _REQUESTS):
         return tr("{name} gets a message from {sender}.", name=name, sender=sender)
-    return tr("{name} gets the answer of {sender}.", name=name, sender=sender)
+    return tr("{name} gets an answer from {sender}.", name=name, sender=sender)
 
 
 def _effects(step: NodeStep) -> Iterator[str]:
@@ -313,7 +313,7 @@ def _effects(step: NodeStep) -> Iterator[str]:
     if step.leads_on():
         yield tr("The message has a higher term, so {name} moves to term {term}.", name=name, term=new.current_term)
     if old.role is CANDIDATE and step.all(e.BecameFollower) and new.current_term == old.current_term and new.leader:
-        yield tr("{name} hears that {leader} leads this term, and gives up.", name=name, leader=new.leader)
+        yield tr("{name} hears that {leader} leads this term, and becomes a follower.", name=name, leader=new.leader)
     for vote in step.all(e.VoteGranted):
         yield tr("{name} votes for {candidate}.", name=name, candidate=vote.candidate)
         if isinstance(message, m.RequestVote) and _wins_by_term(message, old.log):
@@ -347,7 +347,7 @@ def _effects(step: NodeStep) -> Iterator[str]:
             log = step.timeline.state(step.start).nodes[it.peer].log
             if it.match_index > log.snapshot_index and log.term_at(it.match_index) != new.log.term_at(it.match_index):
                 yield tr(
-                    "{name} now believes that both logs are equal up to entry {match_index}. They are not.",
+                    "{name} now wrongly believes that both logs are equal up to entry {match_index}.",
                     name=name,
                     match_index=it.match_index,
                 )
@@ -368,7 +368,9 @@ def _effects(step: NodeStep) -> Iterator[str]:
     if isinstance(message, m.AppendEntries) and message.entries and not step.all(e.AppendRefused):
         entry = message.entries[-1]
         if new.log.term_at(entry.index) == entry.term and new.log.entry(entry.index) not in (entry, None):
-            yield tr("{name} confirms entry {index}, but has another command there.", name=name, index=entry.index)
+            yield tr(
+                "{name} confirms entry {index}, but its copy has a different command.", name=name, index=entry.index
+            )
     for answer in [it.message for it in step.all(e.MessageSent) if isinstance(it.message, m.AppendEntriesReply)]:
         sent_index = message.prev_log_index + len(message.entries) if isinstance(message, m.AppendEntries) else None
         if answer.success and sent_index is not None and answer.match_index > max(sent_index, new.commit_index):
@@ -444,7 +446,7 @@ def _commits_and_lists(step: NodeStep) -> Iterator[Beat]:
         yield step.beat(
             tr("{name} stores a new list of voters: {voters}.", name=name, voters=", ".join(config.voters)),
             tr("The list is entry {index}.", index=stored.index),
-            tr("The old voters still count, too.") if config.outgoing else tr("Now only this list counts."),
+            tr("The old list is still valid, too.") if config.outgoing else tr("Now only this list is valid."),
             kind="found.still",
         )
     if entries or (is_commit and not lists):
@@ -470,11 +472,13 @@ def _commit(step: NodeStep, entries: list[Entry], arrivals: list[int]) -> Beat:
             else only
         )
         if wrong := [peer for peer, it in new.progress.items() if it.match_index >= entry.index and peer not in have]:
-            notes.append(tr("But {name} also counts {nodes}.", name=name, nodes=list_or_count(wrong)))
+            notes.append(
+                tr("But {name} believes that the entry is also on {nodes}.", name=name, nodes=list_or_count(wrong))
+            )
         if entry.term != new.current_term:
             notes.append(
                 tr(
-                    "It is from term {term}, but {name} leads term {current_term}.",
+                    "The entry is from term {term}, but {name} leads term {current_term}.",
                     term=entry.term,
                     name=name,
                     current_term=new.current_term,

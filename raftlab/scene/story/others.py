@@ -78,7 +78,9 @@ class Members:
             term = walk.cluster.nodes[event.node].log.term_at(event.index)
             if walk.has("conf.new", index=event.index, entry_term=term, voters=config.voters):
                 return  # In etcd, the next leader can apply the same entry later.
-            text = tr("{node} counts only {nodes} now.", node=event.node, nodes=list_or_count(config.voters))
+            text = tr(
+                "{node}'s list of voters has only {nodes} now.", node=event.node, nodes=list_or_count(config.voters)
+            )
             if not less:
                 text = (
                     tr_count(
@@ -170,7 +172,7 @@ class Members:
             return
         before = () if self._half is None else self._half.facts["nodes"]
         who = [name for name in self._counted[1:] if name not in before]
-        because = tr("Now a majority of the old voters and of the new voters have confirmed it.")
+        because = tr("Now a majority in both lists of voters has confirmed the entry.")
         if self._counted and not self._own and not is_quorum(joint[1], self._counted[1:]):
             beat = self._confirm(self._counted[:1], because, self._counted[1:])
             beat.facts["text"] = tr("{node} has saved the new list on its own disk.", node=event.node)
@@ -289,7 +291,7 @@ class Clients:
             client, leader = _title(event.client), self._sent_on_to(event)
             text = tr("{client} sends {what} again.", client=client, what=what)
             if leader:
-                text = tr("{client} sends {what} again. {node} says: ask {leader}.")
+                text = tr("{client} sends {what} again. {node} says that {leader} leads.")
                 text = text.format(client=client, what=what, node=event.node, leader=leader)
             self.walk.once("client.again", client=client, node=event.node, what=what, text=text, because=because)
         self._asked[event.client, event.sequence] = event
@@ -339,7 +341,7 @@ class Clients:
         if name in config_of(cluster, leader.name).members():
             return
         because = tr(
-            "{node} must first apply entry {index}. But it isn't a voter or a learner, so it gets no entries.",
+            "{node} must first apply entry {index}. But {node} isn't a voter or a learner, so it gets no entries.",
             node=name,
             index=event.read_index,
         )
@@ -485,7 +487,7 @@ class Others:
         cluster, because = self.walk.cluster, ""
         text = tr("{sentence}.", sentence=shown(event.text))
         if event.invariant == "Linearizable Read":  # The checker's text names revisions, but the picture shows none.
-            text = tr("{node} answers a read from an old state.", node=event.node)
+            text = tr("{node} answers a read with old data.", node=event.node)
         if set(cluster.off) == {"no-pre-vote"}:
             because = tr("PreVote, an extension of Raft, is off in this run.")
         elif set(cluster.off) == {"lease-without-drift"} and event.invariant == "Linearizable Read":
@@ -504,7 +506,7 @@ class Others:
             value = newest.machine.value(read.key)
             if read.value and value and value != read.value:
                 text = tr(
-                    "{node} answers a read from an old state: `{key}={value}`.",
+                    "{node} answers a read with old data: `{key}={value}`.",
                     node=name,
                     key=read.key,
                     value=read.value,

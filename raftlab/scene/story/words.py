@@ -76,8 +76,8 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "entry.more": (2, "{text}", ""),
     "entry.twice": (
         8,
-        tr("The log repeats {what}, but it runs only once."),
-        tr("The client has sent this request several times. Each copy has the same number."),
+        tr("The log repeats {what}. The command runs only once."),
+        tr("The client has sent this request several times. All copies have the same number."),
     ),
     "entry.wait": (9, "{text}", "{because}"),
     "entry.copy": (10, tr("{node} sends {what} to {to}."), ""),
@@ -98,7 +98,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "snap.take": (
         5,
         tr("{node} replaces entries 1 to {index} with a snapshot."),
-        tr("The snapshot includes the result of these entries, so the log can be short."),
+        tr("The snapshot includes the result of these entries, so the log no longer needs them."),
     ),
     "snap.send": (
         8,
@@ -124,16 +124,16 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     ),
     "conf.both": (
         9,
-        tr("{node} now also counts the new voters: {list}."),
+        tr("{node} now also uses the new list: {list}."),
         tr("From now on, a commit needs {need} of {n} old voters and {need2} of {n2} new voters."),
     ),
     "conf.yes": (8, "{text}", "{because}"),
     "conf.new": (9, "{text}", "{because}"),
-    "conf.end": (8, tr("{node} gives up the membership change."), "{because}"),
+    "conf.end": (8, tr("{node} cancels the membership change."), "{because}"),
     "conf.lost": (
         8,
         tr("{node} doesn't continue the membership change."),
-        tr("The catch-up of {new} wasn't finished. You can ask for the change again."),
+        tr("{new} had not caught up yet. You can ask for the change again."),
     ),
     "conf.no": (8, tr("{node} refuses the membership change."), "{because}"),
     # Reads, clients, disks
@@ -141,7 +141,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "read.proof": (
         5,
         tr("{node} first asks the others if it still leads."),
-        tr("If a majority answers in the same term, {node} still led when it asked."),
+        tr("If a majority answers in the same term, {node} was still the leader when it asked."),
     ),
     "read.index": (
         6,

@@ -85,6 +85,6 @@ def _entrance() -> Panel:
             options.append(Button(rule.title, name, note=rule.sentence, look="switch", group=group))
     text = paragraphs(
         ABOUT_RAFT,
-        tr("Why does Raft need each of its rules? Switch one off, and raftlab searches for a run that goes wrong."),
+        tr("Why does Raft need each of its rules? Switch one off. Then raftlab searches for a run that goes wrong."),
     )
     return Panel("entrance", tr("Break Raft"), text, options=options)

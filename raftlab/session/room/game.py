@@ -35,7 +35,7 @@ _OWN: Final = Experiment(
     tr("Your own experiment"),
     tr("You decide everything. Can you make something go wrong?"),
     about=tr(
-        "Unlike in real Raft, no timer runs out here. "
+        "Real Raft has timers, but here they never run out. "
         "So a leader sends no regular heartbeats, and a client never asks again."
     ),
 )
@@ -202,7 +202,7 @@ class Game:
         guess, text, about = self._guess_button(), experiment.question, experiment.about
         if experiment is not self._experiment:
             text = tr(
-                'You have left experiment {number}. "Undo step" takes you back, step by step.',
+                'You no longer follow experiment {number}. "Undo step" takes you back, step by step.',
                 number=content().experiments.index(self._experiment) + 1,
             )
         if not is_last(player):
@@ -292,7 +292,7 @@ def _why_harmless(variant: str, experiment: Experiment) -> str:
         kind, sentence = _NEEDS[variant]
         if not any(isinstance(command, kind) for _, command in moves_of(experiment)):
             return sentence
-    return tr("With only this rule off, the experiment would go well.")
+    return tr("If the nodes ignored only this rule, the experiment would go well.")
 
 
 def _numbered(experiment: Experiment) -> str:

@@ -95,7 +95,7 @@ class Trial:
         result, progress = self.result, search.progress()
         if isinstance(search, AllRuns):
             text = tr(
-                "raftlab lets {nodes} nodes act in many different orders. Each order is a **run**. "
+                "raftlab builds many sequences of events for {nodes} nodes. Each sequence is a **run**. "
                 "raftlab tries the short runs first, and checks whether something goes wrong.",
                 nodes=search.limits.nodes + search.limits.learners,
             )
@@ -107,7 +107,7 @@ class Trial:
             news = tr("**raftlab is searching.**") if self.is_searching else tr("**The search is paused.**")
             buttons = [Button(tr("Pause") if self.is_searching else tr("Go on"), self._pause, "enter"), _LEAVE]
         elif result.found:
-            news = tr("**raftlab has found a run that goes wrong.** One such run is enough, so it stopped the search.")
+            news = tr("**raftlab has found a run that goes wrong.** One such run is enough, so the search has stopped.")
             buttons = [Button(tr("Watch the run"), self._watch, "enter"), _LEAVE]
         else:
             news = sentences(tr("**raftlab has found no run that goes wrong.**"), _not_tried(search))
@@ -153,10 +153,10 @@ class Trial:
 def _not_tried(search: Exploration) -> str:
     """Say why the nodes can still go wrong, although the search has found no bad run."""
     if not search.done:
-        return tr("But it stopped early, because there are too many runs. So this is not a proof.")
+        return tr("But the search stopped early, because there are too many runs. So this is not a proof.")
     if isinstance(search, AllRuns):
         return tr(
-            "But it tried only runs up to term {term}, with few commands and faults. So this is not a proof.",
+            "But the search tried only runs up to term {term}, with few commands and faults. So this is not a proof.",
             term=search.limits.terms,
         )
     return ""
