@@ -33,7 +33,7 @@ _PLACEHOLDERS: Final = {
     "ID": tr("ID is the node's ID in `etcdctl member list`."),
     "KEY": tr("KEY is the key file."),
     "NAME": tr("NAME is the node's `--name`."),
-    "NEW": tr("NEW is any new word, the same on all nodes."),
+    "NEW": tr("NEW is a new word that you choose. Use the same word on all nodes."),
     "NEW_DIR": tr("NEW_DIR is a new directory: use it as `--data-dir` afterwards."),
     "NEW_ID": tr("NEW_ID is the ID of the added node in `etcdctl member list`."),
     "ONE_NODE": tr("ONE_NODE is the client URL of one node."),

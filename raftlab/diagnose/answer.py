@@ -34,7 +34,9 @@ if TYPE_CHECKING:
 
 MOST_STEPS: Final = 4
 _LONGEST_VALUE: Final = 160
-_NO_TROUBLE: Final = tr("raftlab found no trouble in these files. They can't show every pause or failed request.")
+_NO_TROUBLE: Final = tr(
+    "raftlab found no trouble in these files. But such files can't show every pause or failed request."
+)
 _QUIET: Final = tr(
     "{quiet}'s log file has no important line after {quiet.time}. "
     "Perhaps its process or machine hangs, or the file is incomplete."
@@ -269,9 +271,7 @@ def _with_endpoints_note(actions: list[Action]) -> tuple[Action, ...]:
     """Explain `--endpoints` at the first action with an `etcdctl` command."""
     for place, it in enumerate(actions):
         if "etcdctl" in it.command:
-            note = tr(
-                "Each `etcdctl` command needs `--endpoints` with a running node's client URL, and your TLS flags."
-            )
+            note = tr("Give each `etcdctl` command your TLS flags, and a running node's client URL in `--endpoints`.")
             actions[place] = replace(it, note=note)
             break
     return tuple(actions)
@@ -319,7 +319,9 @@ class _Writer:
         values["rest"] = [it for it in nodes if it not in first.nodes]
         names = [rf"(?a)(?<!\w){re.escape(node.removeprefix(UNNAMED))}(?!\w)" for node in first.nodes]
         names_one = any(re.search(name, it.text) for it in first.do_first for name in names)
-        more = [Action(fill(tr("Repeat the steps about {node} for {rest}."), values))] if names_one else []
+        more = (
+            [Action(fill(tr("The steps above are for {node}. Repeat them for {rest}."), values))] if names_one else []
+        )
         effect = self._when_shown([case.first.at_us for cases in groups for case in cases])
         lasts = [cases[-1] for cases in groups]
         effect = sentences(effect, self._writes_stop(lasts), self._how_it_ended(lasts))
@@ -355,7 +357,7 @@ class _Writer:
         starts = {it.node: it.start_us for it in reversed(case.signs)} if len(case.nodes) > 1 else {}
         effect = fill(kind.effect, values) or self._when_shown([case.start_us, *starts.values()])
         effect = sentences(effect, fill(tr("A majority is {needed} of the {size} voters."), values))
-        effect = sentences(effect, fill(tr("{alone} found no majority for {alone_for}."), values))
+        effect = sentences(effect, fill(tr("For {alone_for}, {alone} found no majority."), values))
         effect = sentences(effect, fill(_QUIET, values))
         if len(cases) > 1:
             again = tr("This happened {count:,} times, first at {time}.")

@@ -44,10 +44,10 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
             action = Action(tr("Look at the code that answers clients."), reason=reason)
             proofs = [(position, _sentence(event.text))]
             return found(
-                "broken-rule", tr("The answers to the clients don't fit together."), effect, proofs, position, action
+                "broken-rule", tr("The answers to the clients contradict each other."), effect, proofs, position, action
             )
     if not timeline.header.nodes:
-        return Diagnosis(None, tr("To see the states of the nodes, also name the recording of the same run."))
+        return Diagnosis(None, tr("To see the states of the nodes, also give raftlab the recording of the same run."))
     if timeline.header.unit == "clock" and (unrest := timers.find_unrest(timeline.events(0, len(timeline)))):
         action = Action(timers.LOOK_AT, reason=timers.ADVICE)
         return found("timer-not-reset", timers.HEADLINE, unrest.effect, unrest.steps, unrest.steps[1][0], action)

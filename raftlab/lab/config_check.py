@@ -42,8 +42,8 @@ _SHARED: Final = {
     "initial-cluster-token": _TWO_CLUSTERS,
     "initial-cluster": _TWO_CLUSTERS,
     "discovery": tr("So perhaps these nodes won't find each other."),
-    "heartbeat-interval": tr("Different timers can cause needless elections."),
-    "election-timeout": tr("Different timers can cause needless elections."),
+    "heartbeat-interval": tr("Different timers can cause unnecessary elections."),
+    "election-timeout": tr("Different timers can cause unnecessary elections."),
     "quota-backend-bytes": tr("When one node's database is full, the whole cluster refuses new values."),
 }
 
@@ -101,7 +101,9 @@ def _lines(config: ConfigFile) -> Iterator[Finding]:
             yield Finding("error", *place, sentences(tr("etcd can't read `{name}`.", name=line.name), advice))
         elif " #" in line.value and not config.is_yaml:
             yield Finding(
-                "warning", *place, tr("systemd reads this comment as part of the value. Move it to a new line.")
+                "warning",
+                *place,
+                tr("systemd reads this comment as part of the value. Move the comment to its own line."),
             )
 
 
@@ -157,7 +159,7 @@ def _addresses(config: ConfigFile) -> Iterator[_Found]:
                 "warning",
                 advertise,
                 tr(
-                    "<{advertise}> has an address that is not in <{listen}>. Compare them.",
+                    "<{advertise}> has an address that is not in <{listen}>. Compare the two settings.",
                     advertise=advertise,
                     listen=listen,
                 ),
@@ -173,7 +175,11 @@ def _ports(config: ConfigFile) -> Iterator[_Found]:
             yield "error", flag, tr("With <{flag}>, etcd opens the same port twice. Remove one address.", flag=flag)
     clients, peers = config.addresses("listen-client-urls"), config.addresses("listen-peer-urls")
     if any(one.covers(other) or other.covers(one) for one in clients for other in peers):
-        yield "error", "listen-client-urls", tr("Clients and nodes can't share a port. Use 2379 and 2380.")
+        yield (
+            "error",
+            "listen-client-urls",
+            tr("Clients and nodes can't share a port. Use 2379 for clients and 2380 for nodes."),
+        )
 
 
 def _bootstrap(config: ConfigFile) -> Iterator[_Found]:
@@ -197,20 +203,23 @@ def _bootstrap(config: ConfigFile) -> Iterator[_Found]:
         )
         yield "warning" if unsure else "error", flag, text
     if sum(map(len, nodes.values())) > len(config.listed()):
-        yield "error", flag, tr("Two nodes in the list have the same address. Give each node a different one.")
+        yield "error", flag, tr("Two nodes in the list have the same address. Give each node its own address.")
     if len({it.is_local for it in config.listed()}) > 1:
         yield "warning", flag, tr("Other computers can't reach a node at localhost. Write the node's own address.")
     if len(nodes) == 1 and not _is_new(config):
         text = tr("With `existing`, the list must also name the other nodes. Add them, or write `new`.")
         yield "error", "initial-cluster-state", text
     if len(nodes) % 2 == 0 and _is_new(config):
-        text = tr("{count} nodes survive no more crashes than a cluster with one node fewer.", count=len(nodes))
+        text = tr(
+            "This cluster has {count} nodes. With one node fewer, it would survive the same number of crashes.",
+            count=len(nodes),
+        )
         yield "note", flag, text
 
 
 def _risks(config: ConfigFile) -> Iterator[_Found]:
     if not 0 <= config.number("quota-backend-bytes") <= 8 * 2**30:
-        text = tr("etcd recommends at most 8 GiB (8589934592 bytes). This setting allows more.")
+        text = tr("etcd recommends at most 8 GiB (8589934592 bytes). This setting allows a larger database.")
         yield "warning", "quota-backend-bytes", text
     if config.is_on("force-new-cluster"):
         text = tr("At each start, this node removes all other nodes. Use this setting for only one start.")
@@ -238,7 +247,7 @@ def _between(config: ConfigFile, configs: Sequence[ConfigFile]) -> Iterator[_Fou
     for flag in ("name", "initial-advertise-peer-urls"):
         first = next(it for it in configs if it.value(flag) == config.value(flag))
         if first.file != config.file:
-            text = tr("{file} has the same <{flag}>. Give each node a different one.", file=first.file, flag=flag)
+            text = tr("{file} has the same <{flag}>. Give each node a different value.", file=first.file, flag=flag)
             yield "warning", flag, text
     for flag, effect in _SHARED.items():
         # A node that joins later needs its own `initial-...` and `discovery` settings. So don't compare those.

@@ -1,10 +1,10 @@
 # The settings of etcd. Kinds and defaults are those of etcd 3.4.23. `versions` comes from the source of other versions.
 explained:
   name:
-    meaning: "This is the name of the node. The list of nodes must use the same name."
+    meaning: "This is the name of the node. The list of nodes must have the same name for this node."
     default: "default"
   data-dir:
-    meaning: "This folder has the node's id, membership, database and snapshots. Normally, the log is here too."
+    meaning: "This folder has the node's ID, membership, database and snapshots. Normally, the log is here too."
   wal-dir:
     meaning: "The log (WAL) can have its own folder, for example on a fast disk."
   listen-peer-urls:
@@ -28,7 +28,7 @@ explained:
     kind: nodes
     default: "default=http://localhost:2380"
   initial-cluster-token:
-    meaning: "At the first start, etcd computes the cluster's id from this word and the addresses of the nodes."
+    meaning: "At the first start, etcd computes the cluster's ID from this word and the addresses of the nodes."
     default: "etcd-cluster"
   initial-cluster-state:
     meaning: "At its first start, the node begins a cluster (`new`), or joins a running one (`existing`)."
@@ -53,19 +53,19 @@ explained:
     default: "100000"
     versions: "From etcd 3.6 on, the default is 10000."
   max-snapshots:
-    meaning: "The node keeps this many snapshot files. With 0, it keeps all."
+    meaning: "The node keeps this many snapshot files. With 0, it keeps all of them."
     kind: count
     default: "5"
   max-wals:
-    meaning: "The node keeps this many files of its log, or more if it needs them. With 0, it keeps all."
+    meaning: "The node keeps this many files of its log, or more if it needs them. With 0, it keeps all of them."
     kind: count
     default: "5"
   quota-backend-bytes:
-    meaning: "The database can grow to this many bytes. With 0, the limit is 2 GB. etcd recommends at most 8 GB."
+    meaning: "The database can grow to this many bytes. With 0, the limit is 2 GiB. etcd recommends at most 8 GiB."
     kind: number
     default: "0"
   auto-compaction-retention:
-    meaning: "etcd keeps old values for this time, or for this many revisions. With 0, they stay until you run `compact`."
+    meaning: "etcd keeps old values for this time, or for this many revisions. With 0, old values stay until you run `compact`."
     kind: age
     default: "0"
   auto-compaction-mode:
@@ -85,7 +85,7 @@ explained:
     kind: time
     default: "2h"
   grpc-keepalive-timeout:
-    meaning: "If a client doesn't answer a ping in this time, the node closes the connection."
+    meaning: "If a client doesn't answer a ping within this time, the node closes the connection."
     kind: time
     default: "20s"
   cors:
@@ -104,7 +104,7 @@ explained:
   discovery-srv:
     meaning: "At the first start, the node gets the list of nodes from the DNS records of this domain."
   strict-reconfig-check:
-    meaning: "With `true`, etcd refuses a membership change that leaves no running majority. You can still add a second node."
+    meaning: "With `true`, etcd refuses a membership change if no majority would run afterwards. But you can add a second node."
     kind: switch
     default: "true"
   enable-v2:

@@ -171,7 +171,9 @@ class LiveEtcd:
             except EtcdError as error:
                 text = stored("Your request ended with an error: {error}", error=error)
                 if "deadline exceeded" in text or "timed out" in text:  # not for people
-                    text = stored("Your request got no answer in time. You can't know whether it has succeeded.")
+                    text = stored(
+                        "Your request got no answer before the timeout. You can't know whether it has succeeded."
+                    )
                 self._record(e.SourceNoted(0, node, None, None, text, ends_request=True))
 
         thread = Thread(target=run, daemon=True)
@@ -215,7 +217,7 @@ class LiveEtcd:
                         tr("etcd can't turn a voter into a learner. Remove the voter, and add a new learner.")
                     )
                 if not all(re.fullmatch(r"[\w-]+", name) for name in (*voters, *learners)):
-                    raise CommandError(tr("Give the new node a name of letters and digits, such as n4."))
+                    raise CommandError(tr("Use only letters and digits in the new node's name, such as n4."))
 
     def _signal(self, command: c.Crash | c.Restart | c.Pause | c.Resume, state: Cluster) -> None:
         name = command.node

@@ -96,7 +96,7 @@ def read_history(source: Source, trace: Imported | None) -> History:
             "One of the files has no times. So raftlab can't show the states of the nodes beside these lines."
         )
         if trace is None:
-            note = stored("To see the states of the nodes, also name the recording of the same run.")
+            note = stored("To see the states of the nodes, also give raftlab the recording of the same run.")
         end = trace.events[-1].at_us if trace else 0
         return History([Moment(end + at, *row[1:]) for at, row in enumerate(rows, 1)], origin, False, note)
     first, last = trace.events[0].at_us, trace.events[-1].at_us

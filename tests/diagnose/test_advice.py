@@ -36,7 +36,7 @@ def test_each_placeholder_in_a_command_is_explained(source: str, directory: str)
         ("torn-35", "a record in its Raft log on disk (the WAL) has an impossible length"),
         ("emptymajority-35", "Otherwise: Stop all nodes."),
         ("torn-35", "Then: Look for the old data of n1."),
-        ("forcenew-35", "Then start each other node that is down, with its old data."),
+        ("forcenew-35", "Then start all other nodes that are down, with their old data."),
     ],
 )
 def test_the_main_finding_has_each_step_of_the_repair(name: str, words: str) -> None:
@@ -100,7 +100,7 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
 @pytest.mark.parametrize(
     ("name", "words"),
     [
-        ("addstop-35", "Only if there is still no leader after 5 minutes, stop all nodes"),
+        ("addstop-35", "only if there is still no leader after 5 minutes: stop all nodes"),
         ("newips-35", "If there is no leader after 5 minutes, stop all nodes."),
         ("emptyrepair-35", "Do this first: If n2 still runs, stop it at once."),
         ("forcenew-35", "Otherwise: If you keep the other side"),
@@ -185,7 +185,7 @@ def test_no_command_has_a_made_up_address(source: str) -> None:
     [
         ("addstop-35", r"etcdctl member remove [0-9a-f]{12,16}\n"),
         ("wipe-34", r"(?s)snapshot save FILE.*etcdctl member remove"),
-        ("forcenew-35", r"changes that only n\d has are lost"),
+        ("forcenew-35", r"you lose the changes that only n\d has"),
     ],
 )
 def test_the_advice_has_the_commands_and_the_risks_of_its_steps(name: str, pattern: str) -> None:

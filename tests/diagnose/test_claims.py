@@ -70,7 +70,7 @@ def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:
         ("tlslisten-35", "^n1 expected TLS.*\nn2 stays the leader.*no sign that this has ended", "nc -vz|urls=http:"),
         ("token-35", "(?s)^n2 and n3 lost their data.*first: If n1 still runs, stop it", "empty directory"),
         ("addlate-35", "can't connect to 3d58d89fff6995b7: .*127.0.0.1:28559", "replaced"),
-        ("portdown-35", r"Repair what stopped n1.\s+n1 logs .*address already in use", "replaced"),
+        ("portdown-35", r"Repair the problem that stopped n1.\s+n1 logs .*address already in use", "replaced"),
     ],
 )
 def test_the_answer_names_the_cause(name: str, true: str, false: str) -> None:

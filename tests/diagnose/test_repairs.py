@@ -63,7 +63,7 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
         ("emptymajority-35", "raftlab found no sign that this has ended", "already repaired"),
         ("forcegrown-35", r"A majority is 2 of the 3 voters(?s:.*)n2\+ means a node", r"(?s)n2\+ means.*n2\+ means"),
         ("torn-35", "(?s)etcd FLAGS --force-new-cluster", "already repaired"),
-        ("wipe-34", "Each `etcdctl` command needs `--endpoints`", "already repaired"),
+        ("wipe-34", "Give each `etcdctl` command your TLS flags", "already repaired"),
         ("torn-35", "raftlab found no sign that this has ended", "already repaired"),
     ],
 )
@@ -86,8 +86,8 @@ def test_each_command_for_a_full_database_is_one_action_after_one_note() -> None
     text = as_text(found, 500)
 
     assert [len(it.command.splitlines()) for it in found.findings[0].do_first[:5]] == [1] * 5
-    assert text.count("\n    Each `etcdctl` command needs") == 1
-    assert text.index("Each `etcdctl`") < text.index("  etcdctl ")
+    assert text.count("\n    Give each `etcdctl` command") == 1
+    assert text.index("Give each `etcdctl`") < text.index("  etcdctl ")
 
 
 def findings_of(outage: str, folder: Path) -> tuple[Finding, ...]:

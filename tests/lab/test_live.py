@@ -359,7 +359,7 @@ def test_the_guide_says_how_each_request_ends() -> None:
         "You send `x=1` to n1. But n1 can't reach a majority of the nodes.",
         "You ask n1 for its own value of `x`. This value can be old.",
         "n1 answers that `x` does not exist.",
-        "Your request got no answer in time. You can't know whether it has succeeded.",
+        "Your request got no answer before the timeout. You can't know whether it has succeeded.",
     }
 
 

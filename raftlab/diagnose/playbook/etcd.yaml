@@ -150,7 +150,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Check that all nodes are healthy.
       command: etcdctl endpoint health --cluster
   perhaps-repaired:
-    - text: Check if somebody has already repaired this. If so, skip the next steps, because they can delete data.
+    - text: Check if somebody has already repaired this. If somebody has, skip the next steps, because they can delete data.
       command: etcdctl endpoint health --cluster; etcdctl alarm list
       reason: A node can be healthy and still have wrong data. So also read a few important keys from each node.
   crashed: &on-purpose [{text: "Open this run with `raftlab debug`, and press `f` to go to the next fault.", reason: A command in `raftlab etcd up` caused this fault.}]
@@ -160,29 +160,29 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Stop {nodes}. Start each one with its own data directory and its own address."
       reason: Check the mounts and `--data-dir`. Don't remove a node, and don't delete any data.
   second-process:
-    - text: "Run only one process for {node}: the one at its address in this list. Don't remove {node}."
+    - text: "Run only one process for {node}: the process at the address that this list shows. Don't remove {node}."
       command: etcdctl member list -w table
-      reason: A copy of a data directory has the same ID.
+      reason: A copy of a data directory has the same node ID as the original.
   wrong-id:
     - text: "Compare the addresses in this list with your machines. Don't remove {owner}."
       command: etcdctl member list -w table
       reason: Correct a wrong address with `etcdctl member update`.
     - text: "If {node} has a copy of {owner}'s data, stop {node}. Remove it, and add it again with an empty directory."
       wipes: true
-      reason: A data directory contains the ID of its node, so no other node can use it.
+      reason: A data directory contains the ID of its node, so no other node can use this directory.
     - text: "{?panic}If {owner} is down, start it with its old data."
   empty-majority:
     - text: "If {rest} still <rest:runs|run>, stop <rest:it|them> at once. Then copy <rest:its|their> data <rest:directory|directories> to a safe place."
       reason: Each new request mixes more new keys into the old data. If the copy has the old keys, you can restore them later.
     - text: If all nodes still have their old data, correct `--data-dir` or the mounts, and skip the restore.
-    - text: Stop all nodes. Restore each one from the same file with the old keys.
+    - text: Stop all nodes. Restore each one from the same file. This file must have the old keys.
       wipes: true
       is_fallback: true
       command: &restore |-
         etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
           --initial-cluster ALL --initial-cluster-token NEW \
           --initial-advertise-peer-urls PEER_URL
-      reason: &from-copy "If you have no recent snapshot, use etcd's database file as FILE, and add `--skip-hash-check`. This file is `member/snap/db` in the data directory of a node with good data. Before etcd 3.5, use `etcdctl`. Risk: changes that FILE lacks are lost."
+      reason: &from-copy "If you have no recent snapshot, use etcd's database file as FILE, and add `--skip-hash-check`. This file is `member/snap/db` in the data directory of a node with good data. Before etcd 3.5, use `etcdctl` instead of `etcdutl`. Risk: you lose all changes that are not in FILE."
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
   term-won-twice:
     - text: Stop the nodes that still have the old data, and copy their data directories. Don't delete any data.
@@ -191,7 +191,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   first-request-fails:
     - text: Compare the revisions of all nodes. Don't delete any data.
       command: etcdctl --endpoints=EACH_NODE endpoint status -w json
-      reason: If the leader's revision stays lower than that of another node, a majority has probably lost its data.
+      reason: If the leader's revision stays lower than another node's revision, a majority has probably lost its data.
     - text: Give raftlab the whole log files of all nodes.
   empty-disk: &lost-data
     - text: &undo-directory "If {node}'s data is still in the old place, undo the change of `--{directory_flag}`. Start {node}, and skip the next steps."
@@ -204,27 +204,27 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         reason: *needs-majority
       - text: "{?too_few}{?several}If the cluster has a majority again, remove {node}. Add it again with an empty directory."
         wipes: true
-      - text: "{?too_few}If only {survivor} has good data, stop all nodes and copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
+      - text: "{?too_few}If only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
         wipes: true
         is_fallback: true
         command: &force |-
           cp -a DATA_DIR BACKUP_DIR &&
           etcd FLAGS --force-new-cluster
-        reason: &after-force "Then remove the flag, and add the other nodes with empty directories. Risk: changes that this node lacks are lost."
-      - text: "{?too_few}If too few nodes have good data, stop all nodes and copy the data directories of {survivors} to a safe place. Start only the node with the newest good data, with `--force-new-cluster`."
+        reason: &after-force "Then remove the flag, and add the other nodes with empty directories. Risk: you lose all changes that this node doesn't have."
+      - text: "{?too_few}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Start only the node with the newest good data, with `--force-new-cluster`."
         wipes: true
         is_fallback: true
         command: *force
         reason: *after-force
       - &from-backup
-        text: "{?no_survivor}{?no_other_way}If too little good data is left, restore the cluster from a backup."
+        text: "{?no_survivor}{?no_other_way}If too little good data remains, restore the cluster from a backup."
         wipes: true
         command: *restore
         reason: *from-copy
       - <<: *from-backup
-        text: "{?no_survivor}{?too_few}{?several}If too little good data is left, restore the cluster from a backup."
+        text: "{?no_survivor}{?too_few}{?several}If too little good data remains, restore the cluster from a backup."
         is_fallback: true
-      - text: "{?is_needed}Don't remove {node} yet: too few running voters would be left. First start the nodes that are down."
+      - text: "{?is_needed}Don't remove {node} yet: too few running voters would remain. First start the nodes that are down."
         wipes: true
       - text: "{?enough}{?several}Check that all other nodes are healthy, and save a snapshot."
         command: etcdctl --endpoints=ONE_NODE snapshot save FILE
@@ -233,7 +233,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         command: |-
           etcdctl member remove {id} &&
           etcdctl member add {name} --peer-urls={peer_url}
-        reason: "Risk: until {node} runs, another failure can stop the cluster."
+        reason: "Risk: until {node} runs again, another failure can stop the cluster."
       - text: "{?enough}{?not_needed}{?several}Move {node}'s data directory `{directory}` away. Start {node} with an empty directory and `--initial-cluster-state=existing`."
         wipes: true
     - text: "Find out why the data was gone: a new machine, a wrong volume, or an old backup."
@@ -246,14 +246,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - *repair
     - text: "Look for errors of {node}'s disk with `journalctl -k`."
   files-gone:
-    - {text: "Look for {node}'s data. If it was only moved or unmounted, put it back and skip the repair.", command: "ls -lR {directory}; findmnt"}
+    - {text: "Look for {node}'s data. If somebody only moved or unmounted it, put it back and skip the repair.", command: "ls -lR {directory}; findmnt"}
     - *repair
   inconsistent-data:
     - *copy
     - text: If other nodes stop with the same error, skip the repair and look for this error in etcd's changelog.
     - *repair
   damaged-snapshot:
-    - {text: "Check that {node} is healthy.", command: etcdctl endpoint health --cluster, reason: etcd tries an older snapshot or its log instead.}
+    - {text: "Check that {node} is healthy.", command: etcdctl endpoint health --cluster, reason: "Instead of the damaged snapshot, etcd tries an older snapshot or its log."}
     - text: Find out what changed the files in `member/snap`, and check the disk.
   certificate-files:
     - text: "{?no_pem}Check that the certificate and the key are PEM files, with a line `-----BEGIN`. If not, convert or replace them."
@@ -277,17 +277,17 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "Find out where the signal came from: a person, a watchdog, or a fault of the program."}
     - text: "{?not_back}Start {node} with its old data."
   short-timeout: &timers
-    - text: Give all nodes the same `--heartbeat-interval` and `--election-timeout`. Restart one node after the other.
-      reason: The defaults are 100 and 1000 ms. The timeout should be at least 10 times as long as a round trip.
+    - text: Give all nodes the same `--heartbeat-interval` and `--election-timeout`. Restart the nodes one by one. Wait until each node is healthy before you restart the next.
+      reason: By default, the interval is 100 ms and the timeout is 1000 ms. The timeout should be at least 10 times as long as a round trip.
   rare-heartbeats: *timers
   access-denied:
-    - text: Give the client the current password, and check its user and its roles. Ask if somebody has turned on authentication.
+    - text: Give the client the current password. Check the client's user name and roles. Ask if somebody has turned on authentication.
       command: etcdctl --user root user get USER --detail
   request-failed: [{text: "Read the request in these lines, and find the client that sends it."}]
   cleanup-fails: [{text: "Read the error in this line. Check {node}'s free disk space, and the size of its database.", command: df -h; etcdctl endpoint status -w table}]
   memory-fault:
     - text: Look for `bolt` in the lines after the error. If it isn't there, check the machine's memory and skip the next steps.
-      reason: etcd reads its database file as memory, so a file that is too short causes this error.
+      reason: etcd maps its database file into memory. If the file is too short, this error appears.
     - *copy
     - *repair
   unknown-peer-removal: [*copy, *repair]
@@ -313,28 +313,28 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?not_back}Look up the current revision."
       command: etcdctl endpoint status -w json
       reason: The revision is the number in `Status.header.revision`. It grows with each change of the data.
-    - text: "{?not_back}Delete the old values that the database keeps from before this revision."
+    - text: "{?not_back}Delete the old values from before this revision."
       command: etcdctl compact REVISION
       reason: "Replace REVISION with this number. Each key keeps its current value. Risk: you can't read older values any more."
-    - text: "{?not_back}Shrink the database file on one node after the other, the leader last."
+    - text: "{?not_back}Shrink the database file on one node at a time. Do this on the leader last."
       command: etcdctl defrag --endpoints=ONE_NODE
       reason: "Risk: a node doesn't answer during its `defrag`."
     - {text: "{?not_back}Remove the alarm.", command: etcdctl alarm disarm}
     - text: Turn on `--auto-compaction-retention`, or raise `--quota-backend-bytes`.
-      reason: Give all nodes the same limit. One full node turns on the alarm for the whole cluster.
+      reason: Give all nodes the same limit. If one node's database is full, the whole cluster gets the alarm.
   each-alone:
     - &keep-all
       text: "If these nodes should be one cluster, stop the clients and keep the data of all nodes."
-      reason: "Each cluster can have keys that the others don't have."
+      reason: "Each cluster can have keys that the other clusters don't have."
     - text: Save a snapshot of the node with the best data. Stop all nodes, and restore this file on each one.
       wipes: true
       command: *restore
-      reason: "`--initial-cluster` must list all nodes. Risk: changes that only the other nodes have are lost."
+      reason: "`--initial-cluster` must list all nodes. Risk: you lose the changes that only the other nodes have."
     - &watchers
       text: If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver.
-      reason: If the revision went back, they can miss changes. Next time, restore with `--bump-revision` and `--mark-compacted`.
+      reason: If the revision is now lower than before, these programs can miss changes. Next time, restore with `--bump-revision` and `--mark-compacted`.
   restored-differently:
-    - text: If a majority has a leader and the right data, let it run. Remove each other node, and add it again with an empty directory.
+    - text: If a majority has a leader and the right data, let these nodes run. Remove every other node, and add it again with an empty directory.
       wipes: true
     - text: Otherwise stop all nodes. Restore the same file on each one, with the same `--initial-cluster` and `--initial-cluster-token`.
       wipes: true
@@ -357,7 +357,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "Risk: all changes after the snapshot are lost. Keep the old directories."
     - text: "If that is already done, check that the nodes run and can reach each other."
   learner-missing:
-    - text: "Start {node} with the settings that `etcdctl member add` printed, or remove it."
+    - text: "Start {node} with the settings that `etcdctl member add` printed. Or remove {node} from the cluster."
   restore-mistake:
     - text: "If the other nodes are a healthy majority, don't restore. Remove {node}, and add it again with an empty directory."
       wipes: true
@@ -370,7 +370,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       reason: "Use the settings that `etcdctl member add` printed. Don't change {added}'s data."
   cluster-id-mismatch: &two-clusters
-    - text: Compare the data of both sides before you delete any.
+    - text: Compare the data of both sides before you delete anything.
       command: etcdctl --endpoints=EACH_NODE endpoint status -w json
       reason: Look at `cluster_id` and `revision`. Perhaps only the smaller side has the data that you need.
     - text: "{?no_leader_yet}If the cluster is new and has no data, give all nodes the same `--initial-cluster` and `--initial-cluster-token`."
@@ -384,22 +384,22 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   stranger: *two-clusters
   forced-new-cluster:
     - text: "{?several_forced}Stop the clients, and keep the data of all nodes. Remove the flag everywhere."
-      reason: "Each cluster can have keys that the others don't have."
+      reason: "Each cluster can have keys that the other clusters don't have."
     - text: "{?only_one}{?gone}Keep the data of {gone}, although etcd tells you to remove it."
-      reason: "It can have changes that {node} lacks."
+      reason: "This data can contain changes that {node} doesn't have."
     - text: "{?only_one}{?all_gone}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, each restart removes all other nodes again.
     - text: "{?only_one}{?some_left}Remove `--force-new-cluster`. If other nodes still run with their old data, stop {node} at once."
-      reason: Otherwise two clusters take requests, and their data differs more and more.
+      reason: If you don't, two clusters accept requests, and their data differs more and more.
     - text: "{?only_one}{?no_side_chosen}Choose the side whose data you keep. If you keep {node}'s data, add the other nodes with empty directories."
       wipes: true
-    - text: "{?only_one}{?no_side_chosen}If you keep the other side, stop {node}. Then start each other node that is down, with its old data."
+    - text: "{?only_one}{?no_side_chosen}If you keep the other side, stop {node}. Then start all other nodes that are down, with their old data."
       wipes: true
       is_fallback: true
-      reason: "Keep a copy of {node}'s data, but don't start {node} with it: the other nodes would stop. When they have a leader, remove {node}. Add it again with an empty directory. Risk: changes that only {node} has are lost, even if {node} confirmed them to a client."
+      reason: "Keep a copy of {node}'s data, but don't start {node} with it: the other nodes would stop. When they have a leader, remove {node}. Add it again with an empty directory. Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
     - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with it."
       wipes: true
-      reason: "With that data, {node} makes the other nodes stop. Remove {node} from their cluster, and add it again with an empty directory. Risk: changes that only {node} has are lost, even if {node} confirmed them to a client."
+      reason: "With that data, {node} makes the other nodes stop. Remove {node} from their cluster, and add it again with an empty directory. Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
     - text: "{?several_forced}Choose the side whose data you keep. Add the other nodes to it with empty directories."
       wipes: true
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
@@ -408,7 +408,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Replace each certificate that has expired. Don't restart any node until you have done this.
       command: openssl x509 -noout -dates -in PEER.crt
       reason: A restart closes the connections that still work. With kubeadm, `kubeadm certs renew all` replaces the certificates.
-    - text: If the errors go on, restart the nodes one by one. Wait until each node is healthy before you restart the next.
+    - text: If the errors continue, restart the nodes one by one. Wait until each node is healthy before you restart the next.
     - text: If no certificate has expired, check the dates of the CA file and the clock of every node.
       is_fallback: true
   trusts-nobody: &certificates
@@ -416,7 +416,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
       reason: A certificate must list the node's address. It must allow both server and client authentication.
     - text: "{?unknown_ca}If an intermediate CA signed the certificate, add that CA's certificate to the end of the certificate file."
-    - text: If you are changing the CA, put both CAs into the CA file of every node. Restart one node after the other.
+    - text: If you are changing the CA, put both CAs into the CA file of every node. Restart the nodes one by one. Wait until each node is healthy before you restart the next.
     - text: If a certificate is wrong or has expired, replace it and restart its node.
       reason: With kubeadm, run `kubeadm certs renew all`.
   certificate-early:
@@ -424,11 +424,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: date -u; openssl x509 -noout -dates -in PEER.crt
       reason: Check the dates of the CA file, too, and the clock of the machine that made the certificate.
   certificate-reload: &key-pair
-    - text: "Check that {node} can read its certificate and its key, and that they belong together."
+    - text: "Check that {node} can read its certificate and its key. Also check that the key matches the certificate."
       command: openssl x509 -noout -pubkey -in CERT; openssl pkey -pubout -in KEY
       reason: Both commands must print the same key. Don't delete any data.
     - text: Correct these files before you restart any node.
-      reason: etcd reads them again for each new connection. A restart closes the connections that still work.
+      reason: etcd reads these files again for each new connection. A restart closes the connections that still work.
   tls-internal: *key-pair
   tls-rejected: *certificates
   key-usage:
@@ -443,10 +443,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: Check the dates of the CA file, too. With kubeadm, `kubeadm certs check-expiration` shows all dates.
   own-certificate: *certificates
   connection-rejected: &find-client
-    - text: "{?refused}The other side refuses {first}'s certificate. Check its dates, its addresses and its CA."
+    - text: "{?refused}The other side refuses {first}'s certificate. Check the certificate's dates, addresses and CA."
     - text: "{?plain_client}The other side doesn't use TLS. If it is your client, change its endpoints to `https://`."
     - text: "{?no_certificate}If this is your client, give it a certificate and a key. `etcdctl` has `--cert` and `--key`."
-    - text: "Find the client or node at {address}. Check its certificate, its CA file, and that it uses `https`."
+    - text: "Find the client or node at {address}. Check its certificate and its CA file. Also check that it uses `https`."
   connections-rejected: *find-client
   several-clusters:
     - *keep-all
@@ -468,7 +468,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Check that {node} has the status `started`."
       command: etcdctl member list -w table
   updated-address:
-    - text: "Check that {new_url} is the address of {node} for other nodes, and not for clients. Correct it if necessary."
+    - text: "Check that {new_url} is the address that {node} offers to other nodes, not to clients. Correct it if necessary."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: This command needs a majority. Don't delete any data.
   removed-still-running:
@@ -489,32 +489,32 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: This command needs a majority. Don't delete any data.
   other-addresses:
     - text: "If the cluster has no leader, start {nodes} at their old addresses. Don't delete any data."
-    - text: When there is a leader, change the address of one node after the other.
+    - text: When there is a leader, change the addresses, one node at a time.
       command: etcdctl member update ID --peer-urls=PEER_URL
     - text: If there is no leader after 5 minutes, stop all nodes. Restore each one from the same file, with the new addresses.
       wipes: true
       command: *restore
       reason: *from-copy
   discovery: [{text: Check that the discovery service answers., command: curl -s DISCOVERY_URL, reason: A token works for only one new cluster.}]
-  dns: [{text: "Look up the name on {node}, in the same container.", command: "getent hosts {host}"}]
+  dns: [{text: "Look up the host name on {node}'s machine. If {node} runs in a container, do this in the container.", command: "getent hosts {host}"}]
   wrong-flags:
     - {text: "{?back}Check if {node} is healthy now. If it is, skip the next steps.", command: etcdctl endpoint health --cluster}
     - text: "The variable `{variable}` and a flag set the same thing. Remove one of them."
     - text: "Correct the setting that the error describes, and start {node}."
       reason: The setting can also come from an environment variable that begins with `ETCD_`. Don't delete any data.
   not-added:
-    - text: "Remove broken nodes first, and also {node} if the cluster still lists it. Then add {node}."
+    - text: "First remove the broken nodes. If the cluster still lists {node}, remove it too. Then add {node}."
       wipes: true
       command: "etcdctl member add {name} --peer-urls={peer_url}"
-      reason: Start it with the settings that this command prints. etcd can refuse the command while a voter is down or has just started.
+      reason: Start the node with the settings that this command prints. etcd can refuse the command while a voter is down or has just started.
   peer-url-mismatch:
     - text: Copy the names and addresses of this list to `--initial-cluster` and `--initial-advertise-peer-urls`.
       command: etcdctl member list -w table
       reason: "If {node} isn't in the list, run `etcdctl member add` first."
   already-running:
-    - {text: Find the other process., command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop it before you know if it is the working node.}
+    - {text: Find the other process., command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process until you know whether it is a working node.}
     - text: "{?address}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."
-      reason: If you change the port for the other nodes, also run `etcdctl member update`.
+      reason: If you change the port that other nodes connect to, also run `etcdctl member update`.
   version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: Upgrade only one minor version at a time. You can't go back to an older minor version by only replacing the program.}]
   no-access:
     - text: Check that the directory and its files belong to the user who runs etcd.
@@ -522,15 +522,15 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: Also check the mount. Don't delete any data.
   no-memory: [{text: "Check {node}'s free memory and its limits.", command: free -m; cat /sys/fs/cgroup/memory.max, reason: Don't delete any data.}]
   new-voter-missing:
-    - text: "The cluster has a leader again at {back.time}. Check that each voter in this list runs."
+    - text: "The cluster has a leader again at {back.time}. Check that each voter in this list is running."
       command: etcdctl member list -w table
       reason: Remove a voter that will never start. Next time, add a node with `--learner`.
-    - text: "{?not_back}Get {also} back. When there is a leader again, remove {new}, and you are done."
+    - text: "{?not_back}Make {also} work again. When there is a leader again, remove {new}, and you are done."
       command: "etcdctl member remove {new_id}"
     - text: "{?not_back}If {new} doesn't run, start it with `--initial-cluster-state=existing`, at the address that you added."
       is_fallback: true
       reason: Without a majority, you can't remove it or change its address.
-    - text: "{?not_back}Only if there is still no leader after 5 minutes, stop all nodes and copy {node}'s data. Start {node} once with `--force-new-cluster`."
+    - text: "{?not_back}Do this only if there is still no leader after 5 minutes: stop all nodes, and copy {node}'s data. Start {node} with `--force-new-cluster`, but only one time."
       wipes: true
       command: *force
       reason: "Risk: this removes all other nodes. Add them again one by one, each with an empty data directory. Next time, add the node with `--learner`."
@@ -549,7 +549,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &fsync
       text: "Measure {node}'s disk."
       command: curl -s CLIENT_URL/metrics | grep wal_fsync_duration
-      reason: 99 % of the writes must take less than 10 ms. The line with `le="0.008"` counts the writes up to 8 ms. The line with `_count` counts all writes.
+      reason: 99 % of the writes must take less than 10 ms. The line with `le="0.008"` shows how many writes took at most 8 ms. The line with `_count` shows the number of all writes.
     - text: Move other programs off this disk, or give etcd its own SSD.
   slow-disks:
     - text: "Check what these nodes share: a disk, a storage system, or a job such as a backup."
@@ -562,16 +562,16 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   too-many-requests: *load
   slow-requests:
     - {text: "{?reads_wait}Measure the network delay between the nodes.", command: ping ADDRESS, reason: "Run this on one node, with another node's ADDRESS."}
-    - text: "Compare the keys in these lines. If they are always the same, one client asks for too much."
+    - text: "Compare the keys in these lines. If the keys are always the same, one client asks for too much."
     - *fsync
     - text: If the disks are fast, measure the bandwidth between the nodes.
-  defragmentation: [{text: "Let the defragmentation finish. Defragment only one node at a time, the leader last."}]
+  defragmentation: [{text: "Let the defragmentation finish. Defragment only one node at a time, and the leader last."}]
   returning-node:
     - text: Turn on PreVote on all nodes.
       command: --pre-vote=true
       reason: >-
         Then a node that was cut off can't make a leader step down. The flag exists from etcd 3.4 on.
-        Restart one node after the other, the leader last. Risk: one short election.
+        Restart the nodes one by one, and the leader last. Wait until each node is healthy before you restart the next. Risk: the leader's restart causes a short election.
     - text: "{?not_our_cut}Find out why {node} started elections."
       reason: "Check the network from the leader to {node}. Also check if {node}'s CPU or disk was too busy."
   rolling-restart:
@@ -583,14 +583,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?too_few}{?new_address}Get a leader back: start the nodes that are down, and start the moved nodes at their old addresses."
     - text: "Compare {node}'s `--listen-peer-urls` with its address in this list."
       command: etcdctl member list -w table
-      reason: If the node has moved, run `etcdctl member update`. If the addresses fit, look for a firewall or a proxy.
-    - text: "{?still_searches}If no node leads, `member update` fails. Then use the old addresses, or restore all nodes with the new ones."
+      reason: If the node has moved, run `etcdctl member update`. If the addresses match, look for a firewall or a proxy.
+    - text: "{?still_searches}If no node leads, `member update` fails. Then use the old addresses, or restore all nodes with the new addresses."
       wipes: true
       reason: "Risk: all changes after the snapshot are lost. Keep the old directories."
   snapshot-fails: &smaller
     - {text: "Check the bandwidth, and make the database smaller with `etcdctl compact` and `etcdctl defrag`.", reason: "Risk: a node doesn't answer during its `defrag`."}
   snapshot-slow: *smaller
-  learner-not-ready: [{text: "{node} became a voter at {promoted.time}, so this needs no repair."}, {text: "{?still_learner}Check that the learner runs. Promote it when its `RAFT INDEX` is near the leader's.", command: etcdctl endpoint status --cluster -w table}]
+  learner-not-ready: [{text: "{node} became a voter at {promoted.time}, so this needs no repair."}, {text: "{?still_learner}Check that the learner runs. Promote it when its `RAFT INDEX` is almost the same as the leader's.", command: etcdctl endpoint status --cluster -w table}]
   member-change-refused:
     - {text: "Wait 10 s, check all nodes, and try again.", command: etcdctl endpoint health --cluster, reason: Remove a broken node before you add a new one.}
   send-buffer-full: [{text: "Check that {peer} runs, and measure the traffic.", command: sar -n DEV 1}]

@@ -13,12 +13,12 @@ advice:
   broken-rule: &bug
     - text: Check that the files come from one run of one cluster.
     - text: Open this step with `raftlab debug`, and follow its causes.
-      reason: A node must save its vote before it answers. A late answer from an older term must not count.
+      reason: A node must save its vote before it answers. A candidate must ignore a late answer from an older term.
   two-leaders: *bug
   fatal:
     - text: "Read the lines before this error. Check what changed on {node}: settings, version, files or disk."
       reason: raftlab doesn't know this error, so it can't name the cause.
-    - text: "Copy {node}'s data before you change it. Don't restart the nodes that still work."
+    - text: "Copy {node}'s data before you change anything. Don't restart the nodes that still work."
   disk-error:
     - text: "{?size_limit}Check if {node}'s process has a limit for file sizes: `ulimit -f`, or `LimitFSIZE` in systemd."
     - {text: "Check {node}'s disk.", command: df -h; dmesg | tail, reason: Don't delete files in the data directory.}
@@ -26,17 +26,17 @@ advice:
   damaged-files:
     - text: "Copy the data directory of {node} to a safe place, and check the disk."
       command: df -h; dmesg | tail
-    - text: "{?is_needed}Don't remove {node} yet: too few running voters would be left. First start the nodes that are down."
+    - text: "{?is_needed}Don't remove {node} yet: too few running voters would remain. First start the nodes that are down."
     - text: "{?not_needed}If the other nodes have a leader, remove {node}. Then add it again with an empty directory."
       reason: "Without a leader, delete nothing: this node can have the only copy of some entries."
   dns: &dns
-    - text: "Look up the name on {node}, in the same container."
+    - text: "Look up the host name on {node}'s machine. If {node} runs in a container, do this in the container."
       command: "getent hosts {host}"
       reason: In Kubernetes, a pod that isn't ready often has no name in DNS. Check the pod and its headless Service.
   lookup-fails: *dns
   local-address:
-    - text: If this voter still has this address, give it one that the other nodes can reach.
-      reason: "The cluster has stored the old address. So remove the voter, and add it again. Risk: the other voters must be a majority."
+    - text: If the voter still has this address, give the voter an address that the other nodes can reach.
+      reason: "The cluster has stored the old address. So remove the voter, and add it again. Risk: this works only if the other voters are a majority."
   # After a reboot, `journalctl -k` shows only the new boot. `-t kernel` also shows the older ones.
   all-ended: [{text: "Look for a cause that the machines share: power, a host, or a script.", command: last -x reboot; journalctl -t kernel}]
   needed-voter-removed:
@@ -51,18 +51,18 @@ advice:
       reason: Stop a node only while all other nodes are healthy.
     - text: "{?back}Find out why {ended} stopped."
       command: &killed journalctl -t kernel | grep -i -E 'oom|killed process'
-      reason: Run this on each machine that had a stopped node. It shows if the kernel ended a process to free memory.
-    - text: "{?not_back}Repair what stopped {failed}."
+      reason: Run this on each machine where a node stopped. The output shows whether the kernel ended a process to free memory.
+    - text: "{?not_back}Repair the problem that stopped {failed}."
       reason: "{fatal} logs `{fatal.text}`."
     - text: "{?not_back}Start each node that is still down, if its data is good."
       reason: With a majority, the cluster works again by itself. Restore a backup only if the disks are lost for ever.
     - text: "If {learners} should vote, promote <learners:it|them> when the cluster has a leader again."
   leaders-killed:
-    - text: "Find out on the machines of {nodes} what ended the processes."
+    - text: "On the machines of {nodes}, find out what ended the processes."
       command: journalctl -t kernel | grep -i -E 'oom|killed process'
       reason: A leader can need more memory than a follower. In Kubernetes, also read `kubectl describe pod`.
   killed:
-    - {text: "Find out on {node}'s machine what ended the process.", command: *killed, reason: "In Kubernetes, also read `kubectl describe pod`."}
+    - {text: "On {node}'s machine, find out what ended the process.", command: *killed, reason: "In Kubernetes, also read `kubectl describe pod`."}
     - &start {text: "{?not_back}{?belongs}If {node} is still down, start it with its old data. Don't restart the other nodes."}
   stopped:  # If nobody can write, the start comes first.
     - text: "{?too_few}{?not_back}{?belongs}If {node} is still down, start it with its old data. Don't restart the other nodes."
@@ -74,14 +74,14 @@ advice:
   paused: &paused
     - text: "Find out what paused {node}'s process or machine at {time} or earlier."
       command: journalctl -k
-      reason: Look for a migration or a snapshot of the virtual machine, for swapping, and for the signal STOP.
-  silent-leader: [&hangs {text: "Check that {node}'s machine and process run.", command: "ps -eo pid,stat,comm", reason: "The state `T` means paused, and `D` usually means waiting for a disk."}]
+      reason: Common causes are swapping, the signal STOP, and a migration or snapshot of the virtual machine.
+  silent-leader: [&hangs {text: "Check that {node}'s machine and its process are running.", command: "ps -eo pid,stat,comm", reason: "In the state `T`, a process is paused. In the state `D`, it usually waits for a disk."}]
   paused-leader: *paused
   paused-follower: *paused
   paused-together:
-    - text: "Find out what {nodes} share, such as a host, and what paused it at {time} or earlier."
+    - text: "Find out what {nodes} share, such as a host. Then find out what paused this shared part at {time} or earlier."
       command: journalctl -k
-      reason: Look for a migration or a snapshot of the virtual machine, for swapping, and for the signal STOP.
+      reason: Common causes are swapping, the signal STOP, and a migration or snapshot of the virtual machine.
   paused-voter: *paused
   one-way-network: [&from-leader {text: "Test the connection from the leader to {node}.", command: &connect nc -vz ADDRESS PORT, reason: "Run this on the leader, with {node}'s ADDRESS and Raft PORT. Also check the leader's routes and firewall."}]
   returning-node:
@@ -98,26 +98,26 @@ advice:
   broken-link: [*network]
   mute-leader: [*network]
   no-majority:
-    - {<<: *hangs, text: "Check that {quiet}'s machine and process run."}
-    - {text: Check that the other nodes run. Start stopped nodes with their old data., reason: "{?others_can_lead}If the others are a majority without {node}, they can still have a leader."}
+    - {<<: *hangs, text: "Check that {quiet}'s machine and its process are running."}
+    - {text: Check that the other nodes run. Start stopped nodes with their old data., reason: "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader."}
     - *network
   unreachable: &unreachable
     - text: "{?tls}Compare the certificates and the TLS settings of both nodes."
     - text: "Check that {node} runs, and read the end of its log file."
     - *network
-    - text: "{?no_answer}If {node} runs but doesn't answer, compare its open files with its limit."
+    - text: "{?no_answer}If {node} runs but doesn't answer, compare the number of its open files with its limit."
       command: ls /proc/PID/fd | wc -l; grep 'open files' /proc/PID/limits
   connection-broke: *unreachable
   removed-later: [{text: "Somebody removed {node} from the cluster later. If this was on purpose, {node} needs no repair."}]
   connections-close: [&proxy {text: "Check the timeouts of each proxy, load balancer and firewall between these nodes."}]
   connections-hang:
-    - text: Test if large packets pass between these nodes.
+    - text: Test whether these nodes can send large packets to each other.
       command: ping -M do -s 1472 ADDRESS
       reason: Use the other node's ADDRESS. This tests an MTU of 1500 bytes. With a wrong MTU, heartbeats arrive but large entries don't.
     - *proxy
   log-behind:
-    - text: "If there is no leader, start each node that is down. The files also name the <unreached:node|nodes> {unreached}. Look there first, because {callers} could not reach <unreached:it|them>."
-      reason: &keep-data "Don't delete the data of {others}: it can be the only copy of some entries."
+    - text: "If there is no leader, start each node that is down. The files also name the <unreached:node|nodes> {unreached}. Check <unreached:it|them> first, because {callers} could not reach <unreached:it|them>."
+      reason: &keep-data "Don't delete the data of {others}. This data can contain the only copy of some entries."
     - {text: "{?all_reached}If there is no leader, start the nodes that are down.", reason: *keep-data}
     - {text: "{?moved}Turn on PreVote, if your system has it.", reason: "Then a node raises the term only if a majority would vote for it. From etcd 3.4 on, the flag is `--pre-vote=true`."}
     - text: "Find out why {node} got no entries."
@@ -128,5 +128,5 @@ advice:
     - text: "{?absent}Add the log file of {node}."
     - text: "Check {node}'s network, CPU and disk at {time}."
   not-a-member: [{text: "If {node} was removed on purpose, stop its process."}]
-  many-groups: [{text: "Check the previous leader of these groups."}]
-  clock-difference: [{text: Check the clocks., command: chronyc tracking, reason: Let chrony correct them slowly. A big jump can disturb other programs.}]
+  many-groups: [{text: "Find out which node led these groups before, and check that node."}]
+  clock-difference: [{text: Check the clocks., command: chronyc tracking, reason: Let chrony correct the clocks slowly. A big jump can disturb other programs.}]

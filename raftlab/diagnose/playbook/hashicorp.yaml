@@ -28,11 +28,11 @@ advice:
       command: &list consul operator raft list-peers -stale=true
       commands: &lists {nomad: nomad operator raft list-peers -stale=true, vault: vault operator raft list-peers}
       reason: &others This command lists the nodes of the cluster. Consul, Nomad and Vault all have `operator raft list-peers`.
-    - text: "If it does, test the connection from the leader to {node}, and read its log file."
+    - text: "If {node} belongs to the cluster, test the connection from the leader to {node}. Also read {node}'s log file."
   no-majority:
     - {text: Check which nodes run. Start stopped nodes with their old data., command: *list, commands: *lists, reason: *others}
     - text: "If all nodes run, check {node}'s network, CPU and disk at {time}."
-    - text: Only if a majority is lost for ever, stop all nodes and write the same `raft/peers.json` on each.
+    - text: Do this only if a majority is lost for ever. Stop all nodes, and write the same `raft/peers.json` on each node.
       reason: "Risk: committed entries can be lost. Copy the data directories first."
   never-joined:
     - text: "Let {node} join the cluster."

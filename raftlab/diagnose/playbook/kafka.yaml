@@ -12,9 +12,9 @@ advice:
   votes-refused: &describe
     - text: Compare the logs of the controllers.
       command: kafka-metadata-quorum.sh --bootstrap-controller CONTROLLER describe --replication
-      reason: Don't format a controller before a majority of the others has all entries.
+      reason: Don't format a controller until a majority of the other controllers has all entries.
   refuses-votes: *describe
   voter-lost-data: *describe
-  no-majority: [{text: "Check that the other controllers run, and that all have the same `controller.quorum.voters`."}]
+  no-majority: [{text: "Check that the other controllers are running. All controllers must have the same `controller.quorum.voters`."}]
   stranger: &format [{text: Compare `meta.properties` on all nodes., reason: Don't format a controller that has data.}]
   never-joined: *format

@@ -13,12 +13,12 @@ advice:
   one-way-network: &region
     - text: "Ask PD (TiKV's cluster manager) which node leads region {group}."
       command: "pd-ctl region {group}"
-      reason: "{node} is a peer ID: a peer is one copy of the region, on one TiKV store. In the output, `leader` is the last leader that PD knows. If `down_peers` or `pending_peers` lists {node}, check its store (`store_id`) and the network to this store. If `peers` doesn't list {node}, it no longer belongs to the region."
+      reason: "{node} is a peer ID: a peer is one copy of the region, on one TiKV store. In the output, `leader` is the last leader that PD knows. If `down_peers` or `pending_peers` lists {node}, check its store (`store_id`) and the network to this store. If `peers` doesn't list {node}, this peer no longer belongs to the region."
     - {text: "{?no_group}Ask PD (TiKV's cluster manager) which node leads this region.", command: pd-ctl region GROUP}
   leader-missing: *region
   empty-disk: &replace
     - text: Check that each region has a majority without this store. Then remove the store in PD, and add a new, empty store.
-      reason: "Risk: if a region has no majority without this store, you can lose its data."
+      reason: "Risk: if a region has no majority without this store, you can lose the region's data."
   old-data: *replace
   stranger:
     - text: Check that `--pd` names the PD nodes of this TiKV cluster. Don't delete TiKV's data.

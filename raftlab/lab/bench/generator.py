@@ -82,7 +82,9 @@ class LoadGenerator:
             except EtcdError:
                 continue
             return
-        raise EtcdError(tr("raftlab can't delete its keys. Run `etcdctl del --prefix {prefix}`.", prefix=self.prefix))
+        raise EtcdError(
+            tr("raftlab can't delete the benchmark's keys. Run `etcdctl del --prefix {prefix}`.", prefix=self.prefix)
+        )
 
     async def _run(self, load: Load, targets: Sequence[Endpoint], seconds: float) -> Row:
         grpc = import_grpc()

@@ -11,7 +11,7 @@ from raftlab.language import tr, tr_as
 
 _PLOTS: Final = {
     "nodes": (tr("Cluster size: 10 clients write. All nodes share this machine."), tr("nodes")),
-    "clients": (tr("Clients: all write to the leader of 3 nodes."), tr("clients")),
+    "clients": (tr("Clients: the cluster has 3 nodes. All clients write to the leader."), tr("clients")),
     "distance": (tr("Distance: 10 clients write. Each row has a different delay between the 3 nodes."), "ms"),
     "batch": (
         tr("Batches: 10 clients write to 3 nodes. Each row has a different number of puts per request."),

@@ -77,7 +77,7 @@ def discovery(cluster: EtcdCluster) -> Generator[str]:
     for node in nodes[:2]:
         _start(cluster, node)
     wait_for(lambda: len(old.endpoint.call(path)["node"].get("nodes", ())) == 2)
-    yield tr("No. n1 and n2 start, and write their addresses into `old`. Both wait for the third address.")
+    yield tr("No. n1 and n2 start, and write their addresses into `old`. Both nodes wait for the third address.")
     _start(cluster, nodes[2])
     cluster.wait_until_ready()
     leader = cluster.wait_for_leader([node.name for node in nodes])

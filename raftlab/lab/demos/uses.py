@@ -52,7 +52,7 @@ def services(cluster: EtcdCluster) -> Generator[str]:
             expect(client.values("web/") == ["web1", "web2"])
             yield tr("A client reads `web/`, and still finds both services. Next, web2 crashes. Who deletes its key?")
         wait_for(lambda: client.values("web/") == ["web1"])
-        yield tr("The lease of web2 runs out, so etcd deletes the key. **The client now finds only web1.**")
+        yield tr("The lease of web2 expires, so etcd deletes the key. **The client now finds only web1.**")
 
 
 def election(cluster: EtcdCluster) -> Generator[str]:
@@ -65,7 +65,9 @@ def election(cluster: EtcdCluster) -> Generator[str]:
             expect(not client.take("boss", "bob", bob))
             yield tr("bob tries again, and fails: etcd's new leader also has `boss=alice`. Next, alice crashes.")
         wait_for(lambda: client.take("boss", "bob", bob))
-        yield tr("The lease of alice runs out, and bob creates the key. **The key never had two owners at once.**")
+        yield tr(
+            "The lease of alice expires, and bob creates the key. **The key never had two owners at the same time.**"
+        )
 
 
 def scheduling(cluster: EtcdCluster) -> Generator[str]:
@@ -77,7 +79,7 @@ def scheduling(cluster: EtcdCluster) -> Generator[str]:
     )
     expect(client.put_if("pod", revision, "pod", "machine1").value == "machine1")
     yield tr(
-        "One of them sends a transaction: if `pod` still has revision {revision}, write `machine1`. This succeeds.",
+        "One scheduler sends a transaction: if `pod` still has revision {revision}, write `machine1`. This succeeds.",
         revision=revision,
     )
     yield crash_leader(cluster)
@@ -109,9 +111,7 @@ def queue(cluster: EtcdCluster) -> Generator[str]:
             expect(not take_job("bob", bob))
             yield tr("bob finishes job2 and deletes it. He finds no free job. Next, alice crashes. Is job1 lost?")
         expect(wait_for(lambda: take_job("bob", bob)) == "job1")
-        yield tr(
-            "No. The lease of alice runs out, and bob takes job1. **No job gets lost, but a job can start twice.**"
-        )
+        yield tr("No. The lease of alice expires, and bob takes job1. **No job gets lost, but a job can start twice.**")
 
 
 def lock(cluster: EtcdCluster) -> Generator[str]:
@@ -125,7 +125,7 @@ def lock(cluster: EtcdCluster) -> Generator[str]:
     with client.lease() as bob:
         new = wait_for(lambda: client.take("lock", "bob", bob))
         expect(client.put_if("lock", new, "file", "bob").value == "bob")
-        yield tr("The lease of alice runs out. bob gets the lock with token {new}, and writes `file=bob`.", new=new)
+        yield tr("The lease of alice expires. bob gets the lock with token {new}, and writes `file=bob`.", new=new)
         expect(client.put_if("lock", old, "file", "alice").value == "bob")
         yield tr(
             "alice continues, and sends `file=alice` with token {old}. The token is old, so `file` stays `bob`.",
