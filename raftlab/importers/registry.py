@@ -99,7 +99,7 @@ ALIASES: Final = {"etcd-zap": "etcd-log", "etcd-capnslog": "etcd-log"}
 
 KINDS: Final = tuple(each.KIND for each in _ALL)
 _KNOWN: Final = tr(
-    "It knows {kinds}. For other formats, write a YAML file of patterns, and name it with --import-kind",
+    "raftlab knows {kinds}. For other formats, write a YAML file of patterns, and give its path to --import-kind",
     kinds=", ".join(KINDS),
 )
 
@@ -235,9 +235,11 @@ def _no_kind(source: Source) -> TraceError:
 def _nothing_in(unread: list[Unread]) -> str:
     seen = "; ".join(f"{it.file}: {shown(it.reason)}" for it in unread[:5])
     if (more := len(unread) - 5) > 0:
-        return tr("this folder has no log that raftlab can read ({seen} and {more} more)", seen=seen, more=more)
+        return tr("this folder has no log file that raftlab can read ({seen} and {more} more)", seen=seen, more=more)
     return (
-        tr("this folder has no log that raftlab can read ({seen})", seen=seen) if unread else tr("this folder is empty")
+        tr("this folder has no log file that raftlab can read ({seen})", seen=seen)
+        if unread
+        else tr("this folder is empty")
     )
 
 

@@ -242,7 +242,7 @@ def test_a_real_clusters_logs(tmp_path: Path) -> None:
         (("why", *LOGS, "--event", "last"), "--event must be a whole number, not last"),
         (("state", "no.trace"), "no.trace"),
         (("events", "no.trace"), "no.trace"),
-        (("state", "assets/fonts"), "this folder has no log that raftlab can read"),
+        (("state", "assets/fonts"), "this folder has no log file that raftlab can read"),
         (("bench", "nonsense"), "no measurement"),
     ],
 )

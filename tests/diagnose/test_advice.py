@@ -145,7 +145,7 @@ def text_of(outage: str, folder: Path) -> str:
     [
         (f"{OLD_SIDE}; {REJOINS}", "c was a cluster of its own"),
         (f"{NEW_SIDE}; 70 b starts 0; 71 b follows c 3", "Then: Remove `--force-new-cluster`"),
-        (f"healthy; 20 ab is-foreign-to c; {RESTARTS}", "c had a different cluster ID"),
+        (f"healthy; 20 ab is-foreign-to c; {RESTARTS}", "c talked to nodes that had a different cluster ID"),
         (f"healthy; 20 b is-taken-for c; {RESTARTS}", "c's address had the ID of b"),
         (f"healthy; 20 {NO_DNS}; {RESTARTS}", "c could not find"),
         (f"healthy; 20 {REFUSED}; {RESTARTS}; 63 {REFUSED}; 90 a connects b", "a refused c's certificate"),

@@ -55,7 +55,7 @@ def test_a_text_that_is_no_log(tmp_path: Path) -> None:
     path = write(tmp_path / "letter.txt", "Dear Diego,\n", "thank you for Raft.\n")
 
     assert detect(path) is None
-    assert "raftlab doesn't know the format of this log. It knows etcd-raft-ndjson" in message_of(path)
+    assert "raftlab doesn't know the format of this log. raftlab knows etcd-raft-ndjson" in message_of(path)
 
 
 def test_a_log_without_a_line_of_rafts(tmp_path: Path) -> None:
@@ -83,7 +83,7 @@ def test_a_trace_without_an_event_of_rafts(tmp_path: Path) -> None:
 def test_an_unknown_kind() -> None:
     message = message_of(logs(COPY)[0], kind="zookeeper")
 
-    assert "raftlab doesn't know the format 'zookeeper'. It knows etcd-raft-ndjson, " in message
+    assert "raftlab doesn't know the format 'zookeeper'. raftlab knows etcd-raft-ndjson, " in message
 
 
 def test_files_of_two_kinds(tmp_path: Path) -> None:

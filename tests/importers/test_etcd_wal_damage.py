@@ -124,7 +124,7 @@ def test_bytes_after_the_end_are_not_lost_silently(tmp_path: Path) -> None:
 
     imported = read([path])
 
-    assert "12 bytes that aren't zero" in _said(imported)
+    assert "12 later bytes aren't zero" in _said(imported)
     assert imported.files[0].skipped["bytes after the end"] == 1
     _accounted(imported)
 

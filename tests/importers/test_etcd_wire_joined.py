@@ -77,7 +77,7 @@ def test_what_both_logs_tell_is_told_there_with_what_the_wire_shows(tmp_path: Pa
     assert [imported.origins[imported.events.index(it)].file for it in sent] == [  # type: ignore[union-attr]
         str(tmp_path / "a.log"), str(tmp_path / "a.log"), str(tmp_path / "b.log"),
     ]  # fmt: skip
-    reason = "a message that the log files have, too"
+    reason = "a message that is also in the log files"
     assert imported.files[2].skipped == {reason: 2}
     assert len(of(imported, VoteGranted, "n2")) == 1
 

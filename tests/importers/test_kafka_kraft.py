@@ -264,7 +264,7 @@ def test_a_state_that_is_cut_off_is_counted(tmp_path: Path) -> None:
         ONE + "[2024-02-03 11:00:09,000] INFO [RaftManager id=1] Completed transition to Leader(localId=1, ep\n",
     )
 
-    assert imported.files[0].skipped["a state that is cut off"] == 1
+    assert imported.files[0].skipped["a state whose text is incomplete"] == 1
 
 
 def test_two_leaders_of_one_epoch_are_noticed(tmp_path: Path) -> None:

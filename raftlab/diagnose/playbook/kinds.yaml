@@ -61,11 +61,11 @@ wrong-id:
   when: [has_another_id, find_unused_id, note_a_single_file]
   unless: [swapped, old-id]
   headline:
-    - "{?single}{first} had the ID {owner}, but another node expected {node} at this address."
+    - "{?single}{first} had the ID {owner}, but another node expected {node} at the same address."
     - "The process at {node}'s address had the ID of {owner}."
   effect: "The files show this at {first.time}. The process used {owner}'s data or a copy of it, or the address was wrong."
   steps:
-    first: "The process refuses a connection for {node}, because its own ID is that of {owner}."
+    first: "The process has the ID of {owner}, so it refuses a connection for {node}."
     stop: &stops [*begins, "{?stop.seen}{?stop.is_crash}{node} seems to end suddenly.", "{?stop.seen}{node} stops."]
     panic: "A process with {owner}'s ID stops: it lacks entries that {owner} had confirmed."
 empty-majority:
@@ -77,11 +77,11 @@ empty-majority:
     - "{nodes} started with another data directory than before, and formed a new, empty cluster.{?moved}"
     - "{nodes} probably lost their data and formed a new, empty cluster.{?unseen}"
     - "{nodes} lost <nodes:its|their> data and formed a new, empty cluster."
-  effect: ["From {time} on, the cluster lacked the old keys. {rest} can still have them.", "From {time} on, the cluster lacked the old keys."]
+  effect: ["From {time} on, the cluster lacked the old keys. Perhaps these keys are still on {rest}.", "From {time} on, the cluster lacked the old keys."]
   steps:
     first: "{seen} <seen:starts|start> without data."
     new_leader: "{new_leader} leads the empty cluster in term {new_leader.term}."
-    joins: "{joins} follows this leader. New entries can now mix with its old data."
+    joins: "{joins} follows the new leader. New entries can now mix with {joins}'s old data."
     before: "{before} leads the old cluster in term {before.term}."
 empty-disk:
   until: works-again
@@ -97,7 +97,7 @@ empty-disk:
     - "{?no_reserve}{node} fails at {first.time}. If one more node fails, nobody can write."
     - "{node} fails at {first.time}."
   steps:
-    first: ["{node} had confirmed {had} entries. Now they are gone, and it stops.", "{node} finds no data."]
+    first: ["{node} had confirmed {had} entries. Now they are gone, so {node} stops.", "{node} finds no data."]
     start: ["{?directory_flag}{node} restarts with an empty log.", "{node} restarts, but its disk is empty."]
     stop: *stops
     back: &works
@@ -108,14 +108,14 @@ old-data:
   sign: entries-missing
   unless: [node]
   headline:
-    - "{?start.restored}{node} was restored from a snapshot in a running cluster, and could not start."
+    - "{?start.restored}{node} could not start: somebody restored it from a snapshot while the cluster was running."
     - "{node} lost entries that it had confirmed, and could not start."
   together: "{nodes} lost entries that they had confirmed, and could not start."
   effect:
     - "{?start.restored}{node} fails at {first.time}. A restore is for a whole cluster, and can't repair one node."
     - "{node} fails at {first.time}. Its data was an old copy, or its disk lost the last writes."
   steps:
-    first: ["{node} had confirmed entry {had}. Now its log ends at entry {has}, and it stops.", "{node} logs `{text}`."]
+    first: ["{node} had confirmed entry {had}. Now its log ends at entry {has}, so {node} stops.", "{node} logs `{text}`."]
     start: &restarts "{node} restarts."
     stop: *stops
     back: *works
@@ -131,7 +131,7 @@ files-gone:
 damaged-files:
   until: works-again
   headline:
-    - "{?behind}{node} could not start: its database file `member/snap/db` was missing or older than its other data."
+    - "{?behind}{node} could not start: its database file `member/snap/db` was missing, or was older than its other data."
     - "{node} could not start: one of its data files was damaged or missing."
   together: "{nodes} could not start: some of their data files were damaged or missing."
   effect: *start-fails
@@ -159,24 +159,24 @@ already-bootstrapped:
   until: works-again
   unless: [node]
   when: [find_new_directory]
-  headline: [*new-directory, "{node} could not start: its data was lost or in another place."]
-  together: "{nodes} could not start: their data was lost or in another place."
+  headline: [*new-directory, "{node} could not start: its data was lost, or was in another place."]
+  together: "{nodes} could not start: their data was lost, or was in another place."
   effect: *start-fails
   steps:
     <<: *fatal-steps
-    first: "{node} starts as a new node, with an empty log. The cluster knows it already, so etcd stops."
+    first: "{node} starts as a new node, with an empty log. The cluster already knows {node}, so etcd stops."
 corrupt-alarm:
   until: unknown
   about: cluster
   when: [alarm_stays]
   headline: "The nodes had different data (CORRUPT)."
-  effect: "etcd finds the difference at {time}. While its alarm is on, nobody can write."
+  effect: "etcd finds the difference at {time}. While the alarm is on, nobody can write."
   steps: {first: &logs "{first} logs `{text}`.", last: "{last} logs `{last.text}`.", back: &disarmed "Somebody removes the alarm."}
 no-space:
   about: cluster
   when: [alarm_stays]
   headline: ["{?defragmented}The database became full (NOSPACE). After a defragmentation, the alarm was still on.", "The database was full (NOSPACE)."]
-  effect: ["Nobody could write from {time} to {back.time}.", "etcd refuses writes at {time}. Nobody can write until you make room and remove the alarm."]
+  effect: ["Nobody could write from {time} to {back.time}.", "etcd refuses writes at {time}. Nobody can write until you free some space and remove the alarm."]
   steps:
     first: ["{first}'s database reaches its limit of {limit}.", "{owner}'s database reaches its limit.", "{first} reports that a database has reached its limit."]
     back: *disarmed
@@ -202,15 +202,15 @@ each-alone:
     - "{?restored}{nodes} were restored as separate clusters, with one node each."
     - "{nodes} were separate clusters, with one node each."
   effect: "From {time} on, several leaders could accept requests. Each cluster had its own data."
-  steps: {first: "{first} is the only voter in its cluster, and elects itself.", other: "{other} does the same."}
+  steps: {first: "{first} is the only voter in its cluster, and elects itself.", other: "{other} is also the only voter in its cluster, and elects itself."}
 restored-differently:
   until: works-again
   sign: other-cluster
   about: cluster
   when: [both_were_restored]
   headline: "{nodes} were restored with different settings, so their cluster IDs differed."
-  effect: "From {time} on, they could not form one cluster. `--initial-cluster` or `--initial-cluster-token` was not the same in each restore."
-  steps: {first: "{first} talks to a node with a different cluster ID and is ignored.", last: "The nodes have logged this {times}."}
+  effect: "From {time} on, they could not form one cluster. The restores used different values for `--initial-cluster` or `--initial-cluster-token`."
+  steps: {first: "{first} talks to a node with a different cluster ID. That node ignores {first}.", last: "The nodes have logged this {times}."}
 restore-mistake:
   until: works-again
   unless: [restored-differently]
@@ -218,13 +218,13 @@ restore-mistake:
   about: odd-one
   when: [was_restored, find_later_repair]
   headline:
-    - "{?unsure}{node} was restored from a snapshot. The others ignored it: they were not restored, or got different settings."
-    - "{node} was restored from a snapshot without the others, so they ignored it."
+    - "{?unsure}{node} was restored from a snapshot. The other nodes ignored it: they were not restored, or got different settings."
+    - "{node} was restored from a snapshot, but the other nodes were not. So they ignored {node}."
   effect: &mismatch ["{?one_moment}At {time}, the cluster IDs differ.", "The cluster IDs differ from {time} to at least {end}."]
   steps: &mismatch-steps
-    first: "{first} talks to a node with a different cluster ID and is ignored."
+    first: "{first} talks to a node with a different cluster ID. That node ignores {first}."
     start: "{node} starts from a restored snapshot."
-    back: "After a restart, {node} is in one cluster with another node again."
+    back: "{node} has restarted, and is again in the same cluster as another node."
     stop: *stops
     last: "The nodes have logged this {times}."
 several-clusters:  # answer.py makes this kind from the traces of several clusters.
@@ -253,9 +253,9 @@ cluster-id-mismatch:
   when: [count_both_sides, find_start_with_defaults]
   unless: [empty-majority, restored-differently, restore-mistake, new-instead-of-join]
   headline:
-    - "After {node} stopped, etcd started as `{defaults}` without a `--data-dir` setting, and made a cluster of its own."
+    - "After {node} stopped, etcd started as `{defaults}` without a `--data-dir` setting. This process formed its own cluster."
     - "{?unsure}{first} and {peer} had different cluster IDs. raftlab can't tell which one was wrong."
-    - "{node} had a different cluster ID from the nodes that it talked to."
+    - "{node} talked to nodes that had a different cluster ID."
   together: "{nodes} talked to nodes that had a different cluster ID."
   effect: *mismatch
   steps: {<<: *mismatch-steps, defaults: "`{defaults}` starts with the default data directory.", start: *restarts}
@@ -271,10 +271,10 @@ forced-new-cluster:
   when: [name_all_who_stop]
   headline:
     - "{node} was started with `--force-new-cluster`, but {rival} still led the old cluster."
-    - "{node} was started with `--force-new-cluster`, and left the other nodes."
-  together: "{nodes} were started with `--force-new-cluster`. Each one left the other nodes."
+    - "{node} was started with `--force-new-cluster`, and formed a cluster without the other nodes."
+  together: "{nodes} were started with `--force-new-cluster`. Each one formed its own cluster."
   effect: ["{?rival}From {time} on, two clusters could accept writes. Each one had its own data.", "From {time} on, {node} was a cluster of its own. {gone} stopped because of this.", "From {time} on, {node} was a cluster of its own."]
-  steps: {first: "{node} removes all other nodes from its list.", told: "{told} learns that it was removed, and stops.", rival: "{rival} still runs, and has not logged that it steps down.", stop: *stops, elected: "{elected} is the only voter in its cluster, and elects itself."}
+  steps: {first: "{node} removes all other nodes from its list.", told: "{told} learns that it was removed, and stops.", rival: "{rival} is still running. raftlab found no sign that it has stepped down.", stop: *stops, elected: "{elected} is the only voter in its cluster, and elects itself."}
 certificate-expired:
   until: works-again
   about: peer
@@ -295,7 +295,7 @@ certificate-early:
   steps: *tls-steps
 certificate-reload:
   until: works-again
-  headline: "{node} could not load its certificate or its key while it ran: `{error}`."
+  headline: "While {node} was running, it could not load its certificate or its key: `{error}`."
   together: "{nodes} could not load a certificate or its key: `{error}`."
   effect: *refuse
   steps: *line-steps
@@ -303,13 +303,13 @@ tls-internal:
   until: works-again
   about: peer
   unless: [certificate-reload]
-  headline: "{node} could not accept TLS connections. Its own log file can show the reason."
+  headline: "{node} could not accept TLS connections. Perhaps its own log file shows the reason."
   effect: *refuse
   steps: {first: "{first} connects to {node}, and gets `{error}`.", last: "The nodes have logged this {times}."}
 plain-http:
   until: works-again
   about: peer
-  headline: "{node} spoke plain HTTP, but {others} expected TLS."
+  headline: "{node} used plain HTTP, but {others} expected TLS."
   steps: {first: "{first} connects to {node} with TLS, and gets an answer without TLS.", start: *restarts, stop: *stops}
 trusts-nobody:
   until: works-again
@@ -346,8 +346,8 @@ certificate-revoked:
   effect: *refuse
   steps: {first: "{first} refuses the certificate with the serial number {serial}.", last: "The nodes have logged this {times}."}
 name-not-allowed:
-  headline: "{node} refused certificates whose name it didn't allow."
-  together: "{nodes} refused certificates whose name they didn't allow."
+  headline: "{node} refused certificates, because it didn't allow the names in them."
+  together: "{nodes} refused certificates, because they didn't allow the names in these certificates."
   effect: *refuse
   steps: {<<: *line-steps, stop: *stops}
 own-certificate:
@@ -375,7 +375,7 @@ removed-still-running:
   when: [starts_after_removal]
   unless: [old-id, forced-new-cluster]
   headline: "{node} was removed from the cluster, but somebody started it again."
-  effect: ["{?works_again}{node} stops itself at {end}.", "{node} stops itself at {end}. It can never join with its old data."]
+  effect: ["{?works_again}{node} stops itself at {end}.", "{node} stops itself at {end}. With its old data, it can never join the cluster again."]
   steps:
     refused: "The cluster refuses {node}, and {node} stops itself."
     start: "{node} restarts with its old data."
@@ -389,7 +389,7 @@ majority-removed:
   unless: [old-id, removed-still-running]
   headline: "{nodes} stopped: another node told them that they were removed."
   effect: "The files show this at {time}. The stopped nodes were a majority, so the other node was probably started with `--force-new-cluster`."
-  steps: {first: "{first} hears that it was removed, and stops.", last: "{last} hears the same, and stops."}
+  steps: {first: "{first} hears that it was removed, and stops.", last: "{last} also hears that it was removed, and stops."}
 other-address:
   until: works-again
   sign: unreachable
@@ -398,8 +398,8 @@ other-address:
   unless: [node]
   headline: "{node} started with the address {address}, but {first} looked for it at {tried}."
   effect:
-    - "This has ended. At {corrected.time}, somebody corrected the stored address."
-    - "The other nodes use the address that the cluster has stored, not the one in a node's flags."
+    - "This problem has ended. At {corrected.time}, somebody corrected the stored address."
+    - "The other nodes use the address that the cluster has stored. They don't use the address in a node's flags."
   steps:
     first: "{first} can't connect to {node}: `{error}`."
     corrected: "The cluster stores the new address of {node}."
@@ -408,7 +408,7 @@ other-address:
 other-addresses:  # chains.py makes this kind from several cases of `other-address`.
   until: works-again
   headline: "{nodes} started with addresses that the cluster didn't know."
-  effect: "The other nodes use the address that the cluster has stored, not the one in a node's flags."
+  effect: "The other nodes use the address that the cluster has stored. They don't use the address in a node's flags."
   steps:
     first: "{first} can't connect to {peer}: `{error}`."
     flags: "{flags} starts with the address {flags.url}."
@@ -451,8 +451,8 @@ certificate-files:
 nobody-to-join:
   until: works-again
   symptom: true
-  headline: "{node} started without data and tried to join a cluster, but got no list of its nodes."
-  together: "{nodes} started without data and tried to join a cluster, but got no list of its nodes."
+  headline: "{node} started without data and tried to join a cluster, but got no list of the cluster's nodes."
+  together: "{nodes} started without data and tried to join a cluster, but got no list of the cluster's nodes."
   effect: *start-fails
   steps: *fatal-steps
 proxy-directory:
@@ -478,7 +478,7 @@ peer-url-mismatch:
   headline:
     - "{?unequal}{node} could not join: its `--initial-cluster` listed more or fewer nodes than the cluster had."
     - "{node} could not join: its `--initial-cluster` lacked {stored_url}, an address that the cluster had stored."
-    - "{?unmatched}{node} could not join: an address in its `--initial-cluster` differed from the one that the cluster had stored."
+    - "{?unmatched}{node} could not join: an address in its `--initial-cluster` differed from the address that the cluster had stored."
     - "{node} could not start: its flags didn't match the list of the cluster's nodes."
   together: "{nodes} could not start: their flags didn't match the list of the cluster's nodes."
   effect: *start-fails
@@ -488,8 +488,8 @@ already-running:
   headline:
     - "{node} failed to start {starts} times: another process used {address}."
     - "A start of {node} failed: another process used {address}."
-    - "{?first.fatal}A start of {node} failed: another process had locked one of its files."
-    - "{node} waited for its database file. Perhaps another process had locked it."
+    - "{?first.fatal}A start of {node} failed: another process had locked a file that {node} needed."
+    - "{node} waited for its database file. Perhaps another process had locked this file."
   together: "{nodes} could not start: another process used {address}."
   steps: {<<: *line-steps, stop: *stops}
 version-skew:
@@ -500,7 +500,7 @@ version-skew:
   steps: {<<: *line-steps, stop: *stops}
 unknown-peer-removal:
   until: works-again
-  headline: "{node} stopped at the removal of a node that it didn't know. This is a bug of etcd."
+  headline: "{node} stopped when it had to remove an unknown node. This is a bug in etcd."
   effect: *start-fails
   steps: *fatal-steps
 file-limit:
@@ -554,7 +554,7 @@ short-timeout:
 rare-heartbeats:
   when: [followers_lose_patience]
   headline: "Leader {node} sent a heartbeat only every {setting}, and {asks} started an election."
-  effect: ["Followers started an election for this reason {rounds} times, first at {asks.time}.", "This election begins at {asks.time}."]
+  effect: ["For this reason, followers started an election {rounds} times. The first election began at {asks.time}.", "This election begins at {asks.time}."]
   steps: {first: "{node} starts with a heartbeat interval of {setting}.", leads: "{node} becomes the leader.", asks: "{asks} asks for votes.", new_leader: *leads, stop: *stops}
 term-won-twice:
   until: unknown
@@ -562,9 +562,9 @@ term-won-twice:
   each: sign
   when: [term_is_won_again]
   unless: [node, empty-majority]
-  headline: &won-twice "A majority of the nodes probably lost their data or were restored: they elected a leader for an old term again."
+  headline: &won-twice "A majority of the nodes elected a leader for an old term again. They probably lost their data or were restored."
   together: *won-twice
-  effect: "At {new.time}, {node} follows {new.peer}, the winner of this election. The cluster can lack old keys."
+  effect: "At {new.time}, {node} follows {new.peer}, the winner of this election. Perhaps the cluster has lost old keys."
   steps:
     new: "{new.peer} leads term {new.term}, after a second election for this term."
     old: "{old.peer} leads term {old.term}."
@@ -582,7 +582,7 @@ different-snapshots:
   about: cluster
   when: [some_were_restored, revisions_differ, no_cluster_id_differs]
   headline: "{older} and {newer} were restored from different snapshots, so their data differed."
-  effect: "Raft doesn't repair this. The nodes can look healthy, but give clients different values."
+  effect: "Raft doesn't repair this. The nodes can look healthy, although they give different values to clients."
   steps:
     older: "{older} starts with revision {older.revision}."
     newer: "{newer} starts with revision {newer.revision}."
@@ -591,8 +591,8 @@ not-restored:
   sign: started
   about: cluster
   when: [some_were_restored, meets_old_data]
-  headline: "{nodes} started from a restored snapshot, but {old} joined them with its old data."
-  effect: "The cluster ID was still the same, so etcd accepted this. The nodes could give clients different values."
+  headline: "{nodes} started from a restored snapshot, but {old} joined the cluster with its old data."
+  effect: "The cluster ID was still the same, so etcd accepted this. Perhaps clients got different values from different nodes."
   steps:
     old: "{old} restarts with its old data."
     first: "{first} starts with the data of the snapshot."
@@ -661,7 +661,7 @@ majority-lost:
     - "From {time} on, nobody could write for at least {length}.{?back}"
     - "From {time} on, nobody can write."
   steps:
-    first: ["{?unseen}{node} stopped at this time or earlier. Too few nodes run.", "{?first.is_signal}{node} begins to stop. Then too few nodes run.", "{node} stops. Now too few nodes run."]
+    first: ["{?unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} begins to stop. Then too few nodes are running.", "{node} stops. Now too few nodes are running."]
     stop: ["{?stop.unseen}{stop} stopped at this time or earlier.", *begins, "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
     alone: "{alone} finds no majority."
@@ -673,7 +673,7 @@ needed-voter-removed:
   headline: "Somebody removed {node} while {down} <down:was|were> down. So the cluster lost its majority."
   effect: ["From {time} on, nobody could write for at least {length}.{?back}", "From {time} on, nobody can write."]
   steps:
-    first: "{node} is no longer a voter. Now too few voters run."
+    first: "{node} is no longer a voter. Now too few voters are running."
     stop: [*begins, "{stop} stops."]
     gave_up: "{gave_up} finds no majority, and steps down."
     back: "{back} restarts."
@@ -681,7 +681,7 @@ slow-disk:
   headline: ["{node}'s disk was too slow, so {new_leader} replaced it as the leader.", "{node}'s disk was slow."]
   effect: ["From {time} on, {count} writes to disk were slow. The slowest took {took}.{?last}", "A write to disk began at {time} and took {took}."]
   steps:
-    first_begins: "{node} begins a slow write to disk. The log line comes at the end of this write, at {first.time}."
+    first_begins: "{node} begins a slow write to disk. The log file shows this write when it ends, at {first.time}."
     <<: &takeover
       new_leader: *leads
       election: "{election} hears no leader and starts an election."
@@ -711,7 +711,7 @@ pause:
   when: [until_resumed]
   headline: ["{node} was paused, so {new_leader} replaced it as the leader.", "{node} was paused."]
   effect: ["The pause lasted from {time} to {crash.time}.", "The pause lasted from {time} to {back.time}.", "The pause lasts from {time} to the end."]
-  steps: {first: "{node} is paused.", back: "{node} goes on.", crash: "{node} crashes.", <<: *takeover}
+  steps: {first: "{node} is paused.", back: "{node} continues.", crash: "{node} crashes.", <<: *takeover}
 paused:
   sign: heartbeat-late
   each: sign
@@ -754,7 +754,7 @@ not-listening:
   when: [should_answer, peer_runs, find_new_listen_address]
   unless: [node]
   headline: ["{node} listened at {new_address}, but the cluster still had its old address.", "{node} was running, but its address refused connections."]
-  together: ["{?new_address}{nodes} listened at other addresses, but the cluster still had their old ones.", "{nodes} were running, but their addresses refused connections."]
+  together: ["{?new_address}{nodes} listened at new addresses, but the cluster still had their old addresses.", "{nodes} were running, but their addresses refused connections."]
   effect: "{others} could not connect to {node}."
   steps: {first: *no-connection, runs: "{node} still writes to its log file.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
 crashed:
@@ -772,7 +772,7 @@ killed:
   unless: [node, empty-majority, all-ended, crashed]
   headline:
     - "Leader {node} ended suddenly, and {new_leader} replaced it."
-    - "{?begins_later}{node} ended suddenly. An older part of its log file can show why."
+    - "{?begins_later}{node} ended suddenly. Perhaps an older part of its log file shows why."
     - "{node} ended suddenly. raftlab can't tell why."
   effect: &down
     - "{?unseen}{node} ended between {alive.time} and {time}. It restarts at {back.time}."
@@ -790,7 +790,7 @@ killed:
     back: *restarts
 leaders-killed:  # chains.py makes this kind from several cases of `killed`.
   headline: "{count} times in a row, the leader ended suddenly."
-  effect: "This happened to {nodes}, from {time} to {last.time}. A common cause is likely."
+  effect: "This happened to {nodes}, from {time} to {last.time}. These cases probably have the same cause."
   steps:
     first: "Leader {first} ends (case 1 of {count})."
     second: "Leader {second} ends (case 2 of {count})."
@@ -832,24 +832,24 @@ paused-follower:
   when: [should_answer, peer_sleeps]
   unless: [node]
   headline: "{node} was probably paused: it didn't answer, and it started no election."
-  effect: "{first} notices this at {time}. {node} goes on later, without a restart."
-  steps: {first: "{first} gets no answer from {node}.", last: "{last} gets no answer.", wakes: "{node} logs a line again."}
+  effect: "{first} notices this at {time}. {node} continues later, without a restart."
+  steps: {first: "{first} gets no answer from {node}.", last: "{last} gets no answer.", wakes: "{node} writes to its log file again."}
 paused-voter:
   sign: refused-lease
   each: sign
   when: [misses_a_step_down]
   unless: [node, paused-voter]
   headline: "{node} was probably paused while {peer} asked for its vote."
-  effect: "{node} goes on at {first.time}."
+  effect: "{node} continues at {first.time}."
   steps:
-    first: "{node} reads several vote requests of {peer} at once. It still thinks that {peer} leads."
+    first: "{node} reads several vote requests from {peer} at the same time. It still thinks that {peer} leads."
     asks: "{asks} finds no majority."
 paused-together:  # chains.py makes this kind from several pauses that end together.
   headline: "{nodes} were probably paused at the same time."
   effect: "The first pause begins at {time} or earlier, and the last one ends at {end}."
   steps:
-    wakes: "{wakes} logs a line again."
-    also_wakes: "{also_wakes} logs a line again."
+    wakes: "{wakes} writes to its log file again."
+    also_wakes: "{also_wakes} writes to its log file again."
     alone: "{alone} finds no majority."
     first: "{?error}{first} gets no answer from {peer}."
 returning-node:
@@ -859,10 +859,10 @@ returning-node:
   when: [term_has_no_leader, writer_leads, note_earlier_trouble]
   unless: [slow-disk, paused, paused-leader, paused-follower, majority-lost]
   headline:
-    - "{?away}{node} came back and made the leader step down."
+    - "{?away}{node} returned to the cluster and made the leader step down."
     - "{?heard}{node} started elections although the cluster had a leader. {node}'s higher term made the leader step down."
     - "{node} had a higher term and made the leader step down."
-  effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role at {first.time}."]
+  effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role as the leader at {first.time}."]
   steps:
     first: ["{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
     asks: "{node} begins to ask for votes."
@@ -875,11 +875,11 @@ cut:
   about: cluster
   each: time
   when: [until_resumed]
-  headline: ["The network was cut between {near} and {far}.", "The network was cut at {links}."]
+  headline: ["The network was cut between {near} and {far}.", "The network blocked messages in the direction of each arrow: {links}."]
   effect:
-    - "This lasted from {time} to {back.time}. {new_leader} became the leader {until_leader} after the cut."
+    - "This lasted from {time} to {back.time}. {new_leader} became the leader {until_leader} after this began."
     - "This lasted from {time} to {back.time}."
-    - "This lasts from {time} to the end. {new_leader} became the leader {until_leader} after the cut."
+    - "This lasts from {time} to the end. {new_leader} became the leader {until_leader} after this began."
     - "This lasts from {time} to the end."
   steps: {first: "The network is cut.", new_leader: *leads, back: "Messages pass again."}
 one-way-network:
@@ -889,9 +889,9 @@ one-way-network:
   when: [arrive_one_by_one]
   unless: [node, cut]
   headline:
-    - "In region {region}, peer {node} heard no leader, but <others:peer|peers> {others} still had one."
+    - "In region {region}, peer {node} heard no leader, but <others:peer|peers> {others} still had a leader."
     - "{node} could not hear leader {leader}, but its own messages reached {others}."
-    - "{node} heard no leader, but {others} still had one."
+    - "{node} heard no leader, but {others} still had a leader."
   effect:
     - "From {time} to {end}, peer {node} asked for votes without success. This doesn't prove that the region was down. Region {region} works while its leader reaches a majority of its peers. raftlab can't tell if client requests failed."
     - "From {time} to {end}, {node} asked for votes without success."
@@ -919,11 +919,11 @@ cut-off:
   when: [keeps_asking, few_answer, others_have_a_leader]
   unless: [node, cut, majority-lost]
   headline:
-    - "{?absent}{node} could not hear leader {leader}. The others went on."
-    - "{node} was cut off from the majority. The others went on with leader {leader}."
+    - "{?absent}{node} could not hear leader {leader}. The other nodes continued."
+    - "{node} was cut off from the majority. The other nodes continued with leader {leader}."
   effect: &no-leader ["{?nobody_leads}The cluster had no leader for {length}, from {time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} to at least {end}, {node} finds no leader."]
   steps: &search-steps
-    first_try: ["{?one_try}{node} asks for votes. It gets no answer from {silent}.", "{?one_try}{node} asks for votes.", "From now on, {node} asks for votes {tries}. It gets no answer from {silent}.", "From now on, {node} asks for votes {tries}."]
+    first_try: ["{?one_try}{node} asks for votes. It gets no answer from {silent}.", "{?one_try}{node} asks for votes.", "{node} begins to ask for votes. It asks {tries}, and gets no answer from {silent}.", "{node} begins to ask for votes. It asks {tries}."]
     gave_up: *gives-up
     failed: "{node} can't connect to {failed.peer}: `{failed.error}`."
     back: *follows
@@ -940,7 +940,7 @@ new-voter-missing:
     - "Somebody added {new}, but it didn't answer. So leader {node} lost its majority."
   effect: *no-leader
   steps:
-    added: "{new} becomes a voter. From now on, it counts for the majority."
+    added: "{new} becomes a voter. The cluster now includes {new} when it calculates the majority."
     gave_up: *gives-up
     stopped: "{stopped} gets a signal and shuts down."
     restarted: "{restarted} restarts."
@@ -952,7 +952,7 @@ all-cut-off:
   each: sign
   when: [few_answer, all_are_alone, name_all_who_search]
   unless: [node, all-cut-off, majority-lost, all-ended, cut, pause]
-  headline: "All {size} nodes ran, but they got no answers from each other."
+  headline: "All {size} nodes were running, but they got no answers from each other."
   effect: *no-leader
   steps: *search-steps
 no-majority:
@@ -975,13 +975,13 @@ log-behind:
   when: [refusal_matters, is_after_the_first_start, note_the_higher_term]
   unless: [any]
   headline:
-    - "{node} forced {moved} into term {term}, but it could not win: its log was behind."
+    - "{node} made {moved} move to term {term}. But {node} could not win the election: its log was behind."
     - "{node} could not become the leader: its log was behind."
   effect:
     - "After that, the cluster had no leader for {leaderless}, until {new_leader.time}."
     - "From {time} on, {others} refused to vote for {node}."
   steps:
-    first: "{first} refuses to vote for {node}: its own log is newer."
+    first: "{first} refuses to vote for {node}, because {first} has a newer log."
     raised: "{raised} sees {node}'s higher term, and moves to term {term}."
     last: "{node} gets another refusal: {last} has a newer log."
     new_leader: *leads
@@ -1005,12 +1005,12 @@ refuses-votes:
 snapshot-fails:
   about: peer
   unless: [node]
-  headline: ["{node} was behind, and its snapshot didn't arrive.", "A snapshot didn't arrive."]
+  headline: ["{node} was behind and needed a snapshot, but the snapshot didn't arrive.", "A snapshot didn't arrive."]
   steps: *error-steps
 learner-not-ready:
   about: peer
   when: [note_a_promotion]
-  headline: ["Somebody tried to promote learner {node} before it had caught up.", "etcd refused a request about a learner."]
+  headline: ["Somebody tried to promote learner {node} while its log was too far behind.", "etcd refused a request about a learner."]
   effect: "etcd refused the request at {time}. This does no harm to the cluster."
   steps: *error-steps
 mute-leader:
@@ -1028,7 +1028,7 @@ learner-missing:
   when: [should_answer, learner_never_connects]
   unless: [node]
   headline: "Somebody added {node} as a learner, but it didn't answer."
-  effect: "The files show this at {time}. A learner doesn't count for the majority. You can't promote it before it has caught up."
+  effect: "The files show this at {time}. A learner doesn't change the majority. You can't promote a learner while its log is far behind."
   steps: {first: *no-connection}
 connections-hang:
   sign: unreachable
@@ -1037,7 +1037,7 @@ connections-hang:
     about: cluster
     when: [reconnects_at_once]
     unless: [any]
-    effect: "From {time} to {end}, this repeats every {interval} on average. A new connection opens at once."
+    effect: "From {time} to {end}, this repeats every {interval} on average. Each time, a new connection opens immediately."
     steps:
       first: "{first}'s connection to {first.peer} breaks."
       connected: "{connected} is connected to {connected.peer} again."
@@ -1100,7 +1100,7 @@ heartbeat-late:
   steps: *late-steps
 send-buffer-full:
   unless: [any]
-  headline: "{node} dropped messages, because {peer} didn't take them in time."
+  headline: "{node} dropped messages, because it could not send them to {peer} fast enough."
   steps: *line-steps
 access-denied:
   symptom: true
@@ -1108,7 +1108,7 @@ access-denied:
   least: 3
   headline: "etcd refused clients because of their login or their permissions."
   effect: "The first failed login is at {time}, for the user `{user}`."
-  steps: &refusals {first: ["{first} refuses a request: `{error}`.", *logs], last: ["{last} refuses another one: `{last.error}`.", *again]}
+  steps: &refusals {first: ["{first} refuses a request: `{error}`.", *logs], last: ["{last} refuses another request: `{last.error}`.", *again]}
 request-failed:
   symptom: true
   about: cluster
@@ -1126,7 +1126,7 @@ request-too-large:
   headline: "A client sent a request that was too large."
   steps: *error-steps
 too-many-requests:
-  headline: "etcd refused requests, because too many entries waited to be applied."
+  headline: "etcd refused requests, because it had too many entries to apply."
   steps: *error-steps
 revision-back:
   headline: "A client asked for a revision that etcd didn't have yet. This can happen after a restore."
@@ -1183,7 +1183,7 @@ silent-leader:
   each: sign
   when: [was_not_planned, old_leader_stays_silent]
   unless: [any]
-  headline: "Leader {node} went silent, and {first} replaced it."
+  headline: "Leader {node} became silent, and {first} replaced it."
   effect: "{node}'s log file shows nothing after {time}. Perhaps its process or machine hangs, or the file is incomplete."
   steps: {<<: *takeover, failed: "{failed} can't reach {node}."}
 leader-lost:
@@ -1199,7 +1199,7 @@ leader-lost:
 many-groups:
   when: [in_many_groups]
   headline: "{node} saw elections or found a leader in at least {groups} Raft groups."
-  effect: "This happens from {time} to {end}. A common cause is likely, such as one node or its network."
+  effect: "This happens from {time} to {end}. These events probably have the same cause, such as one node or its network."
   steps:
     first: ["{?is_vote}In {group}, {node} votes in an election.", "In {group}, {node} logs `{news}`."]
     last: ["{?last.is_vote}In {last.group}, {node} votes in an election.", "In {last.group}, {node} logs `{last.news}`."]
@@ -1215,9 +1215,9 @@ slow-requests:
   least: 3
   unless: [any]
   when: [note_waiting_reads]
-  headline: ["{?reads_wait}{node} answered slowly.", "{node} answered slowly: it logs {count} slow requests."]
+  headline: ["{?reads_wait}{node} answered slowly.", "{node} answered slowly: it logged {count} slow requests."]
   together: "{nodes} answered slowly."
-  effect: ["{?reads_wait}From {time} to {end}, requests are slow. Reads wait until a majority confirms the leader.", "This lasts from {time} to {end}. raftlab can't tell why."]
+  effect: ["{?reads_wait}From {time} to {end}, requests are slow. Read requests wait until a majority confirms the leader.", "This lasts from {time} to {end}. raftlab can't tell why."]
   steps: {worst: "The slowest request takes {took}.", first: "{node} logs the first slow request.", last: "{node} logs the last slow request."}
 clock-difference:
   minor: true

@@ -126,7 +126,9 @@ def timeout_now_received(builder: Builder, member: Member, fact: Fact) -> None:
         member.handed_over = True
     else:
         cause = builder.arrive(member, fact.args[0], m.TimeoutNow(member.term or 0), fact)
-        member.emit(e.SourceNoted, cause, text=stored("it is asked to start an election, but can't be elected"))
+        member.emit(
+            e.SourceNoted, cause, text=stored("it gets a request to start an election, but can't become the leader")
+        )
 
 
 def snapshot_sent(builder: Builder, member: Member, fact: Fact) -> None:

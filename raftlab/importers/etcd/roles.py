@@ -49,7 +49,7 @@ def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> st
                 builder.places[member.id] = place
             elif fact.form == "settings" or f"--initial-advertise-peer-urls={DEFAULT_PEER_URL}" in fact.args:
                 builder.trace.emit(e.SourceNoted, member.name, text=place)
-    return stored("a process starts (raftlab uses another line for this start)")
+    return stored("about the start or the settings of a process")
 
 
 def process_ended(builder: Builder, member: Member, fact: Fact) -> str | None:
@@ -207,7 +207,7 @@ def election_due(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 def quorum_not_active(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit a note that no majority has answered the leader. The leader steps down in its next line."""
-    text = stored("no majority has answered it for an election timeout, so it steps down")
+    text = stored("it steps down, because no majority has answered within an election timeout")
     member.triggered(member.emit(e.SourceNoted, text=text, rule="check_quorum"), fact)
 
 

@@ -102,7 +102,7 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
         _known(builder, logged, has_clock, any(wals)),
         tr(
             "this file has no lines about Raft (skipped: {reasons}). A log of etcd has lines such as "
-            '"cfef663973881f92 became follower at term 2", with the level info',
+            '"cfef663973881f92 became follower at term 2". etcd writes them at the log level `info`',
             reasons=reports[0].reasons(),
         ),
         "clock" if has_clock else "step",

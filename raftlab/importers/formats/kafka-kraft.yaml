@@ -72,7 +72,7 @@ events:
   - match: '^(?:%{TO}%{IN}highWatermark=|High watermark set to )(?:Optional\[)?LogOffsetMetadata\(offset=(?<index>\d+)[,)]'
     event: CommitAdvanced
   - match: '%{TO}(?!.*epoch=\d)'
-    skip: a state that is cut off
+    skip: a state whose text is incomplete
   - match: '^(?:Completed|Attempting durable) transition'
     skip: repeats what other lines say
   - match: '.'

@@ -231,5 +231,7 @@ def _no_field(fields: Fields, name: str) -> str:
             "{title} has no field {name!r}. Did you mean {close!r}?", title=fields.title, name=name, close=close[0]
         )
     if known := ", ".join(sorted(fields.groups)):
-        return tr("{title} has no field {name!r}. It has {known}", title=fields.title, name=name, known=known)
-    return tr("{title} has no field {name!r}. It has none", title=fields.title, name=name)
+        return tr(
+            "{title} has no field {name!r}. It has these fields: {known}", title=fields.title, name=name, known=known
+        )
+    return tr("{title} has no field {name!r}. It has no fields at all", title=fields.title, name=name)

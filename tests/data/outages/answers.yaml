@@ -12,11 +12,11 @@ addrestart-35:
 addtypo-35:
 - Somebody added e0dc0bde8ac6a8f4, but it didn't answer. So leader n1 lost its majority.
 away-35:
-- n1 was cut off from the majority. The others went on with leader n3.
+- n1 was cut off from the majority. The other nodes continued with leader n3.
 cid-34:
-- n1 had a different cluster ID from the nodes that it talked to.
+- n1 talked to nodes that had a different cluster ID.
 cid-35:
-- n3 had a different cluster ID from the nodes that it talked to.
+- n3 talked to nodes that had a different cluster ID.
 clone-35:
 - The process at n3's address had the ID of n2.
 corrupt-35:
@@ -57,9 +57,9 @@ flags-35:
 - 'n1 could not start: its flags didn''t match the list of the cluster''s nodes.'
 - n1 and n2 could not reach n3.
 force-34:
-- n1 was started with `--force-new-cluster`, and left the other nodes.
+- n1 was started with `--force-new-cluster`, and formed a cluster without the other nodes.
 forcenew-35:
-- n3 was started with `--force-new-cluster`, and left the other nodes.
+- n3 was started with `--force-new-cluster`, and formed a cluster without the other nodes.
 frozen-35:
 - n2 was paused for 5.8 s, so n3 replaced it as the leader.
 full-34:
@@ -77,7 +77,7 @@ latency-34:
 latency-35:
 - n1, n2 and n3 started several elections without success.
 learner-35:
-- Somebody tried to promote learner n4 before it had caught up.
+- Somebody tried to promote learner n4 while its log was too far behind.
 longfreeze-35:
 - n1 was paused for 16.9 s, so n3 replaced it as the leader.
 - 'n2 was probably paused: it didn''t answer, and it started no election.'
@@ -111,7 +111,7 @@ hostpause-34:
 slowfollowers-35:
 - The disks of n2 and n3 became slow at the same time.
 switch-35:
-- All 3 nodes ran, but they got no answers from each other.
+- All 3 nodes were running, but they got no answers from each other.
 pausef-34:
 - 'n1 was probably paused: it didn''t answer, and it started no election.'
 perm-34:
@@ -123,7 +123,7 @@ removed-35:
 - n2 was removed from the cluster, but somebody started it again.
 - n1 was removed and n2 was down, so the cluster of 2 nodes lost its majority.
 restore-35:
-- n3 was restored from a snapshot without the others, so they ignored it.
+- n3 was restored from a snapshot, but the other nodes were not. So they ignored n3.
 - n1, n2 and n3 started from a restored snapshot.
 - All 3 nodes ended suddenly. raftlab can't tell why.
 rolling-34:
@@ -137,7 +137,7 @@ syn-35:
 term2-34:
 - n1 and n3 were down, so the cluster of 3 nodes lost its majority.
 tls-35:
-- n3 spoke plain HTTP, but n1 expected TLS.
+- n3 used plain HTTP, but n1 expected TLS.
 - 'n1 and n2 refused n3''s certificate: `certificate signed by unknown authority`.'
 - 'n1 and n2 refused n3''s certificate: `certificate is valid for 10.99.0.77, not 10.99.0.3`.'
 - The certificate from 10.99.0.3 didn't allow client authentication.
@@ -146,7 +146,7 @@ toolarge-35:
 - raftlab found no trouble in these files. But such files can't show every pause or failed request. n2 leads term 2. At the very end, n3 loses its connection to n1.
 torn-35:
 - 'n2 could not start: one of its data files was damaged or missing.'
-- 'n1 could not start: its data was lost or in another place.'
+- 'n1 could not start: its data was lost, or was in another place.'
 - n1 ended suddenly. raftlab can't tell why.
 upgrade-34:
 - 'n3 could not start because of a setting: `flag provided but not defined: -log-package-levels`.'
@@ -186,11 +186,11 @@ httpclient-35:
 - 'TLS connections from 127.0.0.1 to n1 failed: `tls: first record does not look like a TLS handshake`.'
 - n1, n2 and n3 were restarted, one after the other.
 twice-34:
-- n2 waited for its database file. Perhaps another process had locked it.
+- n2 waited for its database file. Perhaps another process had locked this file.
 emptywal-34:
 - 'n1 could not start: one of its data files was damaged or missing.'
 silent-35:
-- Leader n1 went silent, and n2 replaced it.
+- Leader n1 became silent, and n2 replaced it.
 - n3 was stopped with a signal.
 addstop-35:
 - Somebody added faba8cadbe63476e, but it didn't answer. n3 didn't answer either, so leader n1 lost its majority.
@@ -203,9 +203,9 @@ serveronly-35:
 - c's certificate didn't allow client authentication.
 - c was stopped with a signal.
 restoreone-35:
-- c was restored from a snapshot in a running cluster, and could not start.
+- 'c could not start: somebody restored it from a snapshot while the cluster was running.'
 dblock-35:
-- c waited for its database file. Perhaps another process had locked it.
+- c waited for its database file. Perhaps another process had locked this file.
 readd-35:
 - n3 was removed and added again, but it started with its old ID.
 statenew-34:
@@ -224,29 +224,29 @@ rbac-35:
 newca-35:
 - "n1 and n2 refused n3's certificate: `certificate signed by unknown authority`."
 tlsflags-34:
-- n3 spoke plain HTTP, but n1 expected TLS.
+- n3 used plain HTTP, but n1 expected TLS.
 - n2 had a higher term and made the leader step down.
 configfile-35:  # n3 got `--config-file`, so etcd ignored its name and its data directory
-  - After n3 stopped, etcd started as `default` without a `--data-dir` setting, and made a cluster of its own.
+  - After n3 stopped, etcd started as `default` without a `--data-dir` setting. This process formed its own cluster.
 update-34:
 - Somebody changed the address of n3 to http://127.0.0.1:23428. n1 and n2 could not reach it there.
 enospc-35:
 - n2's disk was full.
 moved-34:
-- n1 and n3 listened at other addresses, but the cluster still had their old ones.
+- n1 and n3 listened at new addresses, but the cluster still had their old addresses.
 - n2 was stopped with a signal.
 twoleaders-35:
 - n1 was started with `--force-new-cluster`, but n2 still led the old cluster.
 password-34:
 - etcd refused clients because of their login or their permissions.
 forceback-35:
-- n3 was started with `--force-new-cluster`, and left the other nodes.
+- n3 was started with `--force-new-cluster`, and formed a cluster without the other nodes.
 - n3 ended suddenly. raftlab can't tell why.
 - etcd refused a membership change, to protect its majority.
 addressfixed-35:
 - n2 started with the address 127.0.0.1:24789, but n3 looked for it at 127.0.0.1:24782.
 forcereadd-35:
-- n1 was started with `--force-new-cluster`, and left the other nodes.
+- n1 was started with `--force-new-cluster`, and formed a cluster without the other nodes.
 - etcd refused to add a node. n1 was started anyway, and could not join.
 - etcd refused a membership change, to protect its majority.
 - n1 lost its role as the leader. raftlab can't tell why.

@@ -103,7 +103,7 @@ def _lines(source: Source, number: int, report: FileReport, progress: Progress |
             report.skip(stored("an event without node, state or role"))
             continue
         if line.msg is not None and not 0 <= line.msg.entries <= _MOST_ENTRIES:
-            report.skip(stored("a message with {entries} entries, which is impossible", entries=line.msg.entries))
+            report.skip(stored("a message with an impossible number of entries: {entries}", entries=line.msg.entries))
         else:
             found.append(line)
     return found

@@ -125,7 +125,7 @@ class Frames:
         yield from self._frames(file)
         if rest := sum(len(chunk) - chunk.count(0) for chunk in _chunks(file, 2 * _SEGMENT_BYTES)):
             text = stored(
-                "{name}: after its end, at offset {offset}, there are {rest} bytes that aren't zero",
+                "{name}: the records end at offset {offset}, but {rest} later bytes aren't zero",
                 name=self._name,
                 offset=self._offset,
                 rest=rest,

@@ -24,7 +24,7 @@ def message(data: bytes) -> Fields:
             elif wire in (1, 5):
                 length = 8 if wire == 1 else 4
             else:
-                raise ValueError(stored("wire type {wire} is not used", wire=wire))
+                raise ValueError(stored("a field has the unexpected wire type {wire}", wire=wire))
             if length > end - at:
                 raise ValueError(stored("the data ends in the middle of a field"))
             value = data[at : at + length]

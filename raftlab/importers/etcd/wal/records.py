@@ -173,7 +173,7 @@ class Reading:
             if state.term < self._ahead.entry.term:
                 raise ValueError(
                     stored(
-                        "its term is {term}, but an entry before it is of term {entry_term}",
+                        "its term is {term}, but an earlier entry has the higher term {entry_term}",
                         term=state.term,
                         entry_term=self._ahead.entry.term,
                     )

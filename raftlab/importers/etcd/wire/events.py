@@ -194,7 +194,7 @@ class Observer:
         member.emit(NodeObserved, unknown=_STATE)
 
 
-IN_LOG_FILES = stored("a message that the log files have, too")
+IN_LOG_FILES = stored("a message that is also in the log files")
 
 
 def wire(builder: Builder, member: Member, fact: Fact) -> str | None:

@@ -186,7 +186,7 @@ class Replicas:
         log = self.observer.state(member).log
         held = log.entry(index)
         if (held is not None and held.term != term) or (log.last_index is not UNKNOWN and log.last_index < index):
-            return stored("a conflict that the messages have shown before")
+            return stored("a conflict that earlier messages already show")
         self._truncate(member, index, log.last_index, cause)
         return None
 
