@@ -143,7 +143,8 @@ class PendingRead(Struct, frozen=True, gc=False):
 
     First the leader must prove that it still led at `since_us`, a time on its own clock. Then the node must apply
     the entries up to `index`. If a follower has forwarded the read, `origin` names this follower. `asked_us` is when
-    the read began, or when a follower last asked the leader about the read (simulated time).
+    the read began, or when a follower last asked the leader about the read (simulated time). When the node needs no
+    more proof, `since_us` becomes -1.
     """
 
     key: str

@@ -130,7 +130,8 @@ def _of_settings(history: History, since_us: int, end_us: int) -> Iterator[Chang
             recent = [(old, new) for old, new in pairwise(starts) if old.values != new.values and new.at_us >= since_us]
             usual = set(others.values())
             if recent:
-                yield Change(recent[-1][1], changed, values | {"old": recent[-1][0].values["new"]})
+                old, new = recent[-1]
+                yield Change(new, changed, values | {"old": old.values["new"]})
             elif flag in SHARED and len(others) > len(usual) == 1 and values["new"] not in usual:
                 yield Change(starts[-1], odd, values | {"old": usual.pop(), "others": sorted(others)})
 
@@ -147,10 +148,8 @@ def _settings(history: History, end_us: int) -> dict[tuple[str, bool], dict[str,
     names = [it for it in signs if it.values["flag"] == "name"]
     mixed_up = {it.node for it in names if it.values["value"] in {*history.files} - {it.node}}
     wrong = history.all("wrong-id")
-    mixed_up |= {it.node for it in wrong} & {
-        *(it.node for it in names),
-        *(it.peer for it in wrong if it.peer != it.node),
-    }
+    known = {it.node for it in names} | {it.peer for it in wrong if it.peer != it.node}
+    mixed_up |= {it.node for it in wrong if it.node in known}
     for sign in (it for it in signs if it.node not in mixed_up):
         value = re.sub(r"^(\d{4,9})ms$", lambda it: f"{int(it[1]) / 1000:g}s", sign.values["value"])
         starts = found[sign.values["flag"], "://" in value][sign.node]

@@ -209,7 +209,7 @@ def acknowledge(step: Step, leader: str, message: AppendEntries, equal_up_to: in
     This node doesn't confirm its later entries, because they might not be in the leader's log.
     """
     node = step.node
-    reply = AppendEntriesReply(node.current_term, True, equal_up_to, 0, 0, 0, message.clock_us)
+    reply = AppendEntriesReply(node.current_term, True, equal_up_to, clock_us=message.clock_us)
     if node.disk is None:
         step.send_to(step, leader, reply, "append_entries")
     else:

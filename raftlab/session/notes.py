@@ -69,18 +69,28 @@ class Notes:
 
     `problem` says why raftlab couldn't read a file of notes. raftlab never overwrites such a file. New notes go into
     the file `where`.
+
+    Saving merges three versions, as git does: our notes, the notes in the file now, and their common base.
+    - `_all` has our notes, as the user sees them. `_seen` has the base: each note as we last read or saved it.
+    - `_new` and `_gone` are our changes since then. `_new` is a part of `_all`. A complete save empties both.
+    - `_all`, `_seen` and `_new` use the position in memory as their key. A note in `_seen` keeps its file's position.
+    - `_write` reads the file, removes `_gone` and adds `_new`. If both sides changed a text, it keeps both texts.
+    - `_had` has the last known content of each file. A note that is in `_had`, but no longer in the file, was deleted
+      by another debugger.
+    - `_next_copy` has the next free name for a damaged copy of each file. If this name is taken now, another debugger
+      has replaced the file. Then `_write` saves all our notes again.
     """
 
     def __init__(self, trace: Path | None) -> None:
         self.problem = ""
         self.where: Path | None = None
         self._all: dict[int, Note] = {}
-        self._new: dict[int, Note] = {}  # These notes are not in the file yet.
-        self._gone: set[Note] = set()  # These notes are deleted, but still in the file.
-        self._seen: dict[int, Note] = {}  # This has the saved version of the notes in `_all`.
-        self._had: dict[Path, list[Note]] = {}  # Each file had these notes when raftlab last read or wrote it.
+        self._seen: dict[int, Note] = {}
+        self._new: dict[int, Note] = {}
+        self._gone: set[Note] = set()
+        self._had: dict[Path, list[Note]] = {}
         self._files: tuple[Path, ...] = ()
-        self._next_copy: dict[Path, Path] = {}  # This name changes whenever a debugger renames a damaged file.
+        self._next_copy: dict[Path, Path] = {}
         if trace is None:
             return
         beside, self._apart = beside_of(trace), apart_of(trace)

@@ -36,6 +36,8 @@ def check_values(tree: ast.AST) -> None:
     """Raise QueryError if the query compares a field with an impossible value, or uses a single value as a list."""
     for call in ast.walk(tree):
         match call:
+            case ast.Call(args=[ast.Name(name)]) if name in _loop_variables(tree):
+                pass
             case ast.Call(ast.Name(name), [one]) if name != "abs" and _field(one) in _NUMBERS | _FLAGS:
                 text = tr("`{name}` needs a list, but `{part}` is a single value")
                 raise QueryError(text.format(name=name, part=ast.unparse(one)))
@@ -67,7 +69,7 @@ def quoted_nodes(tree: ast.AST) -> list[str]:
 
 def _comparisons(tree: ast.AST) -> Iterator[tuple[str, str, object, bool]]:
     """Yield (field, its source text, constant, is `==` or `in`) for each comparison of a field with a constant."""
-    loop_variables = {ast.unparse(it.target) for it in ast.walk(tree) if isinstance(it, ast.comprehension)}
+    loop_variables = _loop_variables(tree)
     for found in [it for it in ast.walk(tree) if isinstance(it, ast.Compare)]:
         for sign, (left, right) in zip(found.ops, pairwise([found.left, *found.comparators]), strict=True):
             if isinstance(sign, ast.In | ast.NotIn) and not isinstance(right, ast.Tuple | ast.List):
@@ -80,6 +82,10 @@ def _comparisons(tree: ast.AST) -> Iterator[tuple[str, str, object, bool]]:
                 for it in other.elts if isinstance(other, ast.Tuple | ast.List) else [other]:
                     if (value := _constant(it)) is not None:
                         yield _field(part), ast.unparse(part), value, isinstance(sign, ast.Eq | ast.In)
+
+
+def _loop_variables(tree: ast.AST) -> set[str]:
+    return {ast.unparse(it.target) for it in ast.walk(tree) if isinstance(it, ast.comprehension)}
 
 
 def _constant(part: ast.expr) -> object:

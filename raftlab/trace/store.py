@@ -310,7 +310,8 @@ class FileStore:
             raise self._changed()
         try:
             events = decode_block(data)  # `decode_block` skips empty lines.
-            if len(events) >= count:
+            # If the file has grown, there can be more than `count` events. But no line can have two events.
+            if len(events) == count or count < len(events) == sum(map(bool, data.split(b"\n"))):
                 return events
         except JSON_ERRORS:
             pass

@@ -128,7 +128,10 @@ def open_lesson(name: str, language: str = LANGUAGE) -> tuple[Lesson, Words]:
                 else tr("The lessons are {names}", names=", ".join(folders))
             )
             raise LessonError(tr("there is no lesson {name!r}. {hint}", name=name, hint=hint))
-    lesson = read_lesson(_text(folder / STRUCTURE), _name_of(folder), _shown(folder / STRUCTURE), folder)
+    name = _name_of(folder)
+    if name in folders and not folders[name].samefile(folder):
+        name = os.path.realpath(folder)  # The progress is stored by name, so two lessons must not share a name.
+    lesson = read_lesson(_text(folder / STRUCTURE), name, _shown(folder / STRUCTURE), folder)
     path = folder / f"text.{language}.md"
     if not path.exists():
         path = folder / "text.en.md"

@@ -223,13 +223,13 @@ class AskStep(Step, frozen=True, kw_only=True):
                 return str(int(text))
             except ValueError:
                 raise CommandError(tr("the answer must be a whole number, not {text!r}", text=text)) from None
+        if text in self.options:
+            return text
         if text.isdecimal() and 1 <= int(text) <= len(self.options):
             return self.options[int(text) - 1]
-        if text not in self.options:
-            raise CommandError(
-                tr("there is no answer {text!r}. Choose one of {options}", text=text, options=", ".join(self.options))
-            )
-        return text
+        raise CommandError(
+            tr("there is no answer {text!r}. Choose one of {options}", text=text, options=", ".join(self.options))
+        )
 
 
 class PredictStep(AskStep, frozen=True, kw_only=True):

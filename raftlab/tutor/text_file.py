@@ -12,7 +12,7 @@
     ### option goes-on       (one section for each option)
     ### hint                 (as many hints as lesson.yaml says, with the smallest hint first)
     ### right
-    ### wrong                (the default text for a wrong answer, or when the time runs out)
+    ### wrong                (only in a step without options: the default text for a wrong answer or a timeout)
     ### wrong goes-on        (the text for one wrong option, number or failure)
 
 The first three levels of headings mark sections. `####` and code blocks belong to the text.

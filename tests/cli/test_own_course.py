@@ -11,6 +11,7 @@ from click.testing import CliRunner
 
 from raftlab.cli import main
 from raftlab.tui.starting import learn_screen
+from raftlab.tutor import open_lesson
 from raftlab.tutor.course import course, lesson_after
 from raftlab.tutor.progress import FirstTry, Progress, StepRecord
 from tests.tui.screens import showing, words_in
@@ -173,6 +174,15 @@ async def test_a_byte_order_mark_and_a_broken_link_do_not_stop_the_reload() -> N
         app.screen.reload()
 
         assert app.screen.play.words.title.startswith("New")
+
+
+def test_a_lesson_outside_the_course_does_not_share_the_progress_of_a_lesson_with_its_name() -> None:
+    run("lessons --new elections")
+
+    own, built_in = open_lesson("01-elections")[0], open_lesson("elections")[0]
+
+    assert own.name != built_in.name == open_lesson(str(built_in.folder))[0].name
+    assert open_lesson(own.name)[0].minutes == own.minutes != built_in.minutes
 
 
 def test_a_full_disk_leaves_no_half_lesson(monkeypatch: pytest.MonkeyPatch) -> None:

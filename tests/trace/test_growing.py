@@ -189,7 +189,7 @@ def replace(path: Path) -> None:
         (cut, "the file has changed"),
         (write_anew, "the file has changed"),
         (replace, "replaced"),
-        (Path.unlink, "gone"),
+        (Path.unlink, "no longer exists"),
     ],
 )
 def test_a_file_that_is_no_longer_the_same_is_told(action: object, message: str, path: Path) -> None:

@@ -78,6 +78,7 @@ def test_unknown_names_are_said(lane: Lane) -> None:
         ("n1.transfer_to.term > 9 or n1.up", True),
         ("n1.up and any(n.transfer_to.term > 9 or n == n2 for n in [n2])", True),
         ("n4.up or n1.up", True),
+        ("any(len(cut) > 0 for cut in [nodes])", True),
         ("n1.transfer_to.term > 9 or cut", False),
         ("not (n1.transfer_to.term > 9 or cut)", False),
         ("(0 or 5) == 5 and (0 or None) is None", True),

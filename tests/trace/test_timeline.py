@@ -153,9 +153,10 @@ def test_a_missing_file_and_a_directory_are_refused(tmp_path: Path) -> None:
         Timeline.open(tmp_path)
 
 
-def test_a_bad_line_is_named_and_what_stands_before_it_stays(path: Path, tmp_path: Path) -> None:
+@pytest.mark.parametrize("has_two_events", [False, True])
+def test_a_bad_line_is_named_and_what_stands_before_it_stays(path: Path, tmp_path: Path, has_two_events: bool) -> None:
     lines = path.read_bytes().split(b"\n")
-    lines[1200] = b'{"kind":"Nonsense"}'
+    lines[1200] = lines[1200] * 2 if has_two_events else b'{"kind":"Nonsense"}'
     bad = tmp_path / "bad.trace"
     bad.write_bytes(b"\n".join(lines))
     timeline = Timeline.open(bad)

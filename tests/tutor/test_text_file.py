@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from msgspec.structs import replace
 
 from raftlab.core.errors import LessonError
 from tests.tutor.small import TEXT, small
@@ -73,3 +74,9 @@ def test_a_code_block_has_no_headings(code: str) -> None:
 @pytest.mark.parametrize("line", ["# Raft in C#", "# Raft in C# ##"])
 def test_a_title_can_end_with_a_number_sign(line: str) -> None:
     assert small(text=TEXT.replace("# A small lesson", line))[1].title == "Raft in C#"
+
+
+def test_an_option_whose_name_is_a_number_means_itself() -> None:
+    step = replace(next(it for it in small()[0].steps if it.options), options=("2", "3", "5"))
+
+    assert [step.read_answer(it) for it in ("2", "3", "1")] == ["2", "3", "2"]

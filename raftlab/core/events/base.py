@@ -24,7 +24,7 @@ class Event(Struct, frozen=True, gc=False, tag_field="kind", tag=True, omit_defa
     """The base of all events.
 
     Each subclass can set four class variables. `weight` is the importance, from NOISE to ALARM. `section` is the
-    section in the paper. If only one rule can cause the event, `follows` names that rule. If `node` can be None,
+    section in the paper. `follows` names a rule that explains this kind of event in general. If `node` can be None,
     set `needs_node` to False. Otherwise raftlab refuses a trace file with such an event.
     """
 

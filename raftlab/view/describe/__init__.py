@@ -3,8 +3,8 @@
 A sentence leaves out what the trace doesn't show. It must be true in every run, even in a run with a broken rule. Each
 module here has the sentences for one subject, such as elections or logs.
 
-raftlab's engine names the rule of every event. An imported event gets a rule only if exactly one rule can explain the
-event.
+raftlab's engine names the rule of every event. Log files name no rules. So an imported event gets the general rule
+for its kind, if there is one. For example, every imported election gets `start_election`.
 """
 
 from __future__ import annotations

@@ -17,7 +17,7 @@ from raftlab.view.clauses import (
     one_after_another,
     with_commas,
 )
-from raftlab.view.describe.phrases import Words, result_text, short
+from raftlab.view.describe.phrases import Words, result_text
 from raftlab.view.message_words import config_text, entry_words, indices
 
 if TYPE_CHECKING:
@@ -248,6 +248,5 @@ WORDS: Words = {
     e.EntryAppended: _appended, e.EntriesAppended: _batch_appended, e.LogTruncated: _truncated,
     e.AppendRefused: _refused, e.CommitAdvanced: _commit, e.EntryApplied: _applied, e.EntriesApplied: _batch_applied,
     e.ProgressChanged: _progress, e.PeerForgotten: _forgotten, e.LeadConfirmed: _confirmed,
-    e.SnapshotTaken: _snapshot_taken, e.SnapshotChunkStored: _snapshot_chunk,
+    e.SnapshotTaken: _snapshot_taken, e.SnapshotChunkStored: _snapshot_chunk, e.SnapshotInstalled: _installed,
 }  # fmt: skip
-WORDS |= (short(e.SnapshotInstalled, _installed),)
