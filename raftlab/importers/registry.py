@@ -233,14 +233,12 @@ def _no_kind(source: Source) -> TraceError:
 
 
 def _nothing_in(unread: list[Unread]) -> str:
-    seen = "; ".join(f"{it.file}: {shown(it.reason)}" for it in unread[:5])
-    if (more := len(unread) - 5) > 0:
-        return tr("this folder has no log file that raftlab can read ({seen} and {more} more)", seen=seen, more=more)
-    return (
-        tr("this folder has no log file that raftlab can read ({seen})", seen=seen)
-        if unread
-        else tr("this folder is empty")
-    )
+    """Return the error for a folder without a readable file. It names at most five files, and no copies."""
+    if not unread:
+        return tr("this folder is empty")
+    lines = [f"  {it.file}: {shown(it.reason)}" for it in unread if not it.copy_of]
+    first = tr("this folder has no log file that raftlab can read. Name a folder with the log files of your nodes")
+    return "\n".join([first, *lines[:5], *(["  …"] if lines[5:] else [])])
 
 
 def _read_cluster(parts: Sequence[tuple[Source, Part]], progress: Progress | None = None) -> Imported:

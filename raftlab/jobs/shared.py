@@ -2,7 +2,7 @@
 
 The main process expands the first part of the waiting states. The workers get the other states in pieces, from the
 front. When the main process has finished its part, it takes pieces from the back. Each piece gives a list of new
-states. The main process adds these lists in the order of the pieces, so it finds the states in the usual order.
+states. The main process adds these lists piece by piece. So the order is the same as with one process.
 
 This could be better: the main process must store all states, so workers don't allow a larger search.
 """

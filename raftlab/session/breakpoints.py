@@ -64,7 +64,7 @@ class Condition:
         self._losses = losses if _says_no_leader(text) else _NOBODY
         criteria, predicate = _parts(self._meant, known)
         self._criteria = parse_criteria(criteria, known) if criteria else None
-        self._query = _query(predicate, known) if predicate else None
+        self._query = checked_query(predicate, known) if predicate else None
         self.needs_state = self._query is not None and self._query.needs_state
         self._each = (
             self._criteria is not None or self._query is None or self._query.about_event or not self.needs_state
@@ -116,7 +116,7 @@ class Condition:
         try:
             return ask(event, cluster)
         except QueryError as error:
-            # `_query` has checked the names. So an unknown name belongs to a node that has had no event yet.
+            # `checked_query` has checked the names. So an unknown name belongs to a node that has had no event yet.
             if not (query.needs_state and query.unknown_names(cluster.nodes)):
                 self.problem = str(error)
         return False
@@ -242,14 +242,15 @@ def _parts(text: str, nodes: Collection[str]) -> tuple[str, str]:
     return "", text
 
 
-def _query(text: str, nodes: Collection[str]) -> Query:
+def checked_query(text: str, nodes: Collection[str]) -> Query:
+    """Return the query that the user has typed. Raise QueryError if it has a mistake, such as an unknown node."""
     node = next((it for it in nodes if it.isidentifier()), "NODE")
     examples = tr("Try `no leader`, `{node} crashes` or `{node}.term > 3`.", node=node)
     try:
         query = Query(text, describe)
     except QueryError as error:
         raise QueryError(f"{error}. {examples}") from None
-    unknown = query.unknown_names(nodes)
+    unknown = query.unknown_names(nodes) + query.unknown_quoted_nodes(nodes)
     if unknown and nodes:
         there = ", ".join(nodes)
         if len(unknown) == 1 and text == unknown[0]:

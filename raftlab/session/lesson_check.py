@@ -84,8 +84,10 @@ def _step_problems(play: LessonPlay) -> Iterator[str]:
             yield tr("the beats can't be shown: {missed}", missed=show.missed[0])
     if step.solution or step.goal:
         led_to = _try(play, step.solution)
-        if led_to in (LATE, NOT_YET):
-            yield tr("the goal isn't reached in time")
+        if led_to in (LATE, NOT_YET) and step.goal:
+            queries = [query for _, query in step.goal.queries] + [step.goal.on_board]
+            condition = " and ".join(it.text for it in queries if it)  # not for people
+            yield tr("`{condition}` doesn't become true in time", condition=condition)
         elif led_to:
             yield tr("the solution leads to {led_to!r}, not to the goal", led_to=led_to)
 

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import ast
+from difflib import get_close_matches
 from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import QueryError
+from raftlab.core.events import KINDS
 from raftlab.core.model import Role, Status
-from raftlab.language import tr
+from raftlab.language import sentences, tr
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -18,6 +20,7 @@ _WORDS: Final = {
     "status": [it.value for it in Status],
     "progress": ["probe", "replicate", "snapshot"],
 }
+_KINDS: Final = {it.__name__.lower(): it.__name__ for it in KINDS}
 _TEXTS: Final = frozenset({"value", "entry"})
 _NUMBERS: Final = frozenset({
     "term", "commit", "quorum", "applied", "last_index", "last_term", "snapshot_index", "disk_index", "config_index",
@@ -27,7 +30,7 @@ _FLAGS: Final = frozenset({"up", "leads", "cut", "logs_equal"})
 _NODES: Final = frozenset({"node", "leader", "vote", "name", "transfer_to"})
 _NODE_LISTS: Final = frozenset({"nodes", "leaders", "config", "outgoing", "learners"})
 _NAMES: Final = frozenset(
-    {"term", "commit", "quorum", "leader", "leaders", "nodes", "node", "seconds", "cut", "logs_equal"}
+    {"term", "commit", "quorum", "leader", "leaders", "nodes", "node", "seconds", "cut", "logs_equal", "kind"}
 )
 """A query can use these names alone, without a prefix such as `n1.`."""
 
@@ -45,6 +48,10 @@ def check_values(tree: ast.AST) -> None:
         if field in _WORDS and (must_equal or isinstance(value, str)) and value not in _WORDS[field]:
             words = ", ".join(f'"{it}"' for it in _WORDS[field])
             problem = tr("`{part}` is never {value!r}. Use one of {words}", part=part, value=value, words=words)
+        elif field == "kind" and isinstance(value, str) and value not in _KINDS.values():
+            close = get_close_matches(value.lower(), _KINDS, 1)
+            guess = tr("Did you mean `{name}`?", name=_KINDS[close[0]]) if close else ""
+            problem = sentences(tr("there is no kind of event {value!r}.", value=value), guess)
         elif field in _TEXTS and not isinstance(value, str):
             problem = tr('`{part}` is a text, not a number. Write "{value}" with the quotes', part=part, value=value)
         elif field in _NUMBERS and isinstance(value, str):

@@ -77,7 +77,7 @@ def counter(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def test_a_board_goes_on_from_step_to_step_and_is_checked_like_a_cluster() -> None:
     assert check_lesson(*small(STRUCTURE, TEXT)) == []
-    assert "isn't reached" in check_lesson(*small(STRUCTURE.replace("== 5", "== 6"), TEXT))[0]
+    assert "doesn't become true" in check_lesson(*small(STRUCTURE.replace("== 5", "== 6"), TEXT))[0]
     assert "met before" in check_lesson(*small(STRUCTURE.replace("== 3", "== 1"), TEXT))[0]
 
 

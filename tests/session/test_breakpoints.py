@@ -294,6 +294,8 @@ def test_a_node_that_no_event_has_spoken_of_yet_stops_nothing() -> None:
         ("n1.colour == 3", "a node has no 'colour'"),
         ('text * 10000000000 == ""', "you can't use Python's Mult here"),
         ("nonsense", "raftlab doesn't know 'nonsense'"),
+        ('kind == "becameleader"', "there is no kind of event 'becameleader'. Did you mean `BecameLeader`?"),
+        ('node == "n9"', "raftlab doesn't know 'n9'."),
         ("kind BecameLeader if n9.term > 3", "raftlab doesn't know 'n9'."),
     ],
 )

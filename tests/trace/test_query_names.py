@@ -46,7 +46,7 @@ def test_builtins_are_out_of_reach() -> None:
 
 
 def test_names_that_mean_nothing_are_found_before_anything_runs() -> None:
-    query = Query('kind == "X" and n1.up and n4.up and any(each.up for each in nodes) and foo')
+    query = Query('kind == "BecameLeader" and n1.up and n4.up and any(each.up for each in nodes) and foo')
 
     assert query.unknown_names(["n1", "n2"]) == ["foo", "n4"]
     assert query.unknown_names(["n1", "n4", "foo"]) == []
@@ -300,8 +300,8 @@ def test_all_nodes_vote_if_a_source_tells_no_configuration() -> None:
         ("n1.up", True, False, True),
         ("n1.up and seconds > 3", True, False, False),
         ("n1.up and at > 3", True, False, False),
-        ('n1.up and kind == "X"', True, True, False),
-        ('kind == "X" and at > 3', False, True, False),
+        ('n1.up and kind == "BecameLeader"', True, True, False),
+        ('kind == "BecameLeader" and at > 3', False, True, False),
         ("at > 3", False, False, False),
         ("len([1]) == 1", False, False, False),
     ],

@@ -184,9 +184,10 @@ async def test_a_predicate_is_run_until_it_holds() -> None:
         assert max(node.commit_index for node in app.screen.session.state().nodes.values()) == 3
 
 
-async def test_a_predicate_with_a_mistake_is_refused_where_it_was_typed() -> None:
+@pytest.mark.parametrize("text", ["nonsense", "node=='nonsense'", "kind=='nonsense'"])
+async def test_a_predicate_with_a_mistake_is_refused_where_it_was_typed(text: str) -> None:
     async with showing(debugger) as (app, pilot):
-        await pilot.press("n", "colon", *"nonsense", "enter")
+        await pilot.press("n", "colon", *text, "enter")
 
         assert isinstance(app.screen, Prompt)
         assert "nonsense" in str(app.screen.query_one("#prompt-hint").render())

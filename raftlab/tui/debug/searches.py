@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
+from raftlab.session.breakpoints import checked_query
 from raftlab.session.clock import parse_place
 from raftlab.session.hunt import Hunt
 from raftlab.tui.prompt import Prompt
@@ -112,9 +113,7 @@ class Searches:
         Prompt(":", value=value, hint=hint, check=self._query).ask(self.screen, find)
 
     def _query(self, text: str) -> Query:
-        from raftlab.trace.query import Query
-
-        query = Query(text, describe)
+        query = checked_query(text, self.screen.workbench.breakpoints.nodes)
         session = self.screen.session
         if session.position >= 0:
             query.holds(session.state(), session.event())
