@@ -26,14 +26,21 @@ if TYPE_CHECKING:
 
 _UNCHECKED: Final = {
     Claim.ENTRIES: tr(
-        "The field `log` lacks some entries up to the index `last`. So raftlab can't check logs and majorities."
+        "Some entries up to index `last` are missing from the field `log`. So raftlab can't check the rules about logs"
+        " and majorities."
     ),
-    Claim.EVERY_CHANGE: tr("The recording doesn't show every change. So raftlab can't check majorities."),
-    Claim.VOTERS: tr("The recording doesn't show which nodes are voters. So raftlab can't check majorities."),
-    Claim.VOTES: tr("The field `vote` never has the name of a node. So raftlab can't check votes."),
+    Claim.EVERY_CHANGE: tr(
+        "The recording doesn't show every change. So raftlab can't check the rules about majorities."
+    ),
+    Claim.VOTERS: tr(
+        "The recording doesn't show which nodes are voters. So raftlab can't check the rules about majorities."
+    ),
+    Claim.VOTES: tr(
+        "The field `vote` never contains the name of a node. So raftlab can't check the rules about votes."
+    ),
     Claim.MAJORITIES: tr(
-        "The recording shows a leader or a commit without a majority. But perhaps lines are missing. To "
-        "be sure, number the lines in the field `n`: 1, 2, 3 and so on."
+        "In the recording, a node becomes the leader or commits an entry without a majority. But perhaps some lines "
+        "are missing. To be sure, give each line a number in the field `n`: 1, 2, 3 and so on."
     ),
 }
 
@@ -127,36 +134,45 @@ def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
         notes = []
     if len(recording.nodes) == 1:
         notes = [
-            tr("The recording has only one node. If your cluster has more, check the files of all nodes together.")
+            tr(
+                "The recording has only one node. If your cluster has more nodes, check the files of all nodes "
+                "together."
+            )
         ]
     needs_all = any(
         it.invariant in ("Step Down", "Election Quorum", "Quorum Commit") for it in recording.violations[:1]
     )
     if needs_all and Claim.NUMBERED in recording.claims:
         notes.append(
-            tr("A missing line can also cause this result. Each node must record its state before it sends a message.")
+            tr(
+                "You can also get this result if a line is missing from the recording. Each node must record its state"
+                " before it sends a message."
+            )
         )
     shrinks = any(it.state.deleted and it.state.log.last_index < it.state.commit for it in recording.violations[:1])
     if shrinks and not any(it.log.snapshot_index for it in recording.states):
         notes.append(
             tr(
-                "If the node takes a snapshot here, record the field `first`: the first index after the snapshot. "
-                "`last` must also count the entries in the snapshot."
+                "If the node takes a snapshot here, record the field `first`: the first index after the snapshot. The "
+                "number in `last` must include the entries in the snapshot."
             )
         )
     empty = {it.node for it in recording.states if it.term == 0 < it.previous.term and not it.dead}
     if 2 * len(empty) > len(recording.nodes):
         notes.insert(
             0,
-            tr("Most nodes start again in term 0. If this is a second test, give each test its own file (`--test`)."),
+            tr(
+                "Most nodes go back to term 0. If a second test begins there, use `--test` to give each test its own "
+                "file."
+            ),
         )
     if recording.clusters > 1:
         notes.append(
             tr(
-                "The nodes restart with no saved state, so raftlab reads this file as {count} clusters. The debugger "
-                "shows only the cluster that begins at line {line}. If your test starts several clusters, this is "
-                "normal. To run each subtest alone, use `--test`. If your test has only one cluster, its nodes have "
-                "lost their saved state.",
+                "The nodes restart with no saved state, so raftlab assumes that this file contains {count} clusters. "
+                "The debugger shows only the cluster that begins at line {line}. If your test starts several clusters,"
+                " this is normal. To run each subtest alone, use `--test`. If your test has only one cluster, its "
+                "nodes have lost their saved state.",
                 count=recording.clusters,
                 line=recording.states[0].line,
             )

@@ -38,7 +38,7 @@ def check_class(paths: Sequence[str], jobs: int) -> dict[str, list[Run]]:
         places = {it.name: it for it in inside}
     files = {name: _recordings(place) for name, place in places.items()}
     if not any(files.values()) and not any(any(it.rglob(RESULTS)) for it in places.values()):
-        raise RaftlabError(tr("{path} has no recordings. Name a folder with files that end in .jsonl", path=paths[0]))
+        raise RaftlabError(tr("{path} has no recordings. Choose a folder that contains .jsonl files", path=paths[0]))
     runs = {it.test: it for it in on_all_cores(_read, [it for each in files.values() for it in each], jobs)}
     if not any(map(Path.is_dir, places.values())) and (cluster := _one_cluster(paths[0], list(runs.values()))):
         return {paths[0]: cluster}

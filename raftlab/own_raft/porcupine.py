@@ -111,7 +111,7 @@ def read_history(source: Source, trace: Imported | None) -> History:
         )
     elif rows[0][0] // 1000 > last + _SAME_RUN_US or rows[-1][0] // 1000 < first:
         raise TraceError(
-            tr("this page and the recording don't cover the same period of time. Use files from the same run"),
+            tr("this page and the recording are from different times. Use files from the same run"),
             file=source.name,
         )
     elif real and page.annotations:

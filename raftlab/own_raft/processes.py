@@ -31,7 +31,7 @@ class Process:
                 )
             except FileNotFoundError:
                 raise RaftlabError(
-                    tr("there is no program `{command}`. Check the command after `--`", command=command[0])
+                    tr("raftlab can't find the program `{command}`. Check the command after `--`", command=command[0])
                 ) from None
 
     def result(self) -> str | None:

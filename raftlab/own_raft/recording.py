@@ -37,18 +37,21 @@ _EXAMPLE: Final = '{"node":"S1","term":1,"role":"leader","vote":"S1","commit":0,
 _HINTS: Final = {
     "node": tr('`node` must be the name of the node, such as "S1"'),
     "term": tr("`term` must be the current term: a whole number, 0 or higher"),
-    "role": tr('`role` must be "follower", "candidate" or "leader". If your roles are numbers, record their names'),
-    "vote": tr("`vote` must be the name of a node, or null for nobody"),
+    "role": tr(
+        '`role` must be "follower", "candidate" or "leader". If your roles are numbers, record the name of each role '
+        "instead"
+    ),
+    "vote": tr("`vote` must be the name of a node, or null if the node has not voted"),
     "commit": tr(
         "`commit` must be the commit index: 0 or higher. If your first entry has index 0, add 1 to each index"
     ),
     "last": tr(
         "`last` must be the last index of the log: 0 or higher. If your first entry has index 0, add 1 to each index"
     ),
-    "first": tr("`first` must be the first index after the snapshot: at most `last` + 1"),
+    "first": tr("`first` must be the first index after the snapshot. It can't be higher than `last` + 1"),
     "log": tr(
-        '`log` must list entries in their order, up to index `last`, such as [[8,3,"x=1"],[9,3,"x=2"]]. '
-        "The Python recorder adds the index, so give it pairs: `(term, command)`"
+        '`log` must list entries in order, up to index `last`. An example is [[8,3,"x=1"],[9,3,"x=2"]]. If you use the'
+        " Python recorder, leave out the index and give only pairs: `(term, command)`"
     ),
     "t": tr("`t` must be a number: the seconds since 1970"),
 }
@@ -170,7 +173,7 @@ def _mistake(error: Exception, text: bytes) -> str:
         return tr("this line is longer than 1 MB. Record only the beginning of each command")
     if missing := re.search(r"missing required field `(\w+)`", str(error)):
         return tr(
-            "this line has no `{missing}`. A whole line looks like this: {example}",
+            "this line has no field `{missing}`. A complete line looks like this: {example}",
             missing=missing[1],
             example=_EXAMPLE,
         )
@@ -187,13 +190,13 @@ def _check_one_cluster(files: list[Lines], has_clock: bool) -> None:
         for line, file, number in lines:
             if seen.setdefault(line.node, file) != file:
                 text = tr(
-                    "{file} also has lines of node {node}. Open one recording at a time",
+                    "{file} and this file both have lines from node {node}. Open one recording at a time",
                     file=seen[line.node],
                     node=line.node,
                 )
                 raise TraceError(text, file=file, line=number)
     if not has_clock:
-        raise TraceError(tr("raftlab can't put the lines of several files in order. Add the time `t` to each line"))
+        raise TraceError(tr("raftlab needs times to sort the lines of several files. Add the time `t` to each line"))
 
 
 @lru_cache(64)

@@ -22,11 +22,11 @@ class Rule(Struct, frozen=True):
 _REQUEST_VOTE: Final = tr("Look at the code that answers RequestVote.")
 _APPEND_ENTRIES: Final = tr("Look at the code that answers AppendEntries.")
 _COUNTING: Final = tr("Look at the code that counts the votes.")
-_LEADER_COMMIT: Final = tr("Look at the code that raises the leader's commit index.")
+_LEADER_COMMIT: Final = tr("Look at the code that increases the leader's commit index.")
 _FOLLOWER_COMMIT: Final = tr("Look at the code that sets a follower's commit index.")
-_TWO_LEADERS: Final = tr("So one term can get two leaders.")
+_TWO_LEADERS: Final = tr("So two nodes can become leaders in the same term.")
 _LOSS: Final = tr("So the cluster can lose a committed entry.")
-_DIFFERENT: Final = tr("So two nodes can apply different commands.")
+_DIFFERENT: Final = tr("So two nodes can apply different commands at the same index.")
 _FORGETS: Final = tr("So after a crash, a node can vote twice or lose a committed entry.")
 
 RULES: Final = {
@@ -42,17 +42,23 @@ RULES: Final = {
     ),
     "Vote Up To Date": Rule(
         "5.4.1",
-        tr("A node refuses to vote for a candidate whose log is behind its own."),
+        tr("A node refuses to vote for a candidate whose log is behind the node's own log."),
         _LOSS,
         _REQUEST_VOTE,
-        tr("First compare the terms of the last entries. If these terms are equal, compare the last indices."),
+        tr(
+            "First compare the terms of the last entries in the two logs. If these terms are equal, compare the "
+            "indices of these entries."
+        ),
     ),
     "Monotonic Term": Rule(
         "5.1",
-        tr("The term of a node never falls."),
+        tr("The term of a node never decreases."),
         _TWO_LEADERS,
         tr("Look at all code that sets the term."),
-        tr("Copy the term of a message only if it is higher. After a restart, record a higher number in `boot`."),
+        tr(
+            "Copy the term from a message only if that term is higher than the node's term. When a node restarts, "
+            "record a higher number in the field `boot`."
+        ),
     ),
     "Candidate Term": Rule(
         "5.2",
@@ -70,12 +76,12 @@ RULES: Final = {
     ),
     "Election Quorum": Rule(
         "5.2",
-        tr("A leader needs votes from a majority, all in its own term."),
+        tr("A leader needs votes from a majority in its own term."),
         _TWO_LEADERS,
         _COUNTING,
         tr(
-            "An answer can arrive late. Count it only if this node is still a candidate in the term of the "
-            "request. Count each voter once."
+            "A vote can arrive late. Count the vote only if this node is still a candidate, and its term has not "
+            "changed. Count each voter only once."
         ),
     ),
     "Election Safety": Rule(
@@ -93,7 +99,10 @@ RULES: Final = {
         tr("A leader never deletes or changes its own entries."),
         _LOSS,
         _APPEND_ENTRIES,
-        tr("A node must refuse a request with a lower term. If a request has a higher term, a leader must step down."),
+        tr(
+            "A node must refuse a request whose term is lower than the node's term. If the request's term is higher, a"
+            " leader must step down."
+        ),
     ),
     "Needless Truncation": Rule(
         "5.3",
@@ -101,8 +110,9 @@ RULES: Final = {
         _LOSS,
         _APPEND_ENTRIES,
         tr(
-            "An old request with fewer entries can arrive late. If no terms differ, delete nothing. Otherwise start to"
-            " delete at the first index with different terms."
+            "An old request with fewer entries can arrive late. At each index, compare the term in the request with "
+            "the term in the log. If no terms differ, delete nothing. Otherwise delete the first entry whose term "
+            "differs, and all entries after it."
         ),
     ),
     "Commit Is Final": Rule(
@@ -111,8 +121,9 @@ RULES: Final = {
         _DIFFERENT,
         _APPEND_ENTRIES,
         tr(
-            "Commit only entries that match the leader's log. If no terms differ, delete nothing. Otherwise start to "
-            "delete at the first index with different terms."
+            "Commit only entries that match the leader's log. At each index, compare the term in the request with the "
+            "term in the log. If no terms differ, delete nothing. Otherwise delete the first entry whose term differs,"
+            " and all entries after it."
         ),
     ),
     "Log Matching": Rule(
@@ -121,8 +132,9 @@ RULES: Final = {
         _DIFFERENT,
         _APPEND_ENTRIES,
         tr(
-            "If the node has no entry at `prevLogIndex` with the term `prevLogTerm`, it must refuse the request. If an"
-            " old entry conflicts with a new entry, delete the old entry and all entries after it."
+            "The node needs an entry at `prevLogIndex`, and this entry must have the term `prevLogTerm`. Otherwise the"
+            " node must refuse the request. If an old entry conflicts with a new entry, delete the old entry and all "
+            "entries after it."
         ),
     ),
     "Leader Completeness": Rule(
@@ -131,8 +143,8 @@ RULES: Final = {
         _LOSS,
         _REQUEST_VOTE,
         tr(
-            "A node must refuse to vote for a candidate whose log is behind. If that code is right, check whether a "
-            "leader committed the entry too early."
+            "A node must refuse to vote for a candidate whose log is behind the node's own log. If your code does "
+            "this, check whether a leader committed the entry too early."
         ),
     ),
     "Own Term": Rule(
@@ -141,9 +153,9 @@ RULES: Final = {
         _LOSS,
         _LEADER_COMMIT,
         tr(
-            "A majority is not enough. The entry at the new commit index must also be from the current term. Perhaps "
-            "an earlier leader has already committed the older entry. But the number of copies doesn't prove that the "
-            "entry is committed."
+            "It is not enough that a majority has stored the entry. The entry at the new commit index must also be "
+            "from the current term. Perhaps an earlier leader has already committed the older entry. But this leader "
+            "can't know that from the number of nodes that have the entry."
         ),
     ),
     "Quorum Commit": Rule(
@@ -152,8 +164,8 @@ RULES: Final = {
         _LOSS,
         _LEADER_COMMIT,
         tr(
-            "When a follower confirms a request, set the follower's `matchIndex` to that request's `prevLogIndex + "
-            "len(entries)`. Ignore answers from older terms, and reset `matchIndex` after each election."
+            "When a follower confirms a request, set its `matchIndex` to `prevLogIndex + len(entries)`. Take both "
+            "values from that request. Ignore answers from older terms, and reset `matchIndex` after each election."
         ),
     ),
     "State Machine Safety": Rule(
@@ -162,33 +174,36 @@ RULES: Final = {
         _DIFFERENT,
         _FOLLOWER_COMMIT,
         tr(
-            "First check that the entry at `prevLogIndex` has the term `prevLogTerm`, even for a heartbeat. The new "
-            "commit index must not be higher than the request's `prevLogIndex + len(entries)`."
+            "First check that the entry at `prevLogIndex` has the term `prevLogTerm`. Do this for heartbeats, too. The"
+            " new commit index must not be higher than the request's `prevLogIndex + len(entries)`."
         ),
     ),
     "Commit Within Log": Rule(
         "5.3",
-        tr("A node commits only entries that it has."),
+        tr("A node commits only entries that are in its log."),
         _DIFFERENT,
         _FOLLOWER_COMMIT,
-        tr("Use the lower of two numbers: `leaderCommit`, and the index of the last new entry."),
+        tr("Compare `leaderCommit` with the index of the last new entry. Use the lower number as the commit index."),
     ),
     "Monotonic Commit": Rule(
         "5.3",
-        tr("The commit index of a running node never falls."),
+        tr("The commit index of a running node never decreases."),
         tr("So the node forgets that some entries are safe."),
         tr("Look at all code that sets the commit index."),
         tr(
-            "Change the commit index only if the new one is higher. An old AppendEntries or InstallSnapshot can "
-            "arrive late. After a restart, record a higher number in `boot`."
+            "Change the commit index only if the new value is higher. An old AppendEntries or InstallSnapshot can "
+            "arrive late. When a node restarts, record a higher number in the field `boot`."
         ),
     ),
     "Snapshot Term": Rule(
         "7",
         tr("A snapshot keeps the index and the term of its last entry."),
-        tr("So the node can answer RequestVote and AppendEntries wrongly."),
+        tr("So the node can give wrong answers to RequestVote and AppendEntries."),
         tr("Look at the code that takes or installs a snapshot."),
-        tr("Read the term of the snapshot's last entry before you shorten the log. Don't use the current term."),
+        tr(
+            "Before you shorten the log, read the term of the snapshot's last entry. Store this term in the snapshot, "
+            "not the node's current term."
+        ),
     ),
     "Saved Before Seen": Rule(
         "5",
@@ -206,8 +221,8 @@ RULES: Final = {
         _FORGETS,
         tr("Look at the code that saves and reads the state."),
         tr(
-            "Save the state after each change of the term, the vote or the log. Start the recorder after the "
-            "node has read its state."
+            "Save the state after each change of the term, the vote or the log. Start the recorder after the node has "
+            "read its saved state."
         ),
     ),
 }

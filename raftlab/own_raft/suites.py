@@ -129,7 +129,7 @@ def _output(command: list[str], scratch: Path) -> str:
     if result != "passed":
         raise RaftlabError(
             tr(
-                "the tests don't start. First check that your command works without raftlab:\n{output}",
+                "the tests don't start. First check whether your command works without raftlab:\n{output}",
                 output=last_lines(output),
             )
         )

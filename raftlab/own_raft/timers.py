@@ -13,7 +13,7 @@ from raftlab.language import tr
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-HEADLINE: Final = tr("Followers start elections although their leader is connected.")
+HEADLINE: Final = tr("Followers start elections although they are connected to their leader.")
 LOOK_AT: Final = tr("Check that a follower resets its election timer after each AppendEntries from its leader.")
 ADVICE: Final = tr("Also check that the time between two heartbeats is much shorter than the election timeout.")
 
@@ -59,7 +59,7 @@ def find_unrest(events: Iterable[e.Event]) -> Unrest | None:
                     (
                         position,
                         tr(
-                            "{node} sees term {term} at once, so it is not cut off.",
+                            "{node} sees term {term} immediately, so it is not cut off.",
                             node=leader.node,
                             term=rival.term,
                         ),
@@ -71,7 +71,7 @@ def find_unrest(events: Iterable[e.Event]) -> Unrest | None:
     if len(longest) < max(_IN_A_ROW, min(10, 0.6 * len(ends))):
         return None
     effect = tr(
-        "This happens to {count} leaders in a row. Your code probably doesn't reset an election timer.",
+        "This happens to {count} leaders in a row. Your code probably doesn't reset the election timer.",
         count=len(longest),
     )
     return Unrest(effect, longest[0])

@@ -33,7 +33,7 @@ def test_each_placeholder_in_a_command_is_explained(source: str, directory: str)
     [
         ("torn-35", "copy n3's data directory to a safe place. Start n3 with `--force-new-cluster`"),
         ("torn-35", "Otherwise: If only n3 has good data"),
-        ("torn-35", "a record in its Raft log on disk (the WAL) has an impossible length"),
+        ("torn-35", "its Raft log on disk (the WAL), a record has an impossible length"),
         ("emptymajority-35", "Otherwise: Stop all nodes."),
         ("torn-35", "Then: Look for the old data of n1."),
         ("forcenew-35", "Then start all other nodes that are down, with their old data."),
@@ -143,7 +143,7 @@ def text_of(outage: str, folder: Path) -> str:
 @pytest.mark.parametrize(
     ("outage", "past"),
     [
-        (f"{OLD_SIDE}; {REJOINS}", "c was a cluster of its own"),
+        (f"{OLD_SIDE}; {REJOINS}", "c was in its own, separate cluster"),
         (f"{NEW_SIDE}; 70 b starts 0; 71 b follows c 3", "Then: Remove `--force-new-cluster`"),
         (f"healthy; 20 ab is-foreign-to c; {RESTARTS}", "c talked to nodes that had a different cluster ID"),
         (f"healthy; 20 b is-taken-for c; {RESTARTS}", "c's address had the ID of b"),

@@ -117,7 +117,7 @@ def test_an_ignored_peer_of_tikv_does_not_prove_that_its_region_is_down(tmp_path
 
     (finding,) = of_lines(tmp_path, [line] * 4).findings
 
-    assert finding.headline == "In region 393, peer 394 heard no leader, but peer 396 still had a leader."
+    assert finding.headline == "In region 393, peer 394 had no leader, but peer 396 still had a leader."
     assert "doesn't prove that the region was down" in finding.effect
 
 

@@ -108,7 +108,7 @@ def test_expired_certificates_show_the_restarts_that_lost_the_majority(tmp_path:
     assert "At 02:00:21, leader a had no majority, so nobody could write." in main.effect
     assert [it.text for it in main.steps if "certificate" not in it.text] == [
         "b restarts.",
-        "a hears no majority and steps down.",
+        "a steps down, because no majority answers.",
         "c restarts.",
     ]
     assert (

@@ -207,7 +207,7 @@ def test_a_command_has_the_id_of_a_node_that_has_no_name(tmp_path: Path) -> None
         ("healthy; 20 abc starts 2", "between 02:00:01 and 02:00:20", "or before"),
         (
             "0 abc voters 10 11 12; 5 a asks 3; 5 bc is-asked a 3; 5 bc refuses a 3; 7 b leads 4",
-            "^a made b and c move to term 3.*no leader for 2 s.*PreVote",
+            "^a forced b and c to move to term 3.*no leader for 2 s.*PreVote",
             "nodes that are down",
         ),
     ],

@@ -62,7 +62,7 @@ def test_elections_against_a_connected_leader_point_to_the_timer(path, late_ms, 
     path.write_text(text if has_clock else re.sub(r'"t": [\d.]+, ', "", text))
 
     for result in (run("check", path), run("diagnose", path)):
-        assert (result.exit_code, "reset an election timer" in " ".join(result.stdout.split())) == (0, is_found)
+        assert (result.exit_code, "reset the election timer" in " ".join(result.stdout.split())) == (0, is_found)
 
 
 @pytest.mark.parametrize(
@@ -70,7 +70,7 @@ def test_elections_against_a_connected_leader_point_to_the_timer(path, late_ms, 
     [
         ('"role": "leader"', '"role": "2"', ":6: `role` must be"),
         ('"commit": 0', '"commit": -1', ":1: `commit` must be"),
-        ('"last": 1,', "", ":7: this line has no `last`"),
+        ('"last": 1,', "", ":7: this line has no field `last`"),
         ('[[1, 1, "x"]]', '[[2, 1, "x"]]', ":7: `log` must list"),
         ("}\n", "}", ":1: this line is not one JSON object"),
         ('"', "", "this file is not a recording"),

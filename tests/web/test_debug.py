@@ -650,7 +650,7 @@ def test_a_voter_that_never_started_is_in_the_picture_the_table_and_the_reasons(
     reader = dropped(*sorted((OUTAGES / "addstop-35").iterdir()))
     new = re.search("Somebody added (\\w+)", texts(reader, "h1")[0])[1]
 
-    reader.use("hears no majority and steps down")
+    reader.use("steps down, because no majority answers")
 
     assert new in texts(reader, "picture")[0]
     assert f"the voters also included {new}" in texts(reader, "panel")[0]
@@ -661,7 +661,7 @@ def test_a_voter_that_never_started_is_in_the_picture_the_table_and_the_reasons(
 
 def test_a_message_to_a_node_that_is_down_is_lost():
     reader = dropped(*sorted((OUTAGES / "addstop-35").iterdir()))
-    reader.use("hears no majority and steps down")
+    reader.use("steps down, because no majority answers")
 
     reader.use("All events")
 

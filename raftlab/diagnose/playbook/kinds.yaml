@@ -27,15 +27,15 @@
 second-process:
   headline: "Two processes seem to use {node}'s ID at the same time."
   effect:
-    - "One process started at {time}, and stopped with `{error}`. Another log file shows that {node} was already running. If both files come from one process, its clock has jumped back."
-    - "One log file shows a start at {time}. Another one shows that {node} was already running. If both files come from one process, its clock has jumped back."
+    - "One process started at {time}, and stopped with `{error}`. Another log file shows that {node} was already running. If both files come from the same process, the clock of that process has jumped back."
+    - "One log file shows a start at {time}. Another log file shows that {node} was already running. If both files come from the same process, the clock of that process has jumped back."
   steps: {first: "A process starts with {node}'s ID, but another file shows that {node} is running."}
 swapped:
   until: works-again
   sign: wrong-id
   about: cluster
   when: [ids_are_swapped]
-  headline: "{nodes} had each other's data directory or address."
+  headline: "{nodes} had swapped their data directories or their addresses."
   effect: "From {time} on, messages reached the wrong node."
   steps:
     first: "The process at {peer}'s address has the ID of {owner}."
@@ -46,12 +46,12 @@ old-id:
   until: works-again
   sign: removed-still-running
   when: [starts_after_removal, was_added_again]
-  headline: "{node} was removed and added again, but it started with its old ID."
+  headline: "{node} was removed and added again, so it got a new ID. But it started with its old ID."
   effect:
-    - "{?empty}{node} started without data, but with `--initial-cluster-state=new`. So it calculated its old ID again."
+    - "{?empty}{node} started without data, and used `--initial-cluster-state=new`. With this flag, etcd calculated the old ID again."
     - "The data directory of {node} still contained the old ID. The cluster refused this ID."
   steps:
-    asked: "{node} refuses a connection that is meant for its new ID."
+    asked: "{node} refuses a connection, because the other node expects the new ID."
     empty: "{node} starts without data, but with its old ID."
     refused: "The cluster refuses {node}, and {node} stops itself."
     stop: [*begins, "{?stop.seen}{node} stops."]
@@ -97,12 +97,12 @@ empty-disk:
     - "{?no_reserve}{node} fails at {first.time}. If one more node fails, nobody can write."
     - "{node} fails at {first.time}."
   steps:
-    first: ["{node} had confirmed {had} entries. Now they are gone, so {node} stops.", "{node} finds no data."]
+    first: ["{node} had confirmed {had} entries. Now these entries are missing, so {node} stops.", "{node} finds no data."]
     start: ["{?directory_flag}{node} restarts with an empty log.", "{node} restarts, but its disk is empty."]
     stop: *stops
     back: &works
-      - "{?added_again}Somebody has removed {node} and added it again. Now {node} starts without this error."
-      - "{node} starts without this error."
+      - "{?added_again}Somebody has removed {node} and added it again. Now {node} starts, and the error doesn't appear."
+      - "{node} starts, and the error doesn't appear."
 old-data:
   until: works-again
   sign: entries-missing
@@ -112,7 +112,7 @@ old-data:
     - "{node} lost entries that it had confirmed, and could not start."
   together: "{nodes} lost entries that they had confirmed, and could not start."
   effect:
-    - "{?start.restored}{node} fails at {first.time}. A restore is for a whole cluster, and can't repair one node."
+    - "{?start.restored}{node} fails at {first.time}. You can restore only a whole cluster. A restore can't repair a single node."
     - "{node} fails at {first.time}. Its data was an old copy, or its disk lost the last writes."
   steps:
     first: ["{node} had confirmed entry {had}. Now its log ends at entry {has}, so {node} stops.", "{node} logs `{text}`."]
@@ -120,18 +120,18 @@ old-data:
     stop: *stops
     back: *works
 voter-lost-data:
-  headline: "{node} saw older data than before. A voter had probably lost data."
+  headline: "{node} noticed that the cluster's data was older than before. A voter had probably lost data."
   steps: {first: "{node} logs `{text}`."}
 files-gone:
   until: works-again
-  headline: "{node} stopped: a part of its data directory was gone."
-  together: "{nodes} stopped: parts of their data directories were gone."
+  headline: "{node} stopped: a part of its data directory was missing."
+  together: "{nodes} stopped: parts of their data directories were missing."
   effect: *start-fails
   steps: {first: "{node} stops with `{text}`.", back: *works}
 damaged-files:
   until: works-again
   headline:
-    - "{?behind}{node} could not start: its database file `member/snap/db` was missing, or was older than its other data."
+    - "{?behind}{node} could not start: its database file `member/snap/db` was missing, or was older than the node's other data."
     - "{node} could not start: one of its data files was damaged or missing."
   together: "{nodes} could not start: some of their data files were damaged or missing."
   effect: *start-fails
@@ -142,8 +142,8 @@ damaged-files:
       last: "{count} lines in {node}'s log file show this error."
       back: *works
     first:
-      - "{?bad_length}{node} stops with `{error}`: a record in its Raft log on disk (the WAL) has an impossible length."
-      - "{?wal}{?bad_sum}{node} stops with `{error}`: a record in its Raft log on disk (the WAL) has a wrong checksum."
+      - "{?bad_length}{node} stops with `{error}`. In its Raft log on disk (the WAL), a record has an impossible length."
+      - "{?wal}{?bad_sum}{node} stops with `{error}`. In its Raft log on disk (the WAL), a record has a wrong checksum."
       - "{?wal}{node} stops with `{error}`: it can't use its Raft log on disk (the WAL)."
       - "{node} stops with `{error}`."
       - "{node} stops with `{text}`."
@@ -159,38 +159,38 @@ already-bootstrapped:
   until: works-again
   unless: [node]
   when: [find_new_directory]
-  headline: [*new-directory, "{node} could not start: its data was lost, or was in another place."]
-  together: "{nodes} could not start: their data was lost, or was in another place."
+  headline: [*new-directory, "{node} could not start: it didn't find its old data."]
+  together: "{nodes} could not start: they didn't find their old data."
   effect: *start-fails
   steps:
     <<: *fatal-steps
-    first: "{node} starts as a new node, with an empty log. The cluster already knows {node}, so etcd stops."
+    first: "{node} starts as a new node, with an empty log. But {node} has run in this cluster before, so etcd stops."
 corrupt-alarm:
   until: unknown
   about: cluster
   when: [alarm_stays]
   headline: "The nodes had different data (CORRUPT)."
-  effect: "etcd finds the difference at {time}. While the alarm is on, nobody can write."
+  effect: "etcd finds the difference at {time}, and turns on an alarm. While this alarm is on, nobody can write."
   steps: {first: &logs "{first} logs `{text}`.", last: "{last} logs `{last.text}`.", back: &disarmed "Somebody removes the alarm."}
 no-space:
   about: cluster
   when: [alarm_stays]
-  headline: ["{?defragmented}The database became full (NOSPACE). After a defragmentation, the alarm was still on.", "The database was full (NOSPACE)."]
+  headline: ["{?defragmented}The database became full (NOSPACE). The NOSPACE alarm stayed on after a defragmentation.", "The database was full (NOSPACE)."]
   effect: ["Nobody could write from {time} to {back.time}.", "etcd refuses writes at {time}. Nobody can write until you free some space and remove the alarm."]
   steps:
     first: ["{first}'s database reaches its limit of {limit}.", "{owner}'s database reaches its limit.", "{first} reports that a database has reached its limit."]
     back: *disarmed
     removed: *disarmed
-    restart: "{restart} restarts. This doesn't remove the alarm, even with a higher limit."
+    restart: "{restart} restarts. A restart doesn't remove the alarm, even if the size limit is now higher."
     defragmented: "{defragmented} finishes a defragmentation. This doesn't remove the alarm."
-    last: ["{?removed}The alarm is back.", "{last} has the alarm, and refuses writes."]
+    last: ["{?removed}The alarm is back.", "{last} refuses writes, because the alarm is on."]
 disk-error:
   headline: ["{?full}{node}'s disk was full.", "{node} could not write to its disk."]
   together: "{nodes} could not write to their disks."
   effect: &can-be-fatal
     - "{?no_reserve}{node} stops at {ends.time}. If one more node fails, nobody can write."
     - "{?ends}The files show this at {time}. {node} stops at {ends.time}."
-  steps: {first: *logs, last: &again "{last} logs this problem again. There are {count} such lines.", new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
+  steps: {first: *logs, last: &again "{last} logs this problem again. In total, {count} lines show it.", new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
 
 # -- identity ----------------------------------------------------------------------------------------------------
 each-alone:
@@ -210,7 +210,7 @@ restored-differently:
   when: [both_were_restored]
   headline: "{nodes} were restored with different settings, so their cluster IDs differed."
   effect: "From {time} on, they could not form one cluster. The restores used different values for `--initial-cluster` or `--initial-cluster-token`."
-  steps: {first: "{first} talks to a node with a different cluster ID. That node ignores {first}.", last: "The nodes have logged this {times}."}
+  steps: {first: "{first} talks to a node with a different cluster ID. That node ignores {first}.", last: "The nodes have logged this problem {times}."}
 restore-mistake:
   until: works-again
   unless: [restored-differently]
@@ -218,15 +218,15 @@ restore-mistake:
   about: odd-one
   when: [was_restored, find_later_repair]
   headline:
-    - "{?unsure}{node} was restored from a snapshot. The other nodes ignored it: they were not restored, or got different settings."
+    - "{?unsure}{node} was restored from a snapshot. The other nodes ignored it. They were not restored, or they were restored with different settings."
     - "{node} was restored from a snapshot, but the other nodes were not. So they ignored {node}."
-  effect: &mismatch ["{?one_moment}At {time}, the cluster IDs differ.", "The cluster IDs differ from {time} to at least {end}."]
+  effect: &mismatch ["{?one_moment}At {time}, the cluster IDs differ.", "From {time} on, the cluster IDs are different. This lasts until {end} or longer."]
   steps: &mismatch-steps
     first: "{first} talks to a node with a different cluster ID. That node ignores {first}."
     start: "{node} starts from a restored snapshot."
-    back: "{node} has restarted, and is again in the same cluster as another node."
+    back: "{node} has restarted. Now it is in the same cluster as another node again."
     stop: *stops
-    last: "The nodes have logged this {times}."
+    last: "The nodes have logged this problem {times}."
 several-clusters:  # answer.py makes this kind from the traces of several clusters.
   headline: "These files are from {count} different clusters."
   effect: "The cluster IDs are {clusters}. Each cluster has its own data."
@@ -239,12 +239,12 @@ new-instead-of-join:
   sign: other-cluster
   when: [starts_empty_after_add]
   unless: [restored-differently, restore-mistake]
-  headline: "{node} started a new cluster, instead of joining the cluster of {added}."
+  headline: "{node} started a new cluster, and didn't join the existing cluster of {added}."
   effect: *mismatch
   steps:
     start: "{node} starts without data, and gets a different cluster ID."
     added: "Leader {added} adds a voter."
-    gave_up: "{gave_up} hears no majority, and steps down."
+    gave_up: "{gave_up} steps down, because no majority answers."
     first: "{peer} ignores {node}."
 cluster-id-mismatch:
   until: works-again
@@ -253,8 +253,8 @@ cluster-id-mismatch:
   when: [count_both_sides, find_start_with_defaults]
   unless: [empty-majority, restored-differently, restore-mistake, new-instead-of-join]
   headline:
-    - "After {node} stopped, etcd started as `{defaults}` without a `--data-dir` setting. This process formed its own cluster."
-    - "{?unsure}{first} and {peer} had different cluster IDs. raftlab can't tell which one was wrong."
+    - "After {node} stopped, etcd started with the name `{defaults}` and without `--data-dir`. This process formed its own cluster."
+    - "{?unsure}{first} and {peer} had different cluster IDs. raftlab can't tell which ID was wrong."
     - "{node} talked to nodes that had a different cluster ID."
   together: "{nodes} talked to nodes that had a different cluster ID."
   effect: *mismatch
@@ -272,20 +272,20 @@ forced-new-cluster:
   headline:
     - "{node} was started with `--force-new-cluster`, but {rival} still led the old cluster."
     - "{node} was started with `--force-new-cluster`, and formed a cluster without the other nodes."
-  together: "{nodes} were started with `--force-new-cluster`. Each one formed its own cluster."
-  effect: ["{?rival}From {time} on, two clusters could accept writes. Each one had its own data.", "From {time} on, {node} was a cluster of its own. {gone} stopped because of this.", "From {time} on, {node} was a cluster of its own."]
-  steps: {first: "{node} removes all other nodes from its list.", told: "{told} learns that it was removed, and stops.", rival: "{rival} is still running. raftlab found no sign that it has stepped down.", stop: *stops, elected: "{elected} is the only voter in its cluster, and elects itself."}
+  together: "{nodes} were started with `--force-new-cluster`. Each node formed its own cluster."
+  effect: ["{?rival}From {time} on, two clusters could accept writes. Each cluster had its own data.", "From {time} on, {node} was in its own, separate cluster. {gone} stopped because of this.", "From {time} on, {node} was in its own, separate cluster."]
+  steps: {first: "{node} removes all other nodes from its cluster.", told: "{told} learns that it was removed, and stops.", rival: "{rival} is still running. The files don't show that it has stepped down.", stop: *stops, elected: "{elected} is the only voter in its cluster, and elects itself."}
 certificate-expired:
   until: works-again
   about: peer
   headline: "{node}'s certificate expired on {date}."
   together: "{nodes} had certificates that expired on {date}."
-  effect: &refuse "This affects new connections. Connections that are already open can still work."
+  effect: &refuse "This problem affects new connections. Connections that are already open can still work."
   steps: &tls-steps
     first: "{first} refuses {peer}'s certificate: `{error}`."
     start: *restarts
     stop: *stops
-    last: "The nodes have logged this {times}."
+    last: "The nodes have logged this problem {times}."
 certificate-early:
   until: works-again
   about: peer
@@ -305,7 +305,7 @@ tls-internal:
   unless: [certificate-reload]
   headline: "{node} could not accept TLS connections. Perhaps its own log file shows the reason."
   effect: *refuse
-  steps: {first: "{first} connects to {node}, and gets `{error}`.", last: "The nodes have logged this {times}."}
+  steps: {first: "{first} connects to {node}, and gets `{error}`.", last: "The nodes have logged this problem {times}."}
 plain-http:
   until: works-again
   about: peer
@@ -319,7 +319,7 @@ trusts-nobody:
   when: [is_the_writer, since_the_restart]
   headline: "{node} refused the certificates of {others}."
   together: "{nodes} refused the certificates of other nodes: `{error}`."
-  effect: "The files show this at {time}. {node}'s own CA file or clock can be the reason."
+  effect: "The files show this at {time}. Perhaps the cause is {node}'s own CA file or its clock."
   steps: *tls-steps
 tls-rejected:
   until: works-again
@@ -339,15 +339,15 @@ key-usage:
   steps:
     first: "{first} refuses the certificate: `incompatible key usage`."
     owner: "{owner} connects to {owner.peer}, and gets `{owner.error}`."
-    last: "The nodes have logged this {times}."
+    last: "The nodes have logged this problem {times}."
 certificate-revoked:
   headline: "{node} refused a revoked certificate."
   together: "{nodes} refused revoked certificates."
   effect: *refuse
-  steps: {first: "{first} refuses the certificate with the serial number {serial}.", last: "The nodes have logged this {times}."}
+  steps: {first: "{first} refuses the certificate with the serial number {serial}.", last: "The nodes have logged this problem {times}."}
 name-not-allowed:
-  headline: "{node} refused certificates, because it didn't allow the names in them."
-  together: "{nodes} refused certificates, because they didn't allow the names in these certificates."
+  headline: "{node} refused certificates, because they contained names that were not allowed."
+  together: "{nodes} refused certificates, because these certificates contained names that were not allowed."
   effect: *refuse
   steps: {<<: *line-steps, stop: *stops}
 own-certificate:
@@ -388,15 +388,15 @@ majority-removed:
   when: [nobody_saw_a_removal]
   unless: [old-id, removed-still-running]
   headline: "{nodes} stopped: another node told them that they were removed."
-  effect: "The files show this at {time}. The stopped nodes were a majority, so the other node was probably started with `--force-new-cluster`."
-  steps: {first: "{first} hears that it was removed, and stops.", last: "{last} also hears that it was removed, and stops."}
+  effect: "The files show this at {time}. A majority of the nodes stopped. So the node that removed them was probably started with `--force-new-cluster`."
+  steps: {first: "{first} learns that it was removed, and stops.", last: "{last} also learns that it was removed, and stops."}
 other-address:
   until: works-again
   sign: unreachable
   about: peer
   when: [should_answer, has_another_address]
   unless: [node]
-  headline: "{node} started with the address {address}, but {first} looked for it at {tried}."
+  headline: "{node} started with the address {address}, but {first} tried to connect to it at {tried}."
   effect:
     - "This problem has ended. At {corrected.time}, somebody corrected the stored address."
     - "The other nodes use the address that the cluster has stored. They don't use the address in a node's flags."
@@ -451,13 +451,13 @@ certificate-files:
 nobody-to-join:
   until: works-again
   symptom: true
-  headline: "{node} started without data and tried to join a cluster, but got no list of the cluster's nodes."
-  together: "{nodes} started without data and tried to join a cluster, but got no list of the cluster's nodes."
+  headline: "{node} started without data and tried to join a cluster. But the list of the cluster's nodes didn't arrive."
+  together: "{nodes} started without data and tried to join a cluster. But the list of the cluster's nodes didn't arrive."
   effect: *start-fails
   steps: *fatal-steps
 proxy-directory:
   until: works-again
-  headline: "{node} could not start: its data directory had both `member` and `proxy`."
+  headline: "{node} could not start: its data directory contained both a `member` folder and a `proxy` folder."
   effect: *start-fails
   steps: *fatal-steps
 not-added:
@@ -469,16 +469,16 @@ not-added:
   effect: *start-fails
   steps:
     first: "{node} starts without data. The cluster expects no new node, so {node} stops."
-    refusal: "{refusal} refuses to add a node, to protect the majority."
+    refusal: "{refusal} refuses to add a node, because the cluster could lose its majority."
     stop: *stops
     back: *works
 peer-url-mismatch:
   until: works-again
   when: [find_unused_id]
   headline:
-    - "{?unequal}{node} could not join: its `--initial-cluster` listed more or fewer nodes than the cluster had."
-    - "{node} could not join: its `--initial-cluster` lacked {stored_url}, an address that the cluster had stored."
-    - "{?unmatched}{node} could not join: an address in its `--initial-cluster` differed from the address that the cluster had stored."
+    - "{?unequal}{node} could not join: its `--initial-cluster` listed the wrong number of nodes."
+    - "{node} could not join: its `--initial-cluster` didn't list {stored_url}. The cluster had stored this address."
+    - "{?unmatched}{node} could not join. An address in its `--initial-cluster` differed from the address that the cluster had stored."
     - "{node} could not start: its flags didn't match the list of the cluster's nodes."
   together: "{nodes} could not start: their flags didn't match the list of the cluster's nodes."
   effect: *start-fails
@@ -486,16 +486,16 @@ peer-url-mismatch:
 already-running:
   when: [count_failed_starts]
   headline:
-    - "{node} failed to start {starts} times: another process used {address}."
-    - "A start of {node} failed: another process used {address}."
-    - "{?first.fatal}A start of {node} failed: another process had locked a file that {node} needed."
+    - "{node} failed to start {starts} times: another process was using {address}."
+    - "An attempt to start {node} failed: another process was using {address}."
+    - "{?first.fatal}An attempt to start {node} failed: another process had locked a file that {node} needed."
     - "{node} waited for its database file. Perhaps another process had locked this file."
-  together: "{nodes} could not start: another process used {address}."
+  together: "{nodes} could not start: another process was using {address}."
   steps: {<<: *line-steps, stop: *stops}
 version-skew:
   until: works-again
   when: [find_unused_id]
-  headline: "{node}'s version of etcd didn't fit the cluster."
+  headline: "{node}'s version of etcd was not compatible with the cluster."
   together: "{nodes} reported a conflict between versions of etcd."
   steps: {<<: *line-steps, stop: *stops}
 unknown-peer-removal:
@@ -504,8 +504,8 @@ unknown-peer-removal:
   effect: *start-fails
   steps: *fatal-steps
 file-limit:
-  headline: "{node} could not open enough files and connections."
-  together: "{nodes} could not open enough files and connections."
+  headline: "{node} needed a higher limit for open files and connections."
+  together: "{nodes} needed a higher limit for open files and connections."
   effect: *can-be-fatal
   steps: *line-steps
 no-memory:
@@ -526,7 +526,7 @@ no-access:
   steps: *fatal-steps
 aborted:
   when: [until_restarted]
-  headline: "{node} ended with the signal {signal}."
+  headline: "{node} was ended by the signal {signal}."
   effect: "This happens at {time} or later."
   steps: {first: *logs, new_leader: *leads, back: *restarts}
 fatal:
@@ -553,7 +553,7 @@ short-timeout:
     stop: *stops
 rare-heartbeats:
   when: [followers_lose_patience]
-  headline: "Leader {node} sent a heartbeat only every {setting}, and {asks} started an election."
+  headline: "Leader {node} waited {setting} between heartbeats, and {asks} started an election."
   effect: ["For this reason, followers started an election {rounds} times. The first election began at {asks.time}.", "This election begins at {asks.time}."]
   steps: {first: "{node} starts with a heartbeat interval of {setting}.", leads: "{node} becomes the leader.", asks: "{asks} asks for votes.", new_leader: *leads, stop: *stops}
 term-won-twice:
@@ -562,9 +562,9 @@ term-won-twice:
   each: sign
   when: [term_is_won_again]
   unless: [node, empty-majority]
-  headline: &won-twice "A majority of the nodes elected a leader for an old term again. They probably lost their data or were restored."
+  headline: &won-twice "A majority of the nodes repeated the election for an old term. These nodes probably lost their data or were restored."
   together: *won-twice
-  effect: "At {new.time}, {node} follows {new.peer}, the winner of this election. Perhaps the cluster has lost old keys."
+  effect: "At {new.time}, {node} follows {new.peer}, the winner of this election. Perhaps the cluster has lost some of its old keys."
   steps:
     new: "{new.peer} leads term {new.term}, after a second election for this term."
     old: "{old.peer} leads term {old.term}."
@@ -592,7 +592,7 @@ not-restored:
   about: cluster
   when: [some_were_restored, meets_old_data]
   headline: "{nodes} started from a restored snapshot, but {old} joined the cluster with its old data."
-  effect: "The cluster ID was still the same, so etcd accepted this. Perhaps clients got different values from different nodes."
+  effect: "The cluster ID was still the same, so etcd accepted the node with the old data. Perhaps clients got different values from different nodes."
   steps:
     old: "{old} restarts with its old data."
     first: "{first} starts with the data of the snapshot."
@@ -602,7 +602,7 @@ restored-too-few:
   sign: started
   about: cluster
   when: [some_were_restored, no_leader_follows, waits_after_restore, no_cluster_id_differs]
-  headline: "{nodes} started from a restored snapshot, but found no majority without {rest}."
+  headline: "{nodes} started from a restored snapshot, but could not form a majority without {rest}."
   effect: "The first start is at {time}. The restored cluster has {size} voters."
   steps: {first: "{first} starts with the data of the snapshot.", asks: "{asks} asks for votes."}
 restored:
@@ -611,7 +611,7 @@ restored:
   about: cluster
   when: [some_were_restored]
   headline: "{nodes} started from a restored snapshot."
-  effect: "The first start is at {time}. A restored node lacks all changes after the snapshot."
+  effect: "The first start is at {time}. A restored node doesn't have the changes that were made after the snapshot."
   steps: {first: "{first} starts with the data of the snapshot."}
 
 # -- broken rules ------------------------------------------------------------------------------------------------
@@ -639,10 +639,10 @@ all-ended:
   unless: [all-ended, empty-majority]
   headline: "All {size} nodes ended suddenly. raftlab can't tell why."
   effect:
-    - "{?unseen}They ended between {alive.time} and {time}. At {leader_again.time} the cluster had a leader again."
-    - "{?unseen}They ended between {alive.time} and {time}."
-    - "They ended at {time} or before. At {leader_again.time} the cluster had a leader again."
-    - "They ended at {time} or before."
+    - "{?unseen}The nodes ended between {alive.time} and {time}. At {leader_again.time} the cluster had a leader again."
+    - "{?unseen}The nodes ended between {alive.time} and {time}."
+    - "The nodes ended at {time} or earlier. At {leader_again.time} the cluster had a leader again."
+    - "The nodes ended at {time} or earlier."
   steps:
     first: &seen-to-end "{witness} loses its connection to {node}."
     back: "{node} restarts. Its log file shows no shutdown before this start."
@@ -661,7 +661,7 @@ majority-lost:
     - "From {time} on, nobody could write for at least {length}.{?back}"
     - "From {time} on, nobody can write."
   steps:
-    first: ["{?unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} begins to stop. Then too few nodes are running.", "{node} stops. Now too few nodes are running."]
+    first: ["{?unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} begins to stop. Without it, too few nodes are running.", "{node} stops. Now too few nodes are running."]
     stop: ["{?stop.unseen}{stop} stopped at this time or earlier.", *begins, "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
     alone: "{alone} finds no majority."
@@ -675,7 +675,7 @@ needed-voter-removed:
   steps:
     first: "{node} is no longer a voter. Now too few voters are running."
     stop: [*begins, "{stop} stops."]
-    gave_up: "{gave_up} finds no majority, and steps down."
+    gave_up: "{gave_up} can't reach a majority, and steps down."
     back: "{back} restarts."
 slow-disk:
   headline: ["{node}'s disk was too slow, so {new_leader} replaced it as the leader.", "{node}'s disk was slow."]
@@ -684,12 +684,12 @@ slow-disk:
     first_begins: "{node} begins a slow write to disk. The log file shows this write when it ends, at {first.time}."
     <<: &takeover
       new_leader: *leads
-      election: "{election} hears no leader and starts an election."
+      election: "{election} hears nothing from a leader, and starts an election."
       step_down: "{node} sees the higher term and steps down."
     last: "Another slow write ends."
 slow-disks:  # chains.py makes this kind from several cases of `slow-disk`.
   headline: "The disks of {nodes} became slow at the same time."
-  effect: "This lasts from {time} to {end}. The slowest write took {took}."
+  effect: "The disks were slow from {time} to {end}. The slowest write took {took}."
   steps:
     first: "{first} logs a slow write to disk."
     second: "{second} logs a slow write to disk."
@@ -698,7 +698,7 @@ disk-stalled:
   headline: "{node}'s disk stopped working for a while."
   steps: {first: "{node}'s disk hangs.", new_leader: *leads}
 clock-speed:
-  headline: "{node}'s clock ran at a wrong speed."
+  headline: "{node}'s clock ran too fast or too slowly."
   steps: {first: "{node}'s clock changes its speed."}
 defragmentation:
   each: sign
@@ -710,7 +710,7 @@ pause:
   each: sign
   when: [until_resumed]
   headline: ["{node} was paused, so {new_leader} replaced it as the leader.", "{node} was paused."]
-  effect: ["The pause lasted from {time} to {crash.time}.", "The pause lasted from {time} to {back.time}.", "The pause lasts from {time} to the end."]
+  effect: ["The pause lasted from {time} to {crash.time}.", "The pause lasted from {time} to {back.time}.", "The pause begins at {time}, and lasts until the trace ends."]
   steps: {first: "{node} is paused.", back: "{node} continues.", crash: "{node} crashes.", <<: *takeover}
 paused:
   sign: heartbeat-late
@@ -721,9 +721,9 @@ paused:
     - "{?unsure}{node} was probably paused for {took}, so {new_leader} replaced it as the leader."
     - "{?unsure}{node} was probably paused for {took}."
     - "{node} was paused for {took}, so {new_leader} replaced it as the leader."
-    - "{node} was paused for {took}. {quiet} logged no election, and <quiet:was|were> perhaps paused, too."
+    - "{node} was paused for {took}. {quiet} logged no election. Perhaps <quiet:this node was|these nodes were> paused, too."
     - "{node} was paused for {took}."
-  effect: "From {time} to {end}, {node} sent no heartbeats. raftlab found no sign of a restart or a slow disk."
+  effect: "From {time} to {end}, {node} sent no heartbeats. The files show no restart and no slow disk."
   steps:
     first_begins: "{node} is paused. Its next heartbeat is {took} late."
     <<: *takeover
@@ -734,14 +734,14 @@ paused-leader:
   when: [old_leader_sleeps]
   unless: [node]
   headline: "{node} was probably paused, so {first} replaced it as the leader."
-  effect: "{node} noticed nothing for {length} after the election at {time}."
+  effect: "{node} didn't notice the election at {time} until {length} later."
   steps: *takeover
 updated-address:
   sign: unreachable
   about: peer
   when: [should_answer, address_was_updated]
   unless: [node]
-  headline: "Somebody changed the address of {node} to {new_url}. {others} could not reach it there."
+  headline: "Somebody changed the address of {node} to {new_url}. {others} could not reach this address."
   effect: "The address changes at {update.time}. Connections that are already open can still work."
   steps:
     update: "The cluster stores the new address of {node}."
@@ -763,7 +763,7 @@ crashed:
   when: [done_by_raftlab]
   unless: [majority-lost]
   headline: ["Leader {node} crashed, and {new_leader} replaced it.", "{node} crashed."]
-  effect: ["{node} was down from {time} to {back.time}.", "{node} is down from {time} to the end."]
+  effect: ["{node} was down from {time} to {back.time}.", "{node} is down from {time} until the trace ends."]
   steps: {first: "{node} crashes.", new_leader: *leads, back: *restarts}
 killed:
   sign: down
@@ -778,15 +778,15 @@ killed:
     - "{?unseen}{node} ended between {alive.time} and {time}. It restarts at {back.time}."
     - "{?unseen}{node} ended between {alive.time} and {time}."
     - "{?unseen}{node} restarts at {back.time}. raftlab can't tell when it ended."
-    - "{?unseen}{node} ended at {time} or before."
+    - "{?unseen}{node} ended at {time} or earlier."
     - "From {time} on, {node} was down for {length}.{?back}"
     - "{node} restarts at {back.time}."
     - "{?no_reserve}{node} is down from {time} on. If one more node fails, nobody can write."
-    - "raftlab found no start of {node} after {time}."
+    - "The files don't show that {node} restarted after {time}."
   steps:
     first: ["{?unseen}{witness} can't connect to {node}.", *seen-to-end, "{node}'s log file shows no shutdown before this line."]
     new_leader: *leads
-    election: "{election} hears no leader and starts an election."
+    election: "{election} hears nothing from a leader, and starts an election."
     back: *restarts
 leaders-killed:  # chains.py makes this kind from several cases of `killed`.
   headline: "{count} times in a row, the leader ended suddenly."
@@ -809,7 +809,7 @@ rolling-restart:  # chains.py makes this kind from several cases of `stopped`.
   headline:
     - "{nodes} were restarted. {changed} changed to etcd {version}, but {unchanged} did not."
     - "{nodes} were restarted, one after the other."
-  effect: "This lasted from {time} to {end}. The longest of these restarts took {longest}."
+  effect: "This lasted from {time} to {end}. The longest restart took {longest}."
   steps:
     first: "{first} gets a signal and shuts down."
     second: "{second} gets a signal and shuts down."
@@ -842,11 +842,11 @@ paused-voter:
   headline: "{node} was probably paused while {peer} asked for its vote."
   effect: "{node} continues at {first.time}."
   steps:
-    first: "{node} reads several vote requests from {peer} at the same time. It still thinks that {peer} leads."
+    first: "{node} reads several vote requests from {peer} at the same time. It still thinks that {peer} is the leader."
     asks: "{asks} finds no majority."
 paused-together:  # chains.py makes this kind from several pauses that end together.
   headline: "{nodes} were probably paused at the same time."
-  effect: "The first pause begins at {time} or earlier, and the last one ends at {end}."
+  effect: "The first pause begins at {time} or earlier, and the last pause ends at {end}."
   steps:
     wakes: "{wakes} writes to its log file again."
     also_wakes: "{also_wakes} writes to its log file again."
@@ -867,8 +867,8 @@ returning-node:
     first: ["{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
     asks: "{node} begins to ask for votes."
     heard: "{heard} ignores {node}'s request, because the cluster has a leader."
-    slow: "{node} is slow: a request took {slow.took}. This is a possible reason for its elections."
-    gave_up: &gives-up "{node} hears no majority and steps down."
+    slow: "{node} is slow: a request took {slow.took}. Perhaps this is why it starts elections."
+    gave_up: &gives-up "{node} steps down, because no majority answers."
     new_leader: *leads
     failed: "{failed} can't reach {node}."
 cut:
@@ -877,10 +877,10 @@ cut:
   when: [until_resumed]
   headline: ["The network was cut between {near} and {far}.", "The network blocked messages in the direction of each arrow: {links}."]
   effect:
-    - "This lasted from {time} to {back.time}. {new_leader} became the leader {until_leader} after this began."
+    - "This lasted from {time} to {back.time}. {new_leader} became the leader after {until_leader}."
     - "This lasted from {time} to {back.time}."
-    - "This lasts from {time} to the end. {new_leader} became the leader {until_leader} after this began."
-    - "This lasts from {time} to the end."
+    - "This lasts from {time} until the trace ends. {new_leader} became the leader after {until_leader}."
+    - "This lasts from {time} until the trace ends."
   steps: {first: "The network is cut.", new_leader: *leads, back: "Messages pass again."}
 one-way-network:
   symptom: true
@@ -889,22 +889,22 @@ one-way-network:
   when: [arrive_one_by_one]
   unless: [node, cut]
   headline:
-    - "In region {region}, peer {node} heard no leader, but <others:peer|peers> {others} still had a leader."
+    - "In region {region}, peer {node} had no leader, but <others:peer|peers> {others} still had a leader."
     - "{node} could not hear leader {leader}, but its own messages reached {others}."
-    - "{node} heard no leader, but {others} still had a leader."
+    - "{node} heard nothing from a leader, but {others} still had a leader."
   effect:
-    - "From {time} to {end}, peer {node} asked for votes without success. This doesn't prove that the region was down. Region {region} works while its leader reaches a majority of its peers. raftlab can't tell if client requests failed."
+    - "From {time} to {end}, peer {node} asked for votes without success. This doesn't prove that the region was down. Region {region} works if its leader can reach a majority of the region's peers. raftlab can't tell whether client requests failed."
     - "From {time} to {end}, {node} asked for votes without success."
   steps:
     first: "{first} thinks that the cluster still has a leader, so it ignores {node}'s request."
-    first_try: "{node} hears no leader and asks for votes."
+    first_try: "{node} hears nothing from a leader, and asks for votes."
     last: "{last} ignores one more request from {node}."
     back: &follows "{node} has a leader again: {back.peer}."
 local-address:
   about: cluster
   each: address
-  headline: "A voter had the address {address}, which other machines can't reach."
-  steps: {first: "{first} lists {address} as a voter, together with {remote}."}
+  headline: "A voter had the address {address}. Other machines can't reach this address."
+  steps: {first: "{first} lists {address} and {remote} as the addresses of voters."}
 lookup-fails:
   symptom: true
   sign: unreachable
@@ -919,9 +919,9 @@ cut-off:
   when: [keeps_asking, few_answer, others_have_a_leader]
   unless: [node, cut, majority-lost]
   headline:
-    - "{?absent}{node} could not hear leader {leader}. The other nodes continued."
+    - "{?absent}{node} could not hear leader {leader}. The other nodes continued to work."
     - "{node} was cut off from the majority. The other nodes continued with leader {leader}."
-  effect: &no-leader ["{?nobody_leads}The cluster had no leader for {length}, from {time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} to at least {end}, {node} finds no leader."]
+  effect: &no-leader ["{?nobody_leads}The cluster had no leader for {length}, from {time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} on, {node} finds no leader. This lasts until {end} or longer."]
   steps: &search-steps
     first_try: ["{?one_try}{node} asks for votes. It gets no answer from {silent}.", "{?one_try}{node} asks for votes.", "{node} begins to ask for votes. It asks {tries}, and gets no answer from {silent}.", "{node} begins to ask for votes. It asks {tries}."]
     gave_up: *gives-up
@@ -975,10 +975,10 @@ log-behind:
   when: [refusal_matters, is_after_the_first_start, note_the_higher_term]
   unless: [any]
   headline:
-    - "{node} made {moved} move to term {term}. But {node} could not win the election: its log was behind."
+    - "{node} forced {moved} to move to term {term}. But {node} could not win the election: its log was behind."
     - "{node} could not become the leader: its log was behind."
   effect:
-    - "After that, the cluster had no leader for {leaderless}, until {new_leader.time}."
+    - "After that, the cluster had no leader for {leaderless}. It had a leader again at {new_leader.time}."
     - "From {time} on, {others} refused to vote for {node}."
   steps:
     first: "{first} refuses to vote for {node}, because {first} has a newer log."
@@ -993,14 +993,14 @@ votes-refused:
   unless: [any]
   headline: "{node} could not become the leader: {others} refused to vote for it."
   effect: *no-leader
-  steps: {refusal: "{refusal.peer} refuses to vote. So the network between {node} and {refusal.peer} works.", <<: *search-steps}
+  steps: {refusal: "{refusal.peer} refuses to vote. This answer shows that the network between {node} and {refusal.peer} works.", <<: *search-steps}
 refuses-votes:
   symptom: true
   least: 2
   when: [no_leader_follows]
   unless: [any]
   headline: "{node} refused to vote for {others}, and raftlab found no leader after that."
-  effect: "The files show this at {time}. The requests arrive, but raftlab can't tell why {node} refuses."
+  effect: "The files show this at {time}. The vote requests arrive, but raftlab can't tell why {node} refuses."
   steps: {first: "{node} refuses to vote for {peer}.", last: "{node} refuses to vote for {last.peer}."}
 snapshot-fails:
   about: peer
@@ -1020,7 +1020,7 @@ mute-leader:
   when: [is_the_writer, others_go_on]
   unless: [node]
   headline: "Leader {node} could not reach {others}, and {new_leader} replaced it."
-  effect: "{new_leader} leads from {new_leader.time} on."
+  effect: "{new_leader} is the leader from {new_leader.time} on."
   steps: {first: "{node} gets no answer from {peer}.", <<: *takeover}
 learner-missing:
   sign: unreachable
@@ -1028,7 +1028,7 @@ learner-missing:
   when: [should_answer, learner_never_connects]
   unless: [node]
   headline: "Somebody added {node} as a learner, but it didn't answer."
-  effect: "The files show this at {time}. A learner doesn't change the majority. You can't promote a learner while its log is far behind."
+  effect: "The files show this at {time}. A learner has no vote, so the majority stays the same. You can't promote a learner while its log is far behind."
   steps: {first: *no-connection}
 connections-hang:
   sign: unreachable
@@ -1037,7 +1037,7 @@ connections-hang:
     about: cluster
     when: [reconnects_at_once]
     unless: [any]
-    effect: "From {time} to {end}, this repeats every {interval} on average. Each time, a new connection opens immediately."
+    effect: "From {time} to {end}, a connection breaks about every {interval}. Each time, a new connection opens immediately."
     steps:
       first: "{first}'s connection to {first.peer} breaks."
       connected: "{connected} is connected to {connected.peer} again."
@@ -1070,11 +1070,11 @@ unreachable:
   effect:
     - "{?tls}The files show this at {time}. The error comes from TLS."
     - "{?refused}The files show this at {time}. {node}'s address refused connections. This often means that the process isn't running."
-    - "The files show this at {time}. raftlab can't tell if the reason is {node} or the network."
+    - "The files show this at {time}. raftlab can't tell whether the cause is {node} or the network."
   steps: {first: *no-connection, broke: "{broke} loses its connection to {node}.", new_leader: *leads, back: "{back} is connected to {node} again.", last: "{last} reports another failed connection to {node}."}
 member-change-refused:
   about: cluster
-  headline: "etcd refused a membership change, to protect its majority."
+  headline: "etcd refused a membership change, because the cluster could lose its majority."
   steps: *line-steps
 never-joined:
   when: [no_leader_follows]
@@ -1088,9 +1088,9 @@ overloaded:
   least: 5
   when: [delay_matters]
   unless: [node, slow-disk]
-  headline: "{node} was overloaded. raftlab can't tell which was slow: the CPU or the disk."
-  effect: "From {time} to {end}, {node} sent {count} heartbeats late."
-  steps: &late-steps {worst: ["{node} sends a heartbeat {took} late.", *logs], first: "{node} sends the first late heartbeat.", new_leader: *leads}
+  headline: "{node} was overloaded. raftlab can't tell whether the CPU or the disk was slow."
+  effect: "From {time} to {end}, {node} sent {count} heartbeats too late."
+  steps: &late-steps {worst: ["{node} sends a heartbeat with a delay of {took}.", *logs], first: "{node} sends the first late heartbeat.", new_leader: *leads}
 heartbeat-late:
   minor: true
   when: [delay_matters]
@@ -1106,7 +1106,7 @@ access-denied:
   symptom: true
   about: cluster
   least: 3
-  headline: "etcd refused clients because of their login or their permissions."
+  headline: "etcd refused clients, because their login failed or they had no permission."
   effect: "The first failed login is at {time}, for the user `{user}`."
   steps: &refusals {first: ["{first} refuses a request: `{error}`.", *logs], last: ["{last} refuses another request: `{last.error}`.", *again]}
 request-failed:
@@ -1126,7 +1126,7 @@ request-too-large:
   headline: "A client sent a request that was too large."
   steps: *error-steps
 too-many-requests:
-  headline: "etcd refused requests, because it had too many entries to apply."
+  headline: "etcd refused requests, because too many entries were waiting to be applied."
   steps: *error-steps
 revision-back:
   headline: "A client asked for a revision that etcd didn't have yet. This can happen after a restore."
@@ -1143,7 +1143,7 @@ client-expired:  # A port scan doesn't cause this error, so one log line is enou
     - "{?refusal}A certificate expired on {date}. It is probably in {first}'s own `--cert-file`."
     - "The client certificate from {address} expired on {date}."
   effect: *refuse
-  steps: {first: "{first} refuses the certificate: `certificate has expired`.", refusal: "A client refuses {refusal}'s certificate.", last: "The nodes have logged this {times}."}
+  steps: {first: "{first} refuses the certificate: `certificate has expired`.", refusal: "A client refuses {refusal}'s certificate.", last: "The nodes have logged this problem {times}."}
 connection-rejected:
   symptom: true
   when: [is_rejected_often, adds_a_reason]
@@ -1198,8 +1198,8 @@ leader-lost:
   steps: {first: ["{first} leads term {term}.", "{first} leads."], election: "{election} starts an election.", step_down: "{node} sees the higher term and steps down."}
 many-groups:
   when: [in_many_groups]
-  headline: "{node} saw elections or found a leader in at least {groups} Raft groups."
-  effect: "This happens from {time} to {end}. These events probably have the same cause, such as one node or its network."
+  headline: "{node} saw an election or found a leader in each of at least {groups} Raft groups."
+  effect: "This happens from {time} to {end}. These events probably have the same cause, such as a problem with one node or its network."
   steps:
     first: ["{?is_vote}In {group}, {node} votes in an election.", "In {group}, {node} logs `{news}`."]
     last: ["{?last.is_vote}In {last.group}, {node} votes in an election.", "In {last.group}, {node} logs `{last.news}`."]
@@ -1224,7 +1224,7 @@ clock-difference:
   least: 2
   headline: "The clock of {node} differed from the clock of {others} by more than 1 s."
   together: "{nodes} reported that clocks differed by more than 1 s."
-  effect: "The files show this at {time}. Raft doesn't compare clocks, so this causes no elections."
+  effect: "The files show this at {time}. Raft doesn't compare clocks, so this difference causes no elections."
   steps: *line-steps
 error:
   symptom: true

@@ -49,7 +49,7 @@ flag-34:
 flags-35:
 - 'n4 could not start because of a setting: `couldn''t find local name "n4" in the initial cluster configuration`.'
 - 'n4 could not join: nobody had added it as a new node with `etcdctl member add`.'
-- 'A start of n1 failed: another process used 10.99.0.1:2380.'
+- 'An attempt to start n1 failed: another process was using 10.99.0.1:2380.'
 - 'n1 could not start because of a setting: `couldn''t find local name "nX" in the initial cluster configuration`.'
 - 'n1 could not start because of a setting: `expected IP in URL for binding (http://node1.invalid:2380)`.'
 - 'n1 could not start because of a setting: `--election-timeout[1000ms] should be at least as 5 times as --heartbeat-interval[1000ms]`.'
@@ -84,8 +84,8 @@ longfreeze-35:
 majority-35:
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.
 newip-34:
-- n2 started with the address 127.83.10.77:2380, but n1 looked for it at 127.83.10.2:2380.
-- "n1 was overloaded. raftlab can't tell which was slow: the CPU or the disk."
+- n2 started with the address 127.83.10.77:2380, but n1 tried to connect to it at 127.83.10.2:2380.
+- "n1 was overloaded. raftlab can't tell whether the CPU or the disk was slow."
 newips-35:
 - n1, n2 and n3 started with addresses that the cluster didn't know.
 - All 3 nodes ended suddenly. raftlab can't tell why.
@@ -93,7 +93,7 @@ nodial-35:
 - n3 was running, but its address refused connections.
 - n1 ended suddenly. raftlab can't tell why.
 nofile-34:
-- n1 could not open enough files and connections.
+- n1 needed a higher limit for open files and connections.
 - n1 was too busy to send a heartbeat on time.
 old-34:
 - n2 lost entries that it had confirmed, and could not start.
@@ -107,7 +107,7 @@ pause2-34:
 pause2-35:
 - n1 and n2 were probably paused at the same time.
 hostpause-34:
-- n1 was paused for 11.9 s. n2 logged no election, and was perhaps paused, too.
+- n1 was paused for 11.9 s. n2 logged no election. Perhaps this node was paused, too.
 slowfollowers-35:
 - The disks of n2 and n3 became slow at the same time.
 switch-35:
@@ -117,7 +117,7 @@ pausef-34:
 perm-34:
 - n2 could not use its data directory.
 port-34:
-- 'n3 failed to start 3 times: another process used 127.83.6.3:2379.'
+- 'n3 failed to start 3 times: another process was using 127.83.6.3:2379.'
 removed-35:
 - n1 was removed from the cluster, but somebody started it again.
 - n2 was removed from the cluster, but somebody started it again.
@@ -131,7 +131,7 @@ rolling-34:
 snapdefrag-35:
 - n1 ended suddenly. raftlab can't tell why.
 starved-35:
-- "n1 was overloaded. raftlab can't tell which was slow: the CPU or the disk."
+- "n1 was overloaded. raftlab can't tell whether the CPU or the disk was slow."
 syn-35:
 - n3 ended suddenly. raftlab can't tell why.
 term2-34:
@@ -146,7 +146,7 @@ toolarge-35:
 - raftlab found no trouble in these files. But such files can't show every pause or failed request. n2 leads term 2. At the very end, n3 loses its connection to n1.
 torn-35:
 - 'n2 could not start: one of its data files was damaged or missing.'
-- 'n1 could not start: its data was lost, or was in another place.'
+- 'n1 could not start: it didn''t find its old data.'
 - n1 ended suddenly. raftlab can't tell why.
 upgrade-34:
 - 'n3 could not start because of a setting: `flag provided but not defined: -log-package-levels`.'
@@ -156,13 +156,13 @@ wipe-34:
 wipenew-35:
 - n2 lost its data and could not start.
 addnew-34:
-- n2 started a new cluster, instead of joining the cluster of n1.
+- n2 started a new cluster, and didn't join the existing cluster of n1.
 halftls-35:
 - n3 expected TLS, but got connections without TLS. n2 could not connect to it.
 shortdb-35:
 - n4 crashed with a memory fault. A damaged database file can cause this.
 swap-34:
-- n2 and n3 had each other's data directory or address.
+- n2 and n3 had swapped their data directories or their addresses.
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.
 waltwo-35:
 - 'n2 and n3 could not start: some of their data files were damaged or missing.'
@@ -173,15 +173,15 @@ stopall-34:
 - n1, n2 and n3 were down, so the cluster of 3 nodes lost its majority.
 jwt-35:
 - 'n2 could not start because of a setting: `auth: invalid auth options`.'
-- 'n1 was overloaded. raftlab can''t tell which was slow: the CPU or the disk.'
+- 'n1 was overloaded. raftlab can''t tell whether the CPU or the disk was slow.'
 slowbeat-35:
-- Leader n2 sent a heartbeat only every 5s, and n1 started an election.
-- 'n1 was overloaded. raftlab can''t tell which was slow: the CPU or the disk.'
+- Leader n2 waited 5s between heartbeats, and n1 started an election.
+- 'n1 was overloaded. raftlab can''t tell whether the CPU or the disk was slow.'
 timeout-34:
 - n3 started with an election timeout of only 25ms, and asked for votes 241 times.
 - n3 had a higher term and made the leader step down.
 login-34:
-- etcd refused clients because of their login or their permissions.
+- etcd refused clients, because their login failed or they had no permission.
 httpclient-35:
 - 'TLS connections from 127.0.0.1 to n1 failed: `tls: first record does not look like a TLS handshake`.'
 - n1, n2 and n3 were restarted, one after the other.
@@ -196,7 +196,7 @@ addstop-35:
 - Somebody added faba8cadbe63476e, but it didn't answer. n3 didn't answer either, so leader n1 lost its majority.
 - n3 was stopped with a signal.
 porttwo-35:
-- 'n1 and n2 could not start: another process used 127.0.0.1:27773.'
+- 'n1 and n2 could not start: another process was using 127.0.0.1:27773.'
 oldclient-35:
 - The client certificate from 127.0.0.1 expired on 2026-12-25.
 serveronly-35:
@@ -207,29 +207,29 @@ restoreone-35:
 dblock-35:
 - c waited for its database file. Perhaps another process had locked this file.
 readd-35:
-- n3 was removed and added again, but it started with its old ID.
+- n3 was removed and added again, so it got a new ID. But it started with its old ID.
 statenew-34:
-- n3 was removed and added again, but it started with its old ID.
+- n3 was removed and added again, so it got a new ID. But it started with its old ID.
 unpromoted-35:
 - n2 was down, so the cluster lost its majority. The learner n3 had no vote.
 - n3 was stopped with a signal.
 update-35:
-- Somebody changed the address of n3 to http://127.0.0.1:28273. n1 and n2 could not reach it there.
+- Somebody changed the address of n3 to http://127.0.0.1:28273. n1 and n2 could not reach this address.
 rename-34:
 - 'n3 could not start because of a setting: `couldn''t find local name "etcd-3" in the initial cluster configuration`.'
 count-35:
-- "n3 could not join: its `--initial-cluster` listed more or fewer nodes than the cluster had."
+- "n3 could not join: its `--initial-cluster` listed the wrong number of nodes."
 rbac-35:
-- etcd refused clients because of their login or their permissions.
+- etcd refused clients, because their login failed or they had no permission.
 newca-35:
 - "n1 and n2 refused n3's certificate: `certificate signed by unknown authority`."
 tlsflags-34:
 - n3 used plain HTTP, but n1 expected TLS.
 - n2 had a higher term and made the leader step down.
 configfile-35:  # n3 got `--config-file`, so etcd ignored its name and its data directory
-  - After n3 stopped, etcd started as `default` without a `--data-dir` setting. This process formed its own cluster.
+  - After n3 stopped, etcd started with the name `default` and without `--data-dir`. This process formed its own cluster.
 update-34:
-- Somebody changed the address of n3 to http://127.0.0.1:23428. n1 and n2 could not reach it there.
+- Somebody changed the address of n3 to http://127.0.0.1:23428. n1 and n2 could not reach this address.
 enospc-35:
 - n2's disk was full.
 moved-34:
@@ -238,17 +238,17 @@ moved-34:
 twoleaders-35:
 - n1 was started with `--force-new-cluster`, but n2 still led the old cluster.
 password-34:
-- etcd refused clients because of their login or their permissions.
+- etcd refused clients, because their login failed or they had no permission.
 forceback-35:
 - n3 was started with `--force-new-cluster`, and formed a cluster without the other nodes.
 - n3 ended suddenly. raftlab can't tell why.
-- etcd refused a membership change, to protect its majority.
+- etcd refused a membership change, because the cluster could lose its majority.
 addressfixed-35:
-- n2 started with the address 127.0.0.1:24789, but n3 looked for it at 127.0.0.1:24782.
+- n2 started with the address 127.0.0.1:24789, but n3 tried to connect to it at 127.0.0.1:24782.
 forcereadd-35:
 - n1 was started with `--force-new-cluster`, and formed a cluster without the other nodes.
 - etcd refused to add a node. n1 was started anyway, and could not join.
-- etcd refused a membership change, to protect its majority.
+- etcd refused a membership change, because the cluster could lose its majority.
 - n1 lost its role as the leader. raftlab can't tell why.
 - n3 lost its role as the leader. raftlab can't tell why.
 addlate-35:
@@ -259,13 +259,13 @@ addlate-35:
 - n1 was stopped with a signal.
 - n3 was too busy to send a heartbeat on time.
 portdown-35:
-- 'A start of n1 failed: another process used 127.0.0.1:28651.'
+- 'An attempt to start n1 failed: another process was using 127.0.0.1:28651.'
 - n1 and n3 were down, so the cluster of 3 nodes lost its majority.
 - n2 ended suddenly. raftlab can't tell why.
 tlslisten-35:
 - n1 expected TLS, but got connections without TLS. n2 and n3 could not connect to it.
 - n3 expected TLS, but got connections without TLS. n2 could not connect to it.
-- 'n2 was overloaded. raftlab can''t tell which was slow: the CPU or the disk.'
+- 'n2 was overloaded. raftlab can''t tell whether the CPU or the disk was slow.'
 token-35:
 - n2 and n3 lost their data and formed a new, empty cluster.
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.
