@@ -23,7 +23,7 @@ COMMANDS: Final[dict[str, str]] = {
     "lessons": tr("List the lessons, check them, or create a new one."),
     "progress": tr("Export, import or reset your progress in the course."),
     "show": tr("Show a cluster in a large window for a classroom."),
-    "debug": tr("Step through a trace, or through the logs of a real cluster."),
+    "debug": tr("Follow a trace or a real cluster's logs, event by event."),
     "diagnose": tr("Read the logs of a cluster, and say what went wrong."),
     "check": tr("Check your own Raft, and show the first broken rule."),
     "etcd": tr("Start, watch and measure a real etcd, or check its settings."),

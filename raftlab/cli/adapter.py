@@ -31,12 +31,13 @@ from raftlab.language import tr
     ),
 )
 def command(language: str, example: bool) -> None:
-    """Print the recorder: a source file that records what your own Raft does, for `raftlab check`.
+    """Print the recorder: a source file that records what your own Raft does. `raftlab check` reads the recording.
 
-    Save this file in the folder of your code, as in the examples. The file's first lines say how to use it.
+    Save the recorder in the folder of your code, as the examples show. The recorder's first lines explain how to use
+    it.
     """
     if example and language != "python":
-        raise click.UsageError(tr("the example is in Python. Type `raftlab adapter python --example`"))
+        raise click.UsageError(tr("the example exists only in Python. Type `raftlab adapter python --example`"))
     text = data_path("assets", "recorders", "tiny_raft.py" if example else RECORDERS[language]).read_text(
         encoding="utf-8"
     )

@@ -14,7 +14,7 @@ from raftlab.language import tr
 def command(name: str) -> None:
     """Switch a rule of Raft off, and watch what goes wrong.
 
-    Or play a game with `raftlab break game`: raftlab secretly switches one rule off, and you find out which one.
+    To play a game, run `raftlab break game`. raftlab secretly switches one rule off, and you must find this rule.
     """
     from raftlab.tui.starting import break_raft
     from raftlab.tui.terminal import has_terminal

@@ -40,7 +40,7 @@ class _WithTestCommand(click.Command):
         try:
             return super().parse_args(ctx, args[:end])
         except click.NoSuchOption as error:
-            ctx.fail(error.format_message() + "\n" + tr("Write `--` before the command of your tests."))
+            ctx.fail(error.format_message() + "\n" + tr("Write `--` before the command that runs your tests."))
 
 
 @click.command(
@@ -60,7 +60,10 @@ class _WithTestCommand(click.Command):
     "names",
     multiple=True,
     metavar="NAME",
-    help=tr("Run this test. In your command, `{}` becomes the test's name. For more tests, give --test again."),
+    help=tr(
+        "Run this test. raftlab replaces `{}` in your command with the test's name. To run several tests, "
+        "repeat --test."
+    ),
 )
 @click.option(
     "--timeout",
@@ -90,7 +93,10 @@ class _WithTestCommand(click.Command):
 @click.option(
     "--html",
     type=_PATH,
-    help=tr("Write a web page for each student into this folder. If PATH ends in .html, all students share one page."),
+    help=tr(
+        "Write a web page for each student into the folder PATH. If PATH ends in .html, write one page for "
+        "all students."
+    ),
 )
 @format_option
 def command(
@@ -116,7 +122,10 @@ def command(
     for file in files:
         check_readable(file, TraceError)
         if os.path.isfile(file) and b'"raftlab_trace"' in Source(file).head[:20]:
-            text = tr("this is a trace, not a recording of your own Raft. To check a trace, use `raftlab diagnose`")
+            text = tr(
+                "this file is a trace of raftlab, not a recording of your own Raft. To check a trace, use `raftlab "
+                "diagnose`"
+            )
             raise TraceError(text, file=file)
     _check_report_names(gradescope, html, files)
     pages = [it for it in files if os.path.isfile(it) and porcupine.recognises(Source(it).head)]
@@ -178,7 +187,7 @@ def _check_report_names(gradescope: Path | None, html: Path | None, files: tuple
     if gradescope:
         refuse_other_than_results(gradescope)
         if html and os.path.realpath(html) == os.path.realpath(gradescope):
-            raise click.UsageError(tr("--gradescope and --html need different files"))
+            raise click.UsageError(tr("--gradescope and --html name the same file. Use two different files"))
 
 
 def _print(groups: dict[str, list[Run]], pages: list[str]) -> None:

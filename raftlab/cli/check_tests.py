@@ -23,12 +23,14 @@ NOTHING_RECORDED: Final = tr(
     "the tests recorded nothing, so no rule was checked.\n"
     "  1. Save the recorder beside your code. `raftlab adapter --help` shows how.\n"
     "  2. Start the recorder when a node starts. The first lines of the recorder's file show how.\n"
-    "  3. If a script or a container starts your nodes, give them the environment variable RAFTLAB."
+    "  3. If a script or a container starts your nodes, pass the environment variable RAFTLAB to each "
+    "node."
 )
 FAILED_UNRECORDED: Final = tr(
     "the tests failed and recorded nothing, so no rule was checked.\n"
     "  1. Run your command without raftlab, and check that it starts your nodes.\n"
-    "  2. If they start, check that each node starts the recorder. `raftlab adapter --help` shows how."
+    "  2. If the nodes start, check that each node starts the recorder. `raftlab adapter --help` shows "
+    "how."
 )
 
 
@@ -53,7 +55,13 @@ def run_command(
         tests = find_tests(command, names, Path(scratch))
         total = len(tests) * times
         if jobs is None and total > 1 and not can_run_together(command):
-            say(tr("raftlab runs one test at a time. If your tests share no ports or files, add `-j 4`."), err=True)
+            say(
+                tr(
+                    "raftlab runs one test at a time. If your tests share no ports or files, you can run 4 tests "
+                    "together with `-j 4`."
+                ),
+                err=True,
+            )
             jobs = 1
         try:
             _progress(runs, total)
@@ -94,7 +102,10 @@ def print_failure(run: Run) -> None:
     """Print the last lines of a failed test's output, and advice if the test timed out."""
     if run.result == "timeout":
         say(
-            tr("{test} didn't end in time. Look for a deadlock, or give it more time with --timeout.", test=run.test),
+            tr(
+                "{test} didn't end in time. Look for a deadlock, or give the test more time with --timeout.",
+                test=run.test,
+            ),
             "",
         )
     if run.output:

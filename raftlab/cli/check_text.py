@@ -64,7 +64,7 @@ def step_cells(step: Step) -> tuple[str, str, str, str]:
 def offer_debugger(answer: Answer) -> None:
     """In a terminal, wait for one key. Enter opens the debugger at the first broken rule."""
     if answer.first and sys.stdin.isatty() and sys.stdout.isatty():
-        _paragraph(tr("Press Enter to see it now, or another key to quit."), dim=True)
+        _paragraph(tr("Press Enter to open the debugger there. Any other key quits."), dim=True)
         try:
             key = click.getchar()
         except (EOFError, KeyboardInterrupt):

@@ -20,7 +20,7 @@ from raftlab.language import tr
 @kind_option
 @click.option("--follow", is_flag=True, help=tr("Keep reading the files, and show new lines when they appear."))
 def command(traces: tuple[str, ...], kind: str | None, follow: bool) -> None:
-    """Step through a trace of raftlab, or through the logs of a real cluster."""
+    """Follow a trace or the log files of a real cluster, event by event."""
     # Imports take half of the start time and leave no garbage. So switch the garbage collector off during the start.
     gc.disable()
     click.get_current_context().call_on_close(gc.enable)

@@ -34,14 +34,14 @@ if TYPE_CHECKING:
 def command(traces: tuple[str, ...], kind: str | None, form: str) -> None:
     """Read the logs of a cluster, and say what went wrong.
 
-    raftlab names the problem and shows how it happened, with log lines as proof. Then it says what to do first.
-    If nothing went wrong, or if the files don't show the cause, raftlab says so.
+    raftlab names the problem, explains how it happened, and quotes log lines as proof. Then raftlab says what to do
+    first. raftlab also tells you if nothing went wrong, or if the files don't show the cause.
 
-    If you give a trace of raftlab, the line numbers refer to the trace file. Its first line is a header, so event 0 is
-    on line 2.
+    If you give a trace of raftlab, the line numbers refer to the trace file. The first line of this file is a header,
+    so event 0 is on line 2.
 
-    Exit code 1 means that a rule of Raft is broken. If raftlab finds only other problems of the cluster, the exit code
-    is 0.
+    Exit code 1 means that a rule of Raft is broken. If no rule is broken, the exit code is 0, even if the cluster has
+    other problems.
     """
     from raftlab.diagnose import as_markdown, as_text, diagnose, diagnose_clusters
 

@@ -35,15 +35,16 @@ command.add_command(etcd_demo.command)
 @command.command("config", epilog=examples("raftlab etcd config n1.conf n2.conf n3.conf"))
 @click.argument("files", nargs=-1, required=True, type=click.Path(), metavar="FILE...")
 @click.option(
-    "--all", "with_comments", is_flag=True, help=tr("Also explain the settings in comment lines, which begin with #.")
+    "--all", "with_comments", is_flag=True, help=tr("Also explain the settings in comments (lines that begin with #).")
 )
 @format_option
 def explain_config(files: tuple[str, ...], with_comments: bool, form: str) -> None:
     """Explain each line of etcd.conf, and find mistakes.
 
-    FILE has lines such as ETCD_NAME=n1, or it is a YAML file for etcd. To check a cluster, give one file for each node.
+    FILE is a file with lines such as ETCD_NAME=n1, or a YAML file for etcd. To check a cluster, give one file for each
+    node.
 
-    An error means that a new node of etcd 3.4 can't start with these settings. If raftlab reports an error or a
+    raftlab reports an error if etcd 3.4 can't start a new node with these settings. If raftlab reports an error or a
     warning, the exit code is 1.
     """
     configs = [open_config(file) for file in dict.fromkeys(files)]

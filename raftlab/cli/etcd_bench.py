@@ -45,7 +45,9 @@ _EXAMPLES = examples(
 @click.command("bench", epilog=_EXAMPLES)
 @click.argument("what", type=click.Choice(list(_OPTIONS)), default="all")
 @click.argument("name", default="")
-@click.option("--nodes", type=Number(1, 9), default=3, show_default=True, help=tr("The size of the new cluster."))
+@click.option(
+    "--nodes", type=Number(1, 9), default=3, show_default=True, help=tr("The number of nodes in the new cluster.")
+)
 @etcd_option
 @click.option("--total", type=Number(1), help=tr("End each measurement after this many requests."))
 @click.option(
@@ -81,8 +83,8 @@ _EXAMPLES = examples(
 def command(what: str, form: str, **options: Any) -> None:
     """Measure how fast etcd writes and reads.
 
-    Without --endpoints, raftlab starts a new cluster. Below each row of a table, raftlab prints what its simulation
-    predicts.
+    Without --endpoints, raftlab starts a new cluster. Below each measured result, raftlab prints the result that its
+    simulation predicts.
 
     \b
     all           Puts and reads, with 1 and 1,000 clients (the default).
@@ -135,10 +137,14 @@ def _refuse_unused(what: str, options: dict[str, Any]) -> None:
         flag = repr(value) if name == "name" else f"--{name.replace('_', '-')}"
         if name not in _OPTIONS[what]:
             raise click.UsageError(
-                tr("`bench {what}` doesn't use {flag}. Leave it out, or choose another benchmark", what=what, flag=flag)
+                tr(
+                    "`bench {what}` doesn't use {flag}. Remove this option, or choose another benchmark",
+                    what=what,
+                    flag=flag,
+                )
             )
         if name in _OWN and options["endpoints"] is not None:
-            raise click.UsageError(tr("{flag} doesn't work with --endpoints. Leave one of them out", flag=flag))
+            raise click.UsageError(tr("{flag} doesn't work with --endpoints. Remove one of the two options", flag=flag))
         if name in _GIVEN and options["endpoints"] is None:
             raise click.UsageError(tr("{flag} needs --endpoints", flag=flag))
 
@@ -188,7 +194,10 @@ def _given_cluster(loads: Sequence[Load], options: dict[str, Any]) -> Iterator[t
                 size_mb=size_mb,
                 prefix=generator.prefix,
             ),
-            tr("At the end, raftlab deletes only these keys. To free their disk space, compact and defragment etcd."),
+            tr(
+                "At the end, raftlab deletes these keys and no others. To get the disk space back, compact and "
+                "defragment etcd."
+            ),
             err=True,
         )
     else:

@@ -22,8 +22,8 @@ etcd_option = click.option(
 )
 _INTRODUCTION = tr(
     "A, B, C and D are nodes, and a, b and c are keys. A is the first leader.\n"
-    "`2:A` means that A leads term 2. etcd begins in term 1, and the simulation in term 0.\n"
-    "`unknown` means that the client doesn't know whether its key was written."
+    "`2:A` means that A leads term 2. etcd begins in term 1. The simulation begins in term 0.\n"
+    "`unknown` means that the client doesn't know whether the cluster wrote its key."
 )
 
 _LABELS = {
@@ -43,7 +43,8 @@ def command(names: tuple[str, ...], etcd: Path | None, form: str) -> None:
     """Compare the simulation with a real etcd.
 
     The simulation and etcd get the same commands and faults. Without CASE, raftlab runs all cases in about a minute.
-    raftlab knows the reasons for some differences. If it finds any other difference, the exit code is 1.
+    Some differences are expected, and raftlab knows their reasons. If raftlab finds an unexpected difference, the exit
+    code is 1.
     """
     from raftlab.lab.cluster import find_etcd
     from raftlab.lab.compare.cases import compare, play_on_etcd, read_cases

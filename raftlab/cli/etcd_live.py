@@ -51,8 +51,8 @@ def up(
 ) -> None:
     """Start a real etcd cluster on this machine, and see how it handles faults.
 
-    Press `c` to crash a node, `/` to cut the network, `x` to repair it, and `p` to write a value.
-    When you quit, raftlab stops the cluster and deletes its data. It keeps the trace.
+    Press `c` to crash a node, `/` to cut the network, `x` to repair it, and `p` to write a value. When you quit,
+    raftlab stops the cluster and deletes the cluster's data. raftlab keeps the trace.
     """
     from raftlab.lab.live import LiveEtcd
 
@@ -84,7 +84,10 @@ def up(
         urls = ",".join(node.endpoint.url for node in live.cluster.nodes.values())
         if not has_screen:
             say(
-                tr("While the cluster runs, try in another terminal: etcdctl --endpoints={urls} put x 1", urls=urls),
+                tr(
+                    "While the cluster runs, try this in another terminal: etcdctl --endpoints={urls} put x 1",
+                    urls=urls,
+                ),
                 err=True,
             )
         if window:
@@ -100,7 +103,9 @@ def up(
 
 @click.command(epilog=examples("raftlab etcd attach --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379"))
 @click.argument("files", nargs=-1, type=click.Path(exists=True), metavar="[LOG | DATA_FOLDER]...")
-@click.option("--endpoints", required=True, metavar="URL,...", help=tr("The client address of each node."))
+@click.option(
+    "--endpoints", required=True, metavar="URL,...", help=tr("The addresses at which clients reach the nodes.")
+)
 @click.option("--cacert", type=_FILE, help=tr("The certificate of the authority that signed the nodes' certificates."))
 @click.option("--cert", type=_FILE, help=tr("Your client certificate."))
 @click.option("--key", type=_FILE, help=tr("The private key of your client certificate."))
@@ -117,10 +122,10 @@ def attach(
     trace: str | None,
     form: str,
 ) -> None:
-    """Watch a cluster that is already running. raftlab changes nothing there.
+    """Watch a cluster that is already running. raftlab changes nothing in this cluster.
 
-    raftlab asks each node for its state twice a second. If you give log files, you also see why elections start. If
-    you give data folders, you also see the entries.
+    Twice a second, raftlab asks each node for the node's state. If you give log files, you also see why elections
+    start. If you give data folders, you also see the entries.
     """
     from raftlab.lab.attach import Attached, read_endpoints
     from raftlab.session.following import Following
@@ -145,7 +150,7 @@ def attach(
             except TraceError as error:
                 if str(error) not in warnings:
                     warnings.add(str(error))
-                    say(tr("{error}. raftlab keeps the events that it has read.", error=error), err=True)
+                    say(tr("{error}. raftlab keeps the events that it has read so far.", error=error), err=True)
                 return following.opened.timeline
 
         def news() -> list[Event]:
@@ -165,7 +170,7 @@ def attach(
 
 _WITHOUT = {
     "etcd-wire": tr("raftlab can't see the network between the nodes."),
-    "etcd-log": tr("Without log files, raftlab can't see why an election began. It can also miss some elections."),
+    "etcd-log": tr("Without log files, raftlab can't see why an election began. raftlab can also miss some elections."),
     "etcd-wal": tr("Without data folders, raftlab can't see the entries."),
 }
 
@@ -216,7 +221,7 @@ def _writable(trace: str | None, prefix: str) -> str:
         # A second run in the same minute must not overwrite the first run's trace.
         trace = str(state_directory() / f"{prefix}-{time.strftime('%Y%m%d-%H%M')}-{os.urandom(3).hex()}.trace.gz")
     elif trace in STANDARD_OUTPUT:
-        raise click.UsageError(tr("This command can't write its trace to standard output. Give -o the name of a file"))
+        raise click.UsageError(tr("This command can't write its trace to standard output. Write a file name after -o"))
     with suppress(click.Abort), TraceWriter(trace, Timeline().header):
         raise click.Abort  # The exception makes the writer discard its output, so an existing file is unchanged.
     return trace

@@ -54,7 +54,7 @@ class _WithKinds(click.Command):
 @click.option(
     "--grep",
     metavar="TEXT",
-    help=tr("Print only events whose sentence contains this text, in upper or lower case."),
+    help=tr("Print only events whose sentence contains this text. Upper and lower case don't matter."),
 )
 @from_option
 @to_option

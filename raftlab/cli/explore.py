@@ -41,12 +41,16 @@ if TYPE_CHECKING:
         "search delivers messages one at a time."
     ),
 )
-@click.option("--max-seconds", type=Number(1), help=tr("Stop after this time, even if the search is not complete."))
+@click.option(
+    "--max-seconds", type=Number(1), help=tr("Stop after this many seconds, even if the search is not complete.")
+)
 @click.option(
     "--max-memory",
     metavar="SIZE",
     callback=memory_limit,
-    help=tr("Stop the search near this memory limit, such as 500M or 4G. The default is half of all memory."),
+    help=tr(
+        "Stop the search when it uses about this much memory, such as 500M or 4G. The default is half of all memory."
+    ),
 )
 @click.option(
     "--checkpoint",
@@ -85,11 +89,11 @@ def command(
 ) -> None:
     """Find the shortest run that breaks a guarantee of Raft.
 
-    raftlab tries all possible runs within limits. For example, the limits can be 3 nodes and 2 terms.
+    raftlab tries all possible runs that stay within some limits, such as 3 nodes and 2 terms.
 
     With --off, raftlab chooses the limits for the rule that you switch off. If this rule depends on clocks, raftlab
-    tries only random runs. If a guarantee breaks, the exit code is 1. With --reach, the exit code is 0 whether or not
-    raftlab finds a run.
+    tries only random runs. If a guarantee breaks, the exit code is 1. With --reach, the exit code is 0, even if raftlab
+    finds no run.
     """
     from raftlab.explore import AllRuns, default_limits, reference
     from raftlab.jobs.question import Question
@@ -104,11 +108,13 @@ def command(
         raise click.UsageError(tr("--graph writes an SVG picture. Use a name that ends in .svg"))
     if graph is not None and not isinstance(exploration, AllRuns):
         raise click.UsageError(
-            tr("--graph doesn't work with random runs or with the TLA+ specification. Leave out --graph")
+            tr("--graph doesn't work with random runs or with the TLA+ specification. Remove --graph")
         )
     outputs = [os.path.realpath(path) for path in (trace, graph, checkpoint) if path]
     if len(set(outputs)) < len(outputs):
-        raise click.UsageError(tr("--output, --graph and --checkpoint need different files"))
+        raise click.UsageError(
+            tr("--output, --graph and --checkpoint can't share a file. Give each option its own file")
+        )
     refuse_input(trace, ())
     refuse_input(checkpoint, ())
     for path in filter(None, (trace, graph, checkpoint)):

@@ -66,7 +66,10 @@ def work(exploration: Exploration, question: Question, means: Means) -> Exceptio
             exploration.search = search
             return _continue(exploration, search, question, means)
     if means.checkpoint or means.dask or means.jobs > 1:
-        say(tr("This variant needs random runs, so raftlab ignores --jobs, --dask and --checkpoint."), err=True)
+        say(
+            tr("raftlab tests this broken rule with random runs. So raftlab ignores --jobs, --dask and --checkpoint."),
+            err=True,
+        )
     with _noted_signals(is_saving=False) as stops:
         _advance(exploration, None, means, stops)
     return None
@@ -131,13 +134,13 @@ def _save(search: SharedSearch, question: Question, path: str) -> None:
         text = tr("raftlab saved the search in {checkpoint}. To continue, run the command again.")
     elif saved:
         text = tr(
-            "{checkpoint} now has other data, so raftlab saved the search in {saved}. "
-            "To continue, run the command with `--checkpoint {saved}`."
+            "{checkpoint} now contains other data, so raftlab saved the search in {saved}. To continue, run the "
+            "command with `--checkpoint {saved}`."
         )
     else:
         text = tr(
-            "{checkpoint} already has more progress than this search, so raftlab didn't change the file. To continue, "
-            "run the command again."
+            "The search in {checkpoint} has made more progress than this search. So raftlab didn't change the "
+            "file. To continue, run the command again."
         )
     with _if_anyone_listens():
         say(text.format(checkpoint=path, saved=shlex.quote(saved or "")), err=True)
@@ -166,7 +169,7 @@ def _advance(exploration: Exploration, search: SharedSearch | None, means: Means
             with _if_anyone_listens():
                 say_progress()
     if count < 1:
-        text = tr("The search stopped at the memory limit of {size:,} MB. Raise --max-memory.")
+        text = tr("The search stopped at the memory limit of {size:,} MB. Set a higher limit with --max-memory.")
         with _if_anyone_listens():
             say(text.format(size=means.max_bytes >> 20), err=True)
 

@@ -74,13 +74,11 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
         there = ", ".join(f"{it} ({words})" for it, words in FORMS.items())
         if ending:
             text = tr(
-                "{file}: raftlab chooses the format by the file's ending, and {ending} is unknown. "
-                "The endings are {endings}"
+                "{file}: the file's ending chooses the format, but raftlab doesn't know {ending}. Use one of {endings}"
             )
         else:
             text = tr(
-                "{file}: raftlab chooses the format by the file's ending, and this file has none. "
-                "The endings are {endings}"
+                "{file}: the file's ending chooses the format, but this file name has no ending. Use one of {endings}"
             )
         raise RaftlabError(text.format(file=output, ending=ending, endings=there))
     refuse_input(path, (*traces, kind))

@@ -39,7 +39,7 @@ class LeaseClocks:
         for node, rate_ppm in self._rates_ppm.items():
             if self._parameters.read_mode == "lease" and abs(rate_ppm - 1_000_000) > drift_ppm:
                 self.warnings[node] = tr(
-                    "The clock of {node} ran at {speed} of the right speed, but `clock-drift` allows a difference of "
+                    "The clock of {node} ran at {speed} of the correct speed. But `clock-drift` allows an error of "
                     "only {drift}. With such a clock, a lease read can return an old value.",
                     node=node,
                     speed=parameter_value("rate_ppm", rate_ppm),

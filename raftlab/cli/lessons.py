@@ -34,7 +34,7 @@ def command(check: bool, new: str | None, names: tuple[str, ...], form: str) -> 
         say(tr("Your lesson is in {folder}. Change lesson.yaml and text.en.md there.", folder=folder))
         say(
             tr(
-                "To see each change at once: raftlab learn {course_option}{name}",
+                "To see each change immediately: raftlab learn {course_option}{name}",
                 course_option=course_option(),
                 name=shlex.quote(str(new if course_option() else folder)),
             )

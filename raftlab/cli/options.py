@@ -57,8 +57,8 @@ kind_option = click.option(
     default=None,
     metavar="KIND",
     help=tr(
-        "Name the log format if raftlab detects the wrong one. For an unknown format, give a YAML file with patterns "
-        "for its lines."
+        "If raftlab detects the wrong log format, name the right format. For an unknown format, give a YAML "
+        "file with patterns for the log lines."
     ),
 )
 
@@ -81,7 +81,7 @@ def _use_language(context: click.Context, option: click.Parameter, name: str | N
     if name and LANGUAGE != WANTED:
         from raftlab.cli.output import say
 
-        say(tr("note: this terminal can't print that language. Set the terminal to UTF-8."), err=True)
+        say(tr("note: this terminal can't print the language that you chose. Set the terminal to UTF-8."), err=True)
     os.environ["RAFTLAB_LANG"] = LANGUAGE  # Child processes must use the same language.
 
 
@@ -92,8 +92,8 @@ language_option = click.option(
     is_eager=True,
     expose_value=False,
     help=tr(
-        "Choose English or Chinese. By default, raftlab uses RAFTLAB_LANG. If that isn't set, it uses your system's "
-        "language."
+        "Choose English or Chinese. By default, raftlab uses RAFTLAB_LANG. If this variable isn't set, "
+        "raftlab uses your system's language."
     ),
 )
 

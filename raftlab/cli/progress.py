@@ -32,10 +32,10 @@ def command() -> None:
 @click.argument("file", type=click.Path(path_type=Path))
 @lessons_option
 def export(file: Path) -> None:
-    """Write your progress to FILE. If FILE has progress already, raftlab adds yours to it."""
+    """Write your progress to FILE. If FILE already contains progress, raftlab adds your progress to it."""
     copy = _checked(Progress.open()).export(file)
     if str(file) not in STANDARD_OUTPUT:
-        say(tr("Your progress is in {file} now.", file=file))
+        say(tr("raftlab wrote your progress to {file}.", file=file))
     _name_copy(copy)
 
 
@@ -43,9 +43,10 @@ def export(file: Path) -> None:
 @click.argument("file", type=click.Path(path_type=Path))
 @lessons_option
 def import_(file: Path) -> None:
-    """Add the progress in FILE to yours.
+    """Add the progress from FILE to your own progress.
 
-    For an exam, raftlab keeps the worse result. So a hint or a wrong first try in FILE replaces your right answer.
+    For an exam, raftlab keeps the worse result. So if FILE records a hint or a wrong first try, you lose your right
+    answer to that question.
     """
     progress = Progress.open()
     copy = progress.add(file)
@@ -69,7 +70,7 @@ def report(file: Path, name: str) -> None:
         )
     exams = [open_lesson(lesson.name) for group in course() for lesson in group.lessons if lesson.is_exam]
     write_report(file, _checked(Progress.open()), name, exams)
-    say(tr("Your report is in {file} now.", file=file))
+    say(tr("raftlab wrote your report to {file}.", file=file))
 
 
 @command.command(epilog=examples("raftlab progress reset quorum-math"))
@@ -103,8 +104,8 @@ def _name_copy(copy: Path | None) -> None:
     if copy is not None:
         say(
             tr(
-                "For an exam, raftlab keeps the worse result. So you have lost a right answer. The old answers are in "
-                "{copy}.",
+                "For an exam, raftlab keeps the worse result. So a worse result has replaced one of your right "
+                "answers. Your old answers are in {copy}.",
                 copy=copy,
             )
         )

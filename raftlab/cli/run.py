@@ -52,7 +52,7 @@ def command(
 ) -> None:
     """Run a scenario. SCENARIO is a name from `raftlab scenarios`, or a YAML file.
 
-    raftlab checks the rules of Raft during the run. At the end, it checks the answers that clients got.
+    raftlab checks the rules of Raft during the run. At the end, raftlab checks the answers that the clients got.
     """
     if dialect is not None:
         from raftlab.cli.run_dialect import run_scripts
@@ -64,7 +64,9 @@ def command(
         run_scripts(scenarios, trace, form)
         return
     if len(scenarios) > 1:
-        raise click.UsageError(tr("raftlab runs one scenario at a time. Name one, not {count}", count=len(scenarios)))
+        raise click.UsageError(
+            tr("raftlab runs one scenario at a time. You named {count} scenarios. Name only one", count=len(scenarios))
+        )
 
     from raftlab.cli.final_checks import FinalChecks, LeaseClocks
     from raftlab.cli.summary import Summary, print_summary

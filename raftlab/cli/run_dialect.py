@@ -27,7 +27,7 @@ def run_scripts(files: Sequence[str], trace: str | None, form: str) -> None:
     """
     if trace is not None and len(files) > 1:
         raise click.UsageError(
-            tr("a trace contains the run of one script. With -o, name one script, not {count}", count=len(files))
+            tr("-o can save the run of only one script, but you named {count} scripts. Name only one", count=len(files))
         )
     refuse_input(trace, files)
     outcomes = [run_script(read_text_file(file, TraceError), file) for file in files]

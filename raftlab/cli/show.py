@@ -63,8 +63,8 @@ def command(
 ) -> None:
     """Show a scenario, a trace, real logs, a lesson or a lecture in a large window for a classroom.
 
-    PageDown plays the next step, and PageUp goes back. Press `?` to see the main keys of the current scene.
-    If you give no name, the window shows a list to choose from.
+    PageDown plays the next step, and PageUp goes back. Press `?` to see the main keys of the current scene. If you give
+    no name, you can choose from a list in the window.
     """
     from raftlab.session import parts
     from raftlab.session.presenter import Presenter
@@ -88,7 +88,7 @@ def command(
     from raftlab.window.film import ENDINGS, STORYBOARDS, check_export, export, storyboard
 
     if target and board and os.path.realpath(target) == os.path.realpath(board):
-        raise click.UsageError(tr("--export and --storyboard need two different files"))
+        raise click.UsageError(tr("--export and --storyboard name the same file. Use two different files"))
     for path, endings in ((target, ENDINGS), (board, STORYBOARDS)):
         if path is not None:
             check_export(Path(path), endings)
@@ -103,7 +103,7 @@ def command(
         say(tr("written to {file}", file=target))
         if len(shows) > 1:
             say(
-                tr("This file has only the first of {count} scenes.", count=len(shows)),
+                tr("There are {count} scenes, but this file shows only the first scene.", count=len(shows)),
                 tr("For pictures of all scenes, use `--storyboard FILE.pdf`."),
                 tr("For a film of one scenario, use `raftlab show SCENARIO --export FILE.mp4`."),
             )
@@ -161,7 +161,10 @@ def _refuse_range(first: str | None, last: str | None) -> None:
     """Refuse --from and --to where there are several scenes: each scene has its own events and times."""
     if first is not None or last is not None:
         raise click.UsageError(
-            tr("--from and --to work only with a scenario, a trace or log files. Name one, or leave these options out")
+            tr(
+                "--from and --to work only with a scenario, a trace or log files. Name one of these, or remove "
+                "--from and --to"
+            )
         )
 
 

@@ -72,7 +72,7 @@ class SeedResult(Struct, frozen=True):
 @click.option(
     "--save",
     metavar="FOLDER",
-    help=tr("Save each failing scenario in this folder. To run a saved scenario, use `raftlab run FILE`."),
+    help=tr("Save the scenario of each failed run in this folder. To run a saved scenario, use `raftlab run FILE`."),
 )
 @format_option
 def command(

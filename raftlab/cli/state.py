@@ -70,7 +70,7 @@ def command(
     """Show the state of the cluster after an event or at a time. By default, you see the state at the end."""
     if times_file is not None and (events or times):
         flag = "--event" if events else "--time"
-        raise click.UsageError(tr("--times doesn't work with {flag}. Leave one of them out", flag=flag))
+        raise click.UsageError(tr("--times doesn't work with {flag}. Remove one of the two options", flag=flag))
     opened = open_to_read(traces, kind, form)
     timeline = opened.timeline
     if times_file is not None:

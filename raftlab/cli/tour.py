@@ -32,8 +32,8 @@ CHAPTERS = (
     Chapter(
         tr("1. Election"),
         tr(
-            "Five nodes start as followers. Each node has a random timeout. The first node that times out\n"
-            "asks the others for their votes. To become the leader, it needs 3 of 5 votes."
+            "Five nodes start as followers. Each node has a random timeout. The node whose timeout ends first\n"
+            "asks the other nodes for their votes. To become the leader, this node needs 3 of 5 votes."
         ),
         900_000,
         {"TimerFired": 1, "BecameCandidate": 1, "VoteGranted": 3, "BecameLeader": 1, "LeaderLearned": 2},
@@ -42,9 +42,8 @@ CHAPTERS = (
         tr("2. Replication"),
         tr(
             "A client sends a command. The leader stores it as an entry, and sends this entry to the followers.\n"
-            "When 3 of 5 nodes have the entry, the leader commits it: now it can't be lost. The followers learn this "
-            "from the\n"
-            "leader's next message."
+            "When 3 of 5 nodes have the entry, the leader commits it. Now the entry can't be lost.\n"
+            "The leader's next message tells the followers about the commit."
         ),
         1_700_000,
         {"ClientAsked": 1, "EntryAppended": 3, "CommitAdvanced": 2, "ClientAnswered": 1},
@@ -52,7 +51,8 @@ CHAPTERS = (
     Chapter(
         tr("3. Partition"),
         tr(
-            "The leader and one follower are cut off. They still store commands, but can't commit them:\n"
+            "The leader and one follower are cut off. They still store new entries, but the leader can't commit "
+            "these entries:\n"
             "2 of 5 nodes are not a majority. The other three nodes elect a new leader and continue."
         ),
         5_900_000,
@@ -124,7 +124,10 @@ def _told(lane: Lane, chapter: Chapter) -> Iterator[str]:
 
 def _logs(lane: Lane) -> Iterator[str]:
     """Yield lines that show each node's log at the end of the run."""
-    yield tr("At the end, all five logs are the same. An entry is shown as term:text. Entries before | are committed.")
+    yield tr(
+        "At the end, all five logs are the same. Each entry has the form term:text. The entries before the | "
+        "are committed."
+    )
     for node in lane.state().nodes.values():
         entries = [f"{entry.term}:{entry.text}" for entry in node.log]
         entries.insert(node.commit_index, "|")

@@ -21,7 +21,7 @@ from raftlab.language import sentences, tr
 def command(traces: tuple[str, ...], position: int, kind: str | None, form: str) -> None:
     """Show the chain of causes that led to an event, oldest first.
 
-    For example, if a node refuses to vote because it has already voted, the chain also shows the earlier vote.
+    For example, a node refuses to vote because it has already voted. Then the chain also shows the earlier vote.
     """
     from raftlab.cli.events import document, line
     from raftlab.session.time_of_day import known_events
@@ -38,7 +38,7 @@ def command(traces: tuple[str, ...], position: int, kind: str | None, form: str)
     if len(chain) == MOST:
         say(
             tr(
-                "(You see the last {most} events of the chain. For earlier ones, use --event {position}.)",
+                "(You see the last {most} events of the chain. For earlier events, use --event {position}.)",
                 most=MOST,
                 position=chain[0].position,
             )

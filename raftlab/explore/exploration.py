@@ -74,7 +74,7 @@ class AllRuns(SearchedRuns):
         self, off: tuple[str, ...], limits: Limits, guarantee: str | None = None, reach: str | None = None
     ) -> None:
         if guarantee is not None and reach is not None:
-            raise RaftlabError(tr("a search looks for one thing. Use --property or --reach, but not both"))
+            raise RaftlabError(tr("a search can look for only one thing. Use --property or --reach, but not both"))
         self.off, self.limits = off, limits
         self.guarantee = None if guarantee is None else _guarantee(guarantee)
         self.reach = None if reach is None else _condition(reach, limits)
@@ -103,7 +103,7 @@ class AllRuns(SearchedRuns):
         sentences = [
             STEPS[self.limits.step],
             tr(
-                "The limits are `{limits}`. They say how much can happen in a run. Change them with --limit.",
+                "The limits are `{limits}`. Limits say how much can happen in a run. You can change them with --limit.",
                 limits=limits,
             ),
         ]
@@ -111,7 +111,10 @@ class AllRuns(SearchedRuns):
             sentences.append(tr("In these runs, no message arrives late or twice."))
         elif self.limits.step == "message" and self.limits.messages == 1:
             sentences.append(
-                tr("The network carries only one message at a time, and loses the rest. Try `messages=2`, too.")
+                tr(
+                    "The network carries only one message at a time, and loses all other messages. "
+                    "Also try `messages=2`."
+                )
             )
         if self.model.n1_begins and self.limits.step == "round":
             sentences.append(tr("In each run, n1 starts the first election."))
@@ -128,8 +131,8 @@ class AllRuns(SearchedRuns):
         timeline, broken = replay(self.model, actions, "" if self.reach else name)
         steps = len(path) - 1
         shortest = tr(
-            "The run has {steps} steps. Above, one step can have several lines. No run within the limits needs fewer "
-            "steps.",
+            "The run has {steps} steps. In the list above, one step can have several lines. No run within the "
+            "limits needs fewer steps.",
             steps=steps,
         )
         if self._is_standard:
@@ -138,7 +141,7 @@ class AllRuns(SearchedRuns):
                 limits=self._pasteable(self.limits),
             )
         elif steps < 2:
-            shortest = tr("The run has only one step.") if steps else tr("This is already true at the start.")
+            shortest = tr("The run has only one step.") if steps else tr("The condition is already true at the start.")
         if self.reach is not None:
             assert self.reach.holds(timeline.state(len(timeline) - 1)), "the simulation doesn't reach the condition"
             sentences = [tr("A run reaches `{name}`.", name=name), shortest]
@@ -164,27 +167,30 @@ class AllRuns(SearchedRuns):
     def not_found(self) -> Iterator[str]:
         """Yield sentences for a search that has found nothing. They say what this proves, and what it doesn't prove."""
         if not self.done:
-            yield tr("The answer is partial: the search stopped early, and has found nothing so far.")
+            yield tr("The answer is partial: the search stopped early. It has found nothing so far.")
             yield tr("The search has checked all runs up to step {count}.", count=len(self.search.levels) - 1)
         elif self.reach:
             yield tr("No run within the limits reaches `{text}` at the end of a step.", text=self.reach.text)
             yield from self._doubts(self.reach)
             if self.limits.step == "round":
                 yield tr(
-                    "A step includes the answers to its messages. To check the states inside a step, try "
-                    "`step=message`."
+                    "One step includes a node's messages and the answers to them. To check the states in the middle "
+                    "of a step, try `step=message`."
                 )
-            yield tr("The search leaves out some parts of Raft, such as PreVote and leases.")
-            yield tr("In a search, a new leader stores an empty entry only if a read or a membership change needs one.")
+            yield tr("The search doesn't include some parts of Raft, such as PreVote and leases.")
+            yield tr(
+                "In a search, a new leader stores an empty entry only if a read or a membership change needs this "
+                "entry."
+            )
             if self.limits.restarts:
-                yield tr("A crash and its restart are one step.")
+                yield tr("A node crashes and restarts in the same step.")
         elif self.guarantee:
             yield tr("No run within the limits breaks {guarantee}.", guarantee=shown(self.guarantee))
         else:
             yield tr("No run within the limits breaks a guarantee.")
         if self.done:
             yield from self._never_happened()
-            yield tr("This proves nothing about larger limits.")
+            yield tr("With larger limits, the result can be different.")
         if self.model.nodes.stuck:
             yield tr(
                 "Because of the broken rule, some steps gave a node an impossible state. The search ignored these "
@@ -209,11 +215,11 @@ class AllRuns(SearchedRuns):
         """Yield warnings if the condition had no fair chance to become true."""
         states, cluster = self.search.parents, self.model.cluster
         if not any(reach.has_answer(cluster(it)) for it in states):
-            yield tr("But raftlab couldn't calculate this condition in any state. Check each part of the condition.")
+            yield tr("But this condition had no value in any state. Check each part of the condition.")
         elif not all(reach.has_answer(cluster(it)) for it in islice(states, _SAMPLE)):
             yield tr(
-                "In some states, a part of the condition has no value, such as `leader.term` without a leader. In "
-                "these states, the whole condition is false."
+                "In some states, a part of the condition has no value. For example, `leader.term` has no value if "
+                "there is no leader. In these states, the whole condition is false."
             )
         for field in sorted(reach.fields & _NEEDED.keys()):
             for limit in _NEEDED[field]:

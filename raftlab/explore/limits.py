@@ -18,10 +18,12 @@ if TYPE_CHECKING:
 
 STEPS: Final = {
     "round": tr(
-        "A step is one action of a node, such as the start of an election. The node's messages can get lost. If a "
-        "receiver answers at once, this answer always arrives in the same step."
+        "A step is one action of a node, such as the start of an election. The node's messages can get lost. "
+        "If a receiver answers immediately, this answer always arrives in the same step."
     ),
-    "message": tr("In one step, one node acts or gets one message. Messages can be lost, late or repeated."),
+    "message": tr(
+        "In one step, one node acts or gets one message. A message can get lost, arrive late or arrive more than once."
+    ),
 }
 _WORDS: Final = {
     "step": tuple(STEPS),

@@ -72,17 +72,33 @@ SETTINGS: Final = {
     "no-pre-vote": Setting(
         replace(_LED, parameters=Parameters(pre_vote=True)),
         tuple(SetLink(one, other, cut=True) for one, other in permutations(_THREE, 2)),
-        (tr("These runs use `pre-vote: true`. The broken rule ignores this parameter."),),
+        (
+            tr(
+                "With all rules on, the nodes would use PreVote here (`pre-vote: true`). But `--off no-pre-vote` "
+                "makes the nodes ignore this setting."
+            ),
+        ),
     ),
     "no-check-quorum": Setting(
         replace(_LED, nodes=_FOUR, parameters=Parameters(pre_vote=True, check_quorum=True)),
         _cuts(_FOUR),
-        (tr("These runs use 4 nodes, `pre-vote: true` and `check-quorum: true`."),),
+        (
+            tr(
+                "These runs use 4 nodes and `pre-vote: true`. With all rules on, the leader would follow "
+                "`check-quorum: true`. But `--off no-check-quorum` makes the leader ignore this setting."
+            ),
+        ),
     ),
     "listen-to-anybody": Setting(
         replace(_LED, nodes=_FOUR, parameters=Parameters(vote_heeds_leader=True)),
         (*_CRASHES, *(ChangeMembers(voters) for voters in combinations(_FOUR, 3))),
-        (tr("These runs use 4 nodes and `vote-heeds-leader: true`. The broken rule ignores this parameter."), _JOINT),
+        (
+            tr(
+                "These runs use 4 nodes. With all rules on, the nodes would follow `vote-heeds-leader: true`. But "
+                "`--off listen-to-anybody` makes the nodes ignore this setting."
+            ),
+            _JOINT,
+        ),
     ),
     "learner-refuses-vote": Setting(
         replace(_LED, learners=("n3",), parameters=Parameters(catch_up_rounds=0)),
@@ -112,8 +128,9 @@ SETTINGS: Final = {
         ),
         (
             tr(
-                "These runs use `read-mode: lease` and `clock-drift: 50%`. So correct Raft is safe even if a clock "
-                "runs at half speed. With the default of 1%, even correct Raft can fail with such a clock."
+                "These runs use `read-mode: lease` and `clock-drift: 50%`. With these settings, correct Raft is safe "
+                "even if a clock runs at half speed. With the default drift of 1%, such a slow clock can make even "
+                "correct Raft fail."
             ),
         ),
         "Linearizable Read",
@@ -149,7 +166,7 @@ class RandomRuns:
         if found is None:
             sentences = [
                 tr("No random run has broken {name} so far.", name=shown(name)),
-                tr("This is not a proof: perhaps another run breaks it."),
+                tr("This is not a proof: perhaps another run breaks this guarantee."),
                 *self.setting.about,
             ]
             return Result(False, False, None, None, self.progress(), limits, tuple(sentences))
@@ -164,7 +181,10 @@ class RandomRuns:
             sentences.append(tr("With all rules on, the cluster confirms at least 90% of these commands."))
         sentences += self.setting.about
         sentences.append(
-            tr("raftlab needs clocks to see this problem, so it tried random runs. Perhaps a shorter run exists.")
+            tr(
+                "This problem depends on clocks, so raftlab tried random runs instead of all runs. Perhaps a shorter "
+                "run exists."
+            )
         )
         return Result(True, False, name, timeline, self.progress(), limits, tuple(sentences))
 

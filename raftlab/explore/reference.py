@@ -199,7 +199,7 @@ class ReferenceRuns(SearchedRuns):
         self._limits = {name: value for name, value in asdict(limits).items() if name in _USED}
         if replace(LIMITS, **self._limits) != limits:
             raise RaftlabError(
-                tr("this model has only these limits: {names}. Leave out the others", names=", ".join(_USED))
+                tr("this model has only these limits: {names}. Remove all other limits", names=", ".join(_USED))
             )
         self.search = Search((SymmetricModel if symmetry else ReferenceModel)(limits), limits.depth)
 
@@ -207,7 +207,7 @@ class ReferenceRuns(SearchedRuns):
         """Return the result so far. It has no trace, because the specification doesn't use raftlab's engine."""
         search = self.search
         name = None if search.found is None else search.model.broken(search.found)
-        answer = tr("The answer is partial: the search stopped early, and has found nothing so far.")
+        answer = tr("The answer is partial: the search stopped early. It has found nothing so far.")
         if name:
             answer = tr("A run of the specification breaks {name}.", name=shown(name))
         elif self.done:
@@ -215,11 +215,12 @@ class ReferenceRuns(SearchedRuns):
         limits = " ".join(f"{key}={value}" for key, value in self._limits.items() if value or getattr(LIMITS, key))
         depth = search.depth + 1
         counts = tr(
-            "Counted like the model checker TLC: {generated:,} states generated, {distinct:,} distinct, depth {depth}.",
+            "raftlab counts in the same way as the model checker TLC: {generated:,} states generated, "
+            "{distinct:,} distinct, depth {depth}.",
             generated=search.generated,
             distinct=search.distinct,
             depth=depth,
         )
-        why = tr("TLC's depth counts the first state, too. So the depth is the number of steps plus 1.")
+        why = tr("In TLC, the depth includes the first state. So the depth is the number of steps plus 1.")
         sentences = answer, tr("The limits are `{limits}`.", limits=limits), counts, why
         return Result(bool(name), self.done, name, None, self.progress(), self._limits, sentences)

@@ -50,9 +50,9 @@ def mermaid(timeline: Timeline, asked: range) -> str:
         most = max(1, len(asked) * MOST_CHARACTERS // len(text) * 9 // 10)
         raise RaftlabError(
             tr(
-                "the diagram of {count:,} events has {length:,} characters, but Mermaid draws only "
-                "{most_characters:,}. Choose fewer events with --from and --to, such as --from {start} --to "
-                "{last}",
+                "the diagram of {count:,} events has {length:,} characters, but Mermaid accepts only "
+                "{most_characters:,} characters. Choose fewer events with --from and --to, such as --from {start} "
+                "--to {last}",
                 count=len(asked),
                 length=len(text),
                 most_characters=MOST_CHARACTERS,

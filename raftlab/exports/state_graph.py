@@ -48,7 +48,7 @@ def picture(runs: AllRuns) -> str:
             (x, y), title = places[state], escape("\n".join(_nodes(runs, state)))
             shapes.append(f'<circle cx="{x}" cy="{y}" r="{3 * size}" fill="{colour}"><title>{title}</title></circle>')
     shapes.append(_text(20, 30, runs.result().sentences[0]))
-    shapes.append(_text(20, 52, tr("A dot is a state of the cluster. A line is a step to the next row.")))
+    shapes.append(_text(20, 52, tr("A dot is a state of the cluster. A line is a step to a state in the next row.")))
     if path:
         shapes.append(_text(20, 74, tr("The thick red line is the run that the search found."), _RED))
     box = f"0 0 1280 {120 + (runs.search.depth + 1) * height - height // 2}"

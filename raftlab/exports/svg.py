@@ -67,7 +67,7 @@ def space_time_svg(timeline: Timeline, start: int, stop: int) -> str:
     if stop - start > MOST_EVENTS:
         raise TraceError(
             tr(
-                "{count:,} events are too many for one picture. It can show only {most_events:,}. Choose fewer "
+                "{count:,} events are too many. One picture can show only {most_events:,} events. Choose fewer "
                 "events with --from and --to",
                 count=stop - start,
                 most_events=MOST_EVENTS,
@@ -78,7 +78,7 @@ def space_time_svg(timeline: Timeline, start: int, stop: int) -> str:
     if len(rows) > MOST_ROWS:
         raise TraceError(
             tr(
-                "these events need {count:,} rows, but one picture can show only {most_rows:,}. Choose fewer "
+                "these events need {count:,} rows, but one picture can show only {most_rows:,} rows. Choose fewer "
                 "events with --from and --to, such as --from {start} --to {last}",
                 count=len(rows),
                 most_rows=MOST_ROWS,

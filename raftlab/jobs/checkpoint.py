@@ -100,7 +100,8 @@ def load(search: Search, question: Question, path: str) -> None:
             if header.question != question:
                 raise TraceError(
                     tr(
-                        "a different search is saved in this file. Use the options of that search, or another file name"
+                        "this file contains a different search. Use the same options as in that search, or choose "
+                        "another file name"
                     ),
                     file=path,
                 )

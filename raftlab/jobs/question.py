@@ -24,9 +24,7 @@ class Question(Struct, frozen=True):
         if self.model == "engine":
             return explore(self.off, self.limits, self.guarantee, self.reach)
         if self.off or self.guarantee or self.reach:
-            raise RaftlabError(
-                tr("--off, --property and --reach work only with raftlab's own rules. Leave out --model")
-            )
+            raise RaftlabError(tr("--off, --property and --reach work only with raftlab's own rules. Remove --model"))
         return ReferenceRuns(self.limits or LIMITS, symmetry=self.model == "tla-symmetry")
 
     def search(self) -> Search:

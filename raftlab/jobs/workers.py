@@ -46,7 +46,9 @@ def workers(processes: int, dask: str | None = None) -> Iterator[list[Executor]]
 
 def lost_worker() -> RaftlabError:
     """Return the error for a worker that has ended too early."""
-    return RaftlabError(tr("a worker process has ended too early. Check that it has enough memory, and try again"))
+    return RaftlabError(
+        tr("a worker process has ended too early. Check that the machine has enough memory, and try again")
+    )
 
 
 def memory_bytes() -> int:
@@ -121,7 +123,7 @@ def _connect(address: str, stack: ExitStack) -> list[Executor]:
         versions = {address: None}
     if not versions:
         raise RaftlabError(
-            tr("the Dask cluster has no workers. Start some with `dask worker {address}`", address=address)
+            tr("the Dask cluster has no workers. Start a worker with `dask worker {address}`", address=address)
         )
     if set(versions.values()) != {code_version()}:
         raise RaftlabError(

@@ -69,7 +69,7 @@ class Attached:
             raise EtcdError("\n".join([*self.unseen, advice]))
         asked = {self._ids.get(it.url) for it in self._endpoints}
         self.unseen += [
-            tr("raftlab doesn't see {name}. Add its address to --endpoints.", name=name)
+            tr("raftlab doesn't watch {name}. Add this node's address to --endpoints.", name=name)
             for identifier, name in self._names.items()
             if identifier not in asked
         ]

@@ -32,7 +32,7 @@ _SIDES: Final = (
 _YAML_TEXT: Final = ("str", tr("Write one text value, in quotes."))
 _YAML_TYPES: Final = {
     **dict.fromkeys(("count", "number"), ("int", tr("Write a whole number, without quotes or a unit."))),
-    "time": ("int", tr("Write the number of nanoseconds.")),
+    "time": ("int", tr("Write the time as a number of nanoseconds.")),
     "switch": ("bool", tr("Write `true` or `false`, without quotes.")),
     "list": ("seq", tr("Write a list, such as `[stderr]`.")),
 }
@@ -42,8 +42,8 @@ _SHARED: Final = {
     "initial-cluster-token": _TWO_CLUSTERS,
     "initial-cluster": _TWO_CLUSTERS,
     "discovery": tr("So perhaps these nodes won't find each other."),
-    "heartbeat-interval": tr("Different timers can cause unnecessary elections."),
-    "election-timeout": tr("Different timers can cause unnecessary elections."),
+    "heartbeat-interval": tr("Different timer settings can cause unnecessary elections."),
+    "election-timeout": tr("Different timer settings can cause unnecessary elections."),
     "quota-backend-bytes": tr("When one node's database is full, the whole cluster refuses new values."),
 }
 
@@ -90,7 +90,11 @@ def _lines(config: ConfigFile) -> Iterator[Finding]:
             yield Finding(
                 "warning",
                 *place,
-                tr("Line {last} sets `{name}` again. Remove one line.", last=last[line.flag], name=line.name),
+                tr(
+                    "Line {last} sets `{name}` again. Remove one of the two lines.",
+                    last=last[line.flag],
+                    name=line.name,
+                ),
             )
         elif advice := _other_yaml_type(line):
             yield Finding("error", *place, sentences(tr("etcd can't read `{name}`.", name=line.name), advice))
@@ -153,7 +157,7 @@ def _addresses(config: ConfigFile) -> Iterator[_Found]:
             text = tr("If you set <{listen}>, you must also set <{advertise}>.", listen=listen, advertise=advertise)
             yield "error", listen, text
         elif any(it.is_any for it in advertised):
-            yield "warning", advertise, tr("Other computers can't use this address. Write the node's own address.")
+            yield "warning", advertise, tr("Other computers can't use this address. Write the node's network address.")
         elif not all(_needs_dns(it) or any(own.covers(it) for own in listens) for it in advertised):
             yield (
                 "warning",
@@ -178,7 +182,9 @@ def _ports(config: ConfigFile) -> Iterator[_Found]:
         yield (
             "error",
             "listen-client-urls",
-            tr("Clients and nodes can't share a port. Use 2379 for clients and 2380 for nodes."),
+            tr(
+                "etcd can't use the same port for clients and for other nodes. Use 2379 for clients and 2380 for nodes."
+            ),
         )
 
 
@@ -187,7 +193,9 @@ def _bootstrap(config: ConfigFile) -> Iterator[_Found]:
     ways = [it for it in (flag, *DISCOVERY) if config.line(it)]
     if len(ways) > 1:
         level: Level = "warning" if ways[1] == "discovery-endpoints" else "error"  # etcd 3.4 ignores this flag.
-        text = tr("<{one}> and <{other}> don't work together. Remove one of them.", one=ways[0], other=ways[1])
+        text = tr(
+            "<{one}> and <{other}> don't work together. Remove one of the two settings.", one=ways[0], other=ways[1]
+        )
         yield level, ways[1], text
     if not nodes or config.value("proxy") != "off":
         return
@@ -205,13 +213,16 @@ def _bootstrap(config: ConfigFile) -> Iterator[_Found]:
     if sum(map(len, nodes.values())) > len(config.listed()):
         yield "error", flag, tr("Two nodes in the list have the same address. Give each node its own address.")
     if len({it.is_local for it in config.listed()}) > 1:
-        yield "warning", flag, tr("Other computers can't reach a node at localhost. Write the node's own address.")
+        yield "warning", flag, tr("Other computers can't reach a node at localhost. Write the node's network address.")
     if len(nodes) == 1 and not _is_new(config):
-        text = tr("With `existing`, the list must also name the other nodes. Add them, or write `new`.")
+        text = tr(
+            "With `existing`, the list of nodes must also name the other nodes. Add these nodes, or change "
+            "`existing` to `new`."
+        )
         yield "error", "initial-cluster-state", text
     if len(nodes) % 2 == 0 and _is_new(config):
         text = tr(
-            "This cluster has {count} nodes. With one node fewer, it would survive the same number of crashes.",
+            "This cluster has {count} nodes. A cluster with one node fewer would survive the same number of crashes.",
             count=len(nodes),
         )
         yield "note", flag, text
@@ -222,7 +233,9 @@ def _risks(config: ConfigFile) -> Iterator[_Found]:
         text = tr("etcd recommends at most 8 GiB (8589934592 bytes). This setting allows a larger database.")
         yield "warning", "quota-backend-bytes", text
     if config.is_on("force-new-cluster"):
-        text = tr("At each start, this node removes all other nodes. Use this setting for only one start.")
+        text = tr(
+            "At each start, this node removes all other nodes from the cluster. Use this setting for only one start."
+        )
         yield "warning", "force-new-cluster", text
     if config.value("logger") != "zap" and config.value("log-outputs") not in ("default", "stderr", "stdout"):
         yield "error", "log-outputs", tr("In etcd 3.4, this value works only if <logger> is `zap`.")
@@ -230,7 +243,7 @@ def _risks(config: ConfigFile) -> Iterator[_Found]:
         yield (
             "warning",
             "config-file",
-            tr("etcd ignores all other lines here. Check the file that <config-file> names."),
+            tr("etcd ignores all other lines in this file. Check the file that <config-file> names."),
         )
     flag = "listen-client-urls"
     if not any(it.is_local or it.is_any for it in config.addresses(flag)):

@@ -112,7 +112,7 @@ class ConfigFile(Struct, frozen=True):
             return tr(settings()[line.flag].meaning)
         if self.is_yaml and (tls := _TLS.fullmatch(line.name)):
             return tr(
-                "etcd ignores this line. Write `{name}` below `{side}transport-security`.",
+                "etcd ignores this line. Move `{name}` into the section `{side}transport-security`.",
                 name=tls[2],
                 side=tls[1] or "client-",
             )
@@ -169,8 +169,8 @@ def _yaml_lines(text: str, file: str) -> Iterator[Line]:
     if len(re.findall(r"[\[{]|[-?] ", text)) > 400:  # The YAML library crashes on deeply nested values.
         raise Located(
             tr(
-                "raftlab reads at most 400 brackets and dashes in a YAML file. This file has more. Check that it is a "
-                "configuration of etcd"
+                "raftlab reads at most 400 brackets and dashes in a YAML file. This file has more than 400. Check "
+                "that the file is a configuration of etcd"
             ),
             file=file,
         )

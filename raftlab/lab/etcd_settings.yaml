@@ -1,12 +1,12 @@
 # The settings of etcd. Kinds and defaults are those of etcd 3.4.23. `versions` comes from the source of other versions.
 explained:
   name:
-    meaning: "This is the name of the node. The list of nodes must have the same name for this node."
+    meaning: "This is the name of the node. The list of nodes must use the same name."
     default: "default"
   data-dir:
-    meaning: "This folder has the node's ID, membership, database and snapshots. Normally, the log is here too."
+    meaning: "This folder has the node's ID, membership, database and snapshots. Normally, the Raft log is also in this folder."
   wal-dir:
-    meaning: "The log (WAL) can have its own folder, for example on a fast disk."
+    meaning: "The Raft log (WAL) can have its own folder, for example on a fast disk."
   listen-peer-urls:
     meaning: "At these addresses, the node accepts connections from other nodes."
     kind: urls
@@ -24,14 +24,14 @@ explained:
     kind: urls
     default: "http://localhost:2379"
   initial-cluster:
-    meaning: "This is the list of all nodes, with names and addresses. etcd uses it only at the first start."
+    meaning: "This is the list of all nodes, with names and addresses. etcd uses the list only at the first start."
     kind: nodes
     default: "default=http://localhost:2380"
   initial-cluster-token:
-    meaning: "At the first start, etcd computes the cluster's ID from this word and the addresses of the nodes."
+    meaning: "At the first start, etcd computes the cluster's ID from this word and from the nodes' addresses."
     default: "etcd-cluster"
   initial-cluster-state:
-    meaning: "At its first start, the node begins a cluster (`new`), or joins a running one (`existing`)."
+    meaning: "At its first start, the node forms a new cluster (`new`), or joins a running cluster (`existing`)."
     choices: ["new", "existing"]
     default: "new"
   heartbeat-interval:
@@ -39,25 +39,25 @@ explained:
     kind: count
     default: "100"
   election-timeout:
-    meaning: "Normally, a node starts an election only if it hears no leader for at least this many milliseconds."
+    meaning: "Normally, a node waits at least this many milliseconds for a leader's message. Then it starts an election."
     kind: count
     default: "1000"
   pre-vote:
     meaning: "With `true`, a node starts an election only if a majority would vote for it."
     kind: switch
     default: "false"
-    versions: "From etcd 3.5 on, the default is `true`."
+    versions: "In etcd 3.5 and later, the default is `true`."
   snapshot-count:
     meaning: "After this many entries, the node makes a snapshot and shortens its log."
     kind: count
     default: "100000"
-    versions: "From etcd 3.6 on, the default is 10000."
+    versions: "In etcd 3.6 and later, the default is 10000."
   max-snapshots:
-    meaning: "The node keeps this many snapshot files. With 0, it keeps all of them."
+    meaning: "The node keeps this many snapshot files. With 0, the node keeps all snapshot files."
     kind: count
     default: "5"
   max-wals:
-    meaning: "The node keeps this many files of its log, or more if it needs them. With 0, it keeps all of them."
+    meaning: "The node keeps this many files of its Raft log, and more if necessary. With 0, the node keeps all these files."
     kind: count
     default: "5"
   quota-backend-bytes:
@@ -69,11 +69,11 @@ explained:
     kind: age
     default: "0"
   auto-compaction-mode:
-    meaning: "With `periodic`, etcd keeps old values for some time. With `revision`, it keeps a number of revisions."
+    meaning: "With `periodic`, etcd keeps old values for some time. With `revision`, etcd keeps a fixed number of revisions."
     choices: ["periodic", "revision"]
     default: "periodic"
   max-request-bytes:
-    meaning: "etcd refuses a request that has more bytes than this."
+    meaning: "etcd refuses a request that is larger than this many bytes."
     kind: count
     default: "1572864"
   grpc-keepalive-min-time:
@@ -95,7 +95,7 @@ explained:
     meaning: "At the first start, the node gets the list of nodes from the discovery service at this address."
     versions: "The discovery service needs the v2 API. etcd 3.6 also has discovery without v2: `discovery-endpoints`."
   discovery-fallback:
-    meaning: "If the discovery list is already full, the node becomes a `proxy` for the v2 API, or stops (`exit`)."
+    meaning: "If the discovery service already has enough nodes, this node stops (`exit`) or forwards v2 requests (`proxy`)."
     choices: ["proxy", "exit"]
     default: "proxy"
     versions: "etcd 3.6 has no such proxy."
@@ -104,21 +104,21 @@ explained:
   discovery-srv:
     meaning: "At the first start, the node gets the list of nodes from the DNS records of this domain."
   strict-reconfig-check:
-    meaning: "With `true`, etcd refuses a membership change if no majority would run afterwards. But you can add a second node."
+    meaning: "With `true`, etcd refuses a membership change if too few nodes would run for a majority. But a single node can add a second node."
     kind: switch
     default: "true"
   enable-v2:
     meaning: "With `true`, the node also offers the old v2 API."
     kind: switch
     default: "false"
-    versions: "Up to etcd 3.3, the default is `true`. etcd 3.6 no longer has this setting."
+    versions: "In etcd 3.3 and earlier, the default is `true`. etcd 3.6 no longer has this setting."
   proxy:
-    meaning: "With `on` or `readonly`, this etcd is not a node. It only forwards v2 requests."
+    meaning: "With `on` or `readonly`, this etcd is not a node, but a proxy. The proxy only forwards v2 requests."
     choices: ["off", "on", "readonly"]
     default: "off"
     versions: "etcd 3.6 no longer has this setting."
   proxy-failure-wait:
-    meaning: "After a failed request, the proxy avoids that node for this many milliseconds."
+    meaning: "If a request to a node fails, the proxy avoids this node for this many milliseconds."
     kind: count
     default: "5000"
     versions: "etcd 3.6 no longer has this setting."
@@ -145,13 +145,13 @@ explained:
   cert-file:
     meaning: "The node shows this TLS certificate to clients."
   key-file:
-    meaning: "This file has the secret key of the certificate that clients see."
+    meaning: "This file has the private key for the certificate that the node shows to clients."
   client-cert-auth:
-    meaning: "With `true`, clients must show a certificate at `https` addresses."
+    meaning: "With `true`, clients must show a certificate when they connect to an `https` address."
     kind: switch
     default: "false"
   trusted-ca-file:
-    meaning: "The node trusts clients whose certificates come from this authority."
+    meaning: "The node trusts a client if this certificate authority (CA) signed the client's certificate."
   auto-tls:
     meaning: "With `true`, the node makes its own certificate for connections with clients."
     kind: switch
@@ -159,13 +159,13 @@ explained:
   peer-cert-file:
     meaning: "The node shows this TLS certificate to other nodes."
   peer-key-file:
-    meaning: "This file has the secret key of the certificate that other nodes see."
+    meaning: "This file has the private key for the certificate that the node shows to other nodes."
   peer-client-cert-auth:
-    meaning: "With `true`, other nodes must show a certificate at `https` addresses."
+    meaning: "With `true`, other nodes must show a certificate when they connect to an `https` address."
     kind: switch
     default: "false"
   peer-trusted-ca-file:
-    meaning: "The node trusts other nodes whose certificates come from this authority."
+    meaning: "The node trusts another node if this certificate authority (CA) signed that node's certificate."
   peer-auto-tls:
     meaning: "With `true`, the node makes its own certificate for connections with other nodes."
     kind: switch
@@ -180,17 +180,17 @@ explained:
     default: "false"
     versions: "etcd 3.5 no longer has this setting. Use `log-level`."
   log-package-levels:
-    meaning: "This sets how much each part of etcd writes to the log file."
+    meaning: "This setting controls how much each part of etcd writes to the log file."
     versions: "etcd 3.5 no longer has this setting. Use `log-level`."
   log-level:
-    meaning: "This sets how much etcd writes to its log file."
+    meaning: "This setting controls how much etcd writes to its log file."
     choices: ["debug", "info", "warn", "error", "dpanic", "panic", "fatal"]
     default: "info"
   logger:
     meaning: "With `zap`, etcd writes its log file as JSON. With `capnslog`, it writes plain text."
     choices: ["capnslog", "zap"]
     default: "capnslog"
-    versions: "From etcd 3.5 on, there is only `zap`."
+    versions: "In etcd 3.5 and later, there is only `zap`."
   log-output:
     meaning: "etcd writes its log file to this place."
     kind: list
@@ -201,7 +201,7 @@ explained:
     kind: list
     default: "default"
   force-new-cluster:
-    meaning: "With `true`, the node removes all other nodes from the membership. The node can lose its newest entries."
+    meaning: "With `true`, the node removes all other nodes from the cluster. The node can lose its newest entries."
     kind: switch
     default: "false"
   version:

@@ -198,7 +198,7 @@ class LiveEtcd:
         if type(command) not in self._handlers or any(
             getattr(command, it, 0) not in (0, None, UNKNOWN) for it in _SIMULATED
         ):
-            raise CommandError(tr("This works only in a simulation, not on a real etcd."))
+            raise CommandError(tr("This action works only in a simulation, not on a real etcd."))
         check(state, command)
         match command:
             case c.Propose(text) if _request(text) is None:

@@ -263,7 +263,7 @@ def test_times_that_can_not_be(trace: str) -> None:
 def test_a_file_of_times_is_refused_beside_an_event_or_a_time(trace: str, other: tuple[str, str]) -> None:
     result = raftlab("state", trace, "--times", "-", *other, stdin="1s\n", code=2)
 
-    assert f"--times doesn't work with {other[0]}. Leave one of them out" in result.stderr
+    assert f"--times doesn't work with {other[0]}. Remove one of the two options" in result.stderr
     assert not result.stdout
 
 

@@ -82,11 +82,11 @@ def test_json_names_what_broke_in_the_range(tmp_path: Path) -> None:
     [
         (
             ["-o", "story.pdf"],
-            "story.pdf: raftlab chooses the format by the file's ending, and .pdf is unknown. The endings are .mmd",
+            "story.pdf: the file's ending chooses the format, but raftlab doesn't know .pdf. Use one of .mmd",
         ),
         (
             ["-o", "story"],
-            "story: raftlab chooses the format by the file's ending, and this file has none. The endings are .mmd",
+            "story: the file's ending chooses the format, but this file name has no ending. Use one of .mmd",
         ),
         (["-o", "story.json", "--from", "99999"], "there is no event in this range"),
         (

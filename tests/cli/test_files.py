@@ -194,7 +194,7 @@ def test_no_command_waits_for_a_pipe(arguments: list[str], tmp_path: Path) -> No
         ("import cut -o new.trace 2>/dev/null; raftlab state new.trace --event 1", 0, "cut short"),
         ("export cut -o new.html 2>/dev/null; grep -o 'cut short' new.html", 0, "cut short"),
         ("show cut --export new.png", 0, "cut short"),
-        ("explore --off vote-twice -o new.svg --graph ./new.svg", 2, "need different files"),
+        ("explore --off vote-twice -o new.svg --graph ./new.svg", 2, "can't share a file"),
         ("show cut --export new.png --storyboard new.png", 2, "two different files"),
         ("show cut --export new.png --storyboard ../${PWD##*/}/new.png", 2, "two different files"),
         ("show cut --size $(printf %05000d 640)x360", 2, "--size must be"),

@@ -119,7 +119,7 @@ def test_a_right_answer_that_no_longer_counts_is_in_a_copy(verb: str, is_hint: b
         worse.note_hint("final-exam", "lock")
     worse.note_try("final-exam", "lock", FirstTry("1", is_hint))
 
-    copy = run(f"progress {verb} there.json").split("The old answers are in ")[1].removesuffix(".\n")
+    copy = run(f"progress {verb} there.json").split("Your old answers are in ")[1].removesuffix(".\n")
 
     assert Progress(Path(copy).absolute()).lessons == better.lessons
     assert "old answers" not in run(f"progress {verb} there.json")

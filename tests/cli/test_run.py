@@ -92,7 +92,7 @@ script:
   - {{at: 1s, read: {{key: x, node: n1, client: r}}}}
 """)
 
-    assert "The clock of n1 ran at 10% of the right speed, but `clock-drift` allows" in run(str(path), code=1)
+    assert "The clock of n1 ran at 10% of the correct speed. But `clock-drift` allows" in run(str(path), code=1)
     assert "clock-drift" not in run(str(path), "--set", "read-mode=read-index")
 
 

@@ -49,7 +49,7 @@ def test_a_file_that_is_not_utf_8_is_refused_with_its_line(before: bytes, tmp_pa
 def test_an_export_of_a_lecture_says_that_it_has_only_the_first_scene(tmp_path: Path) -> None:
     said = raftlab("show", "lecture", "--short", "--size", "320x180", "--export", str(tmp_path / "x.png")).output
 
-    assert "only the first of" in said
+    assert "only the first scene" in said
     assert "--storyboard" in said
 
 

@@ -59,7 +59,9 @@ def test_a_chain_that_goes_on_says_where(trace: str, monkeypatch: pytest.MonkeyP
     lines = raftlab("why", trace, "--event", _number(trace, "BecameLeader")).stdout.splitlines()
 
     assert len(lines) == 6
-    assert lines[0] == f"(You see the last 5 events of the chain. For earlier ones, use --event {lines[1].split()[0]}.)"
+    assert (
+        lines[0] == f"(You see the last 5 events of the chain. For earlier events, use --event {lines[1].split()[0]}.)"
+    )
 
 
 @pytest.mark.parametrize("number", ["-1", "99999999"])

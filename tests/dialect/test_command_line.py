@@ -75,7 +75,7 @@ def test_a_run_is_a_trace_without_a_clock(good: str, tmp_path: Path) -> None:
     ("arguments", "message"),
     [
         (["nowhere.txt"], "nowhere.txt: No such file"),
-        (["{good}", "{good}", "-o", "x.trace"], "a trace contains the run of one script"),
+        (["{good}", "{good}", "-o", "x.trace"], "can save the run of only one script"),
         (["{good}", "--seed", "1"], "Change the settings in the script"),
         (["{binary}"], "this file isn't text"),
         ([], "Missing argument"),

@@ -214,8 +214,8 @@ def test_a_shortest_run_names_its_limits(variant: str) -> None:
         ("same-timeout", "start at the same moment"),
         ("timeout-below-round-trip", "15 to 20 ms"),
         ("no-pre-vote", "`pre-vote: true`"),
-        ("no-check-quorum", "4 nodes, `pre-vote: true` and `check-quorum: true`"),
-        ("listen-to-anybody", "4 nodes and `vote-heeds-leader: true`"),
+        ("no-check-quorum", "the leader would follow `check-quorum: true`"),
+        ("listen-to-anybody", "would follow `vote-heeds-leader: true`"),
         ("listen-to-anybody", '"old+new" is'),
         ("learner-refuses-vote", "n3 starts as a learner"),
         ("learner-refuses-vote", '"old+new" is'),
@@ -340,7 +340,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--limit terms=1 --reach n1.disk_index<n1.last_index", 0, "`--limit disk=slow`"),
         ("--off stand-without-raising-term --limit terms=0", 1, "both lead term 0"),
         ("--limit disk=slow --limit elections=won --limit terms=1", 2, "Use `elections=any`"),
-        ("--model tla --limit depth=2", 0, "TLC's depth counts the first state"),
+        ("--model tla --limit depth=2", 0, "the depth includes the first state"),
         ("--property speed", 2, "election-safety"),
         ("--limit terms=many", 2, "must be a number"),
         ("--limit colour=1", 2, "no limit 'colour'"),
@@ -376,4 +376,4 @@ def test_a_condition_that_no_run_reaches_names_what_the_search_leaves_out() -> N
     search.advance(10_000)
     answer = " ".join(search.result().sentences)
     assert "PreVote" in answer
-    assert "restart are one step" in answer
+    assert "restarts in the same step" in answer

@@ -105,7 +105,7 @@ def test_a_larger_saved_search_stays(tmp_path: Path) -> None:
     code, output, errors = stopped(f"{action}; os.killpg(0, SIGINT)", tmp_path)
 
     assert code == 0
-    assert "already has more progress" in errors
+    assert "has made more progress" in errors
     assert saved_search(tmp_path) > json.loads(output)["distinct"]
     assert os.listdir(tmp_path) == ["saved"]
 

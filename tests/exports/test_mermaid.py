@@ -112,7 +112,9 @@ def test_what_mermaid_would_not_draw_is_refused_with_what_it_would() -> None:
     many = [e.NodeCrashed(at, "n1", None, None) for at in range(2000)]
     timeline = told(*many)
 
-    with pytest.raises(RaftlabError, match=r"Mermaid draws only 50,000\. Choose fewer events with") as refused:
+    with pytest.raises(
+        RaftlabError, match=r"Mermaid accepts only 50,000 characters\. Choose fewer events with"
+    ) as refused:
         mermaid(timeline, whole(timeline))
     last = int(str(refused.value).rsplit(" ", 1)[1])
     assert mermaid(timeline, range(last + 1))

@@ -34,7 +34,7 @@ ONE_FILE = [
     (f"ADVERTISE_CLIENT_URLS={B}", "warning", "Compare"),
     ("LISTEN_CLIENT_URLS=http://shop:2379", "error", "host name"),
     ("LISTEN_PEER_URLS=https://127.0.24.1:2380", "error", "ETCD_PEER_CERT_FILE"),
-    (f"LISTEN_CLIENT_URLS={A}", "error", "share a port"),
+    (f"LISTEN_CLIENT_URLS={A}", "error", "use the same port"),
     (f"INITIAL_CLUSTER=default={A}", "error", "called `n1`"),
     (f"INITIAL_CLUSTER=n1={B}", "error", "same address for `n1`"),
     (f"INITIAL_CLUSTER=n1={A},n2={A}", "error", "Two nodes"),
@@ -74,7 +74,7 @@ def test_a_mistake_in_one_file_is_named(changes: str, level: str, words: str) ->
         ("INITIAL_CLUSTER_TOKEN=x", "TOKEN` is different in a"),
         ("INITIAL_CLUSTER_TOKEN=x INITIAL_CLUSTER_STATE=existing", ""),
         ("INITIAL_CLUSTER=", "don't form one cluster"),
-        ("ELECTION_TIMEOUT=2000", "timers"),
+        ("ELECTION_TIMEOUT=2000", "timer settings"),
         ("NAME=n1", "a has the same `ETCD_NAME`"),
     ],
 )
@@ -114,7 +114,7 @@ def test_both_forms_are_read_as_windows_saves_them(text: str, encoding: str, tmp
         (b"log-outputs: stderr", 1, "a list"),
         (b"log-outputs: [stderr]\nmax-txn-ops: 5\ncors:", 0, "no mistake"),
         (b"force-new-cluster: yes", 1, "only one start"),
-        (b"name: a\ncert-file: b", 1, "`cert-file` below `client-transport-security`"),
+        (b"name: a\ncert-file: b", 1, "`cert-file` into the section `client-transport-security`"),
         (b"name: [", 2, "YAML"),
     ],
 )

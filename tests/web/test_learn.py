@@ -111,7 +111,7 @@ def test_an_import_that_lowers_an_exam_result_downloads_a_copy(tmp_path):
     reader.use("Import", "files", [str(tmp_path / "other.json")])
     copy = read_records(reader.now["downloads"]["raftlab-progress.before-import.json"], "")
     assert copy["final-exam"].first_tries["lock"].right
-    assert "The old answers are in" in reader.view.text
+    assert "Your old answers are in" in reader.view.text
 
 
 def test_a_link_cannot_name_a_folder():

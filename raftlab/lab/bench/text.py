@@ -41,15 +41,15 @@ def tables(rows: Sequence[Row]) -> Iterator[str]:
         if body := [line for row in rows if (row.load.kind == PUT) == writes for line in _cells(row)]:
             yield from (*columns([head, *body]), "")
     yield tr("Sizes are in bytes. The latency is an average. RSS is the memory of a node.")
-    yield tr("The predictions use only the measurements with 1 client.")
+    yield tr("The simulation bases its predictions only on the measurements with 1 client.")
     limited = [row for row in rows if row.limited_by_generator]
     if limited:
-        yield tr("* In this row, the load generator was too slow. etcd itself can be faster.")
+        yield tr("* In this row, raftlab sent the requests too slowly. etcd itself can be faster.")
     for row in limited:
         rate, latency = row.measured.per_second, row.measured.latency_ms
         if (row.generator_cpu or 0) > 0.8:
             yield "  " + tr(
-                "At {rate:,.0f}/s, the load generator used {generator_cpu:.0%} of one CPU.",
+                "At {rate:,.0f} requests/s, raftlab's clients used {generator_cpu:.0%} of one CPU.",
                 rate=rate,
                 generator_cpu=row.generator_cpu,
             )

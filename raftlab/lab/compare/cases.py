@@ -67,7 +67,9 @@ def compare(case: Case, real: Outcome) -> Comparison:
             break
     explained, answers = [], dict(simulated.answers)
     if same_leaders and [term + 1 for term in simulated.leaders] != list(real.leaders):
-        explained.append(tr("The term numbers differ by chance: some elections have no winner."))
+        explained.append(
+            tr("The term numbers are different, because some elections had no winner. This happens by chance.")
+        )
     for it in case.known:
         if (answers[it.key], real.answers[it.key]) == (it.simulation, it.etcd):
             answers[it.key] = it.etcd

@@ -20,7 +20,7 @@ lost-majority:
     - key: c
       simulation: refused
       etcd: unknown
-      reason: Without a leader, the simulation refuses `c` at once. etcd waits for a leader until the client gives up.
+      reason: Without a leader, the simulation refuses `c` immediately. etcd waits for a leader until the client stops waiting.
 leader-cut-off:
   title: The leader is cut off, with PreVote
   steps: [write A a, settle, cut A, attempt A b, elect B C, write B c, await_step_down A, heal]

@@ -18,7 +18,9 @@ def majority(cluster: EtcdCluster) -> Generator[str]:
     yield tr("Three etcd nodes now run on your machine. A client writes `shop=3`, and all three nodes get it.")
     yield crash_leader(cluster)
     client.put("shop", "5")
-    yield tr("The client writes `shop=5`. That works: 2 of 3 nodes are a majority. What happens after a second crash?")
+    yield tr(
+        "The client writes `shop=5`. This succeeds: 2 of 3 nodes are a majority. What happens after a second crash?"
+    )
     leader, follower = _leader_and_follower(cluster)
     cluster.kill(follower.name)
     is_written = False
@@ -28,8 +30,8 @@ def majority(cluster: EtcdCluster) -> Generator[str]:
     expect(not is_written)
     yield (
         tr(
-            "{follower} crashes. The client sends `shop=4`, and gives up after 2 s. **Without a majority, etcd can't "
-            "commit.**",
+            "{follower} crashes. The client sends `shop=4`, and stops waiting after 2 s. **Without a majority, "
+            "etcd can't commit.**",
             follower=follower.name,
         )
     )
@@ -39,13 +41,13 @@ def majority(cluster: EtcdCluster) -> Generator[str]:
     cluster.wait_until_ready()
     if client.values("shop") == ["4"]:
         yield tr(
-            "Both nodes restart. The client reads `shop=4`: the new leader had this entry and committed it. "
-            "**After a timeout, a request can still succeed.**"
+            "The two crashed nodes restart. The client reads `shop=4`: the new leader had this entry and "
+            "committed it. **After a timeout, a request can still succeed.**"
         )
     else:
         yield tr(
-            "Both nodes restart. The client reads `shop=5`, so `shop=4` is lost this time. "
-            "**After a timeout, a request can succeed or be lost.**"
+            "The two crashed nodes restart. The client reads `shop=5`, so `shop=4` is lost this time. **After a "
+            "timeout, a request can succeed or be lost.**"
         )
     client.put("shop", "6")
     _wait_for_value(cluster, "6")
@@ -56,7 +58,7 @@ def outage(cluster: EtcdCluster) -> Generator[str]:
     client = Client(cluster)
     leader, follower = _leader_and_follower(cluster)
     yield tr(
-        "{leader} leads term {term}. Next, raftlab cuts {follower} off. What happens to its term?",
+        "{leader} leads term {term}. Next, raftlab cuts off {follower}. What happens to the term of {follower}?",
         leader=leader.name,
         term=_term(leader),
         follower=follower.name,
@@ -66,8 +68,8 @@ def outage(cluster: EtcdCluster) -> Generator[str]:
     wait_for(lambda: "Candidate" in wait_for(follower.endpoint.status)["raftState"])
     yield (
         tr(
-            "{follower} hears no leader, and tries to get votes. It is now in term {term}. Next, raftlab repairs the "
-            "network. Does the leader step down?",
+            "{follower} hears from no leader, and tries to get votes. {follower} is in term {term}. Next, "
+            "raftlab repairs the network. Does the leader step down?",
             follower=follower.name,
             term=_term(follower),
         )

@@ -12,7 +12,10 @@ from raftlab.language import tr
 
 def cost(cluster: EtcdCluster) -> Generator[str]:
     cluster.wait_until_ready()
-    yield tr("Three etcd nodes now run on your machine. Do 100 clients write 100 times as much as one client?")
+    yield tr(
+        "Three etcd nodes now run on your machine. Can 100 clients write 100 times as many keys per second "
+        "as one client?"
+    )
     for name, after in {
         "clients": tr("The last column shows how many puts share one fsync. Next, each request contains several puts."),
         "batch": tr("Next, the nodes are far from each other. If a message takes 20 ms, how long does a put take?"),

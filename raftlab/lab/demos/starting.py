@@ -47,7 +47,10 @@ def static(cluster: EtcdCluster) -> Generator[str]:
     )
     _start(cluster, n3)
     wait_for(lambda: n3.endpoint.get("x"))
-    yield tr("n3 starts, and gets `x=1` from the leader. **With a list, the cluster works when a majority runs.**")
+    yield tr(
+        "n3 starts, and gets `x=1` from the leader. **With a list of nodes, the cluster works as soon as a "
+        "majority runs.**"
+    )
 
 
 def discovery(cluster: EtcdCluster) -> Generator[str]:
@@ -60,8 +63,8 @@ def discovery(cluster: EtcdCluster) -> Generator[str]:
     _set_size(f"{url}/_config/size")
     yield (
         tr(
-            "An etcd named `old` already runs, as the discovery service. raftlab tells it the size of the new "
-            "cluster, like this:\n"
+            "The discovery service is another etcd, named `old`. raftlab tells `old` the size of the new "
+            "cluster:\n"
             "```\n"
             "curl -X PUT -d value=3 \\\n"
             "  {url}/_config/size\n"
@@ -72,7 +75,10 @@ def discovery(cluster: EtcdCluster) -> Generator[str]:
     nodes = [cluster.prepare(name) for name in ("n1", "n2", "n3")]
     confs = [_write_conf(node, ETCD_DISCOVERY=url) for node in nodes]
     yield tr(
-        "This is the `etcd.conf` of n1. It has no list of nodes. Are two nodes enough to begin?\n{conf}", conf=confs[0]
+        "This is the `etcd.conf` of n1. The file has no list of nodes. Can the cluster start with only two "
+        "nodes?\n"
+        "{conf}",
+        conf=confs[0],
     )
     for node in nodes[:2]:
         _start(cluster, node)
@@ -86,7 +92,7 @@ def discovery(cluster: EtcdCluster) -> Generator[str]:
     )
     cluster.kill(old.name)
     Client(cluster).put("x", "1")
-    yield tr("A client writes `x=1`, and that works. **A cluster needs discovery only for its first start.**")
+    yield tr("A client successfully writes `x=1`. **A cluster needs discovery only for its first start.**")
 
 
 def _write_conf(node: EtcdNode, **more: str) -> str:

@@ -13,7 +13,7 @@ def configuration(cluster: EtcdCluster) -> Generator[str]:
     client, node = Client(cluster), cluster.wait_for_leader()
     seen = next(watch(node.endpoint, "colour", client.put("colour", "red")))
     yield tr(
-        "A program watches the key `colour` on {node}. It gets `{value}`, with revision {revision}.",
+        "A program watches the key `colour` on {node}. The program gets the value `{value}`, with revision {revision}.",
         node=node.name,
         value=seen.value,
         revision=seen.revision,
@@ -30,8 +30,8 @@ def configuration(cluster: EtcdCluster) -> Generator[str]:
     expect(next(changes).value == "green" and any(it.value == "blue" for it in changes))
     yield (
         tr(
-            "No. The program watches again on {node}, from revision {revision}. It gets `green`, and then "
-            "`blue`. **With the revision, a watch continues where it stopped.**",
+            "No. The program starts a new watch on {node}, from revision {revision}. It gets `green`, and then "
+            "`blue`. **With a revision, a new watch continues where the old one stopped.**",
             node=node.name,
             revision=seen.revision + 1,
         )
@@ -45,14 +45,17 @@ def services(cluster: EtcdCluster) -> Generator[str]:
             client.put("web/1", "web1", first)
             client.put("web/2", "web2", second)
             yield tr(
-                "web1 and web2 each write a key under `web/`, with a lease of {lease_s} s. Both renew their leases.",
+                "web1 and web2 each write a key under `web/`, with a lease of {lease_s} s. Both services renew their "
+                "leases.",
                 lease_s=LEASE_S,
             )
             yield crash_leader(cluster)
             expect(client.values("web/") == ["web1", "web2"])
-            yield tr("A client reads `web/`, and still finds both services. Next, web2 crashes. Who deletes its key?")
+            yield tr(
+                "A client reads `web/`, and still finds both services. Next, web2 crashes. Who deletes web2's key?"
+            )
         wait_for(lambda: client.values("web/") == ["web1"])
-        yield tr("The lease of web2 expires, so etcd deletes the key. **The client now finds only web1.**")
+        yield tr("The lease of web2 expires, so etcd deletes web2's key. **The client now finds only web1.**")
 
 
 def election(cluster: EtcdCluster) -> Generator[str]:
@@ -66,7 +69,8 @@ def election(cluster: EtcdCluster) -> Generator[str]:
             yield tr("bob tries again, and fails: etcd's new leader also has `boss=alice`. Next, alice crashes.")
         wait_for(lambda: client.take("boss", "bob", bob))
         yield tr(
-            "The lease of alice expires, and bob creates the key. **The key never had two owners at the same time.**"
+            "The lease of alice expires, so etcd deletes the key. Now bob creates it. **The key never had two "
+            "owners at the same time.**"
         )
 
 
@@ -79,7 +83,8 @@ def scheduling(cluster: EtcdCluster) -> Generator[str]:
     )
     expect(client.put_if("pod", revision, "pod", "machine1").value == "machine1")
     yield tr(
-        "One scheduler sends a transaction: if `pod` still has revision {revision}, write `machine1`. This succeeds.",
+        "One scheduler sends a transaction: if `pod` still has revision {revision}, write `machine1`. The "
+        "transaction succeeds.",
         revision=revision,
     )
     yield crash_leader(cluster)
@@ -119,7 +124,8 @@ def lock(cluster: EtcdCluster) -> Generator[str]:
     with client.lease() as alice:
         old = client.take("lock", "alice", alice)
         yield tr(
-            "alice creates `lock`, with a lease. The key's revision {old} is her **fencing token**. Next, she pauses.",
+            "alice creates the key `lock`, with a lease. The key's revision, {old}, is her **fencing token**. "
+            "Next, she pauses.",
             old=old,
         )
     with client.lease() as bob:
@@ -128,7 +134,7 @@ def lock(cluster: EtcdCluster) -> Generator[str]:
         yield tr("The lease of alice expires. bob gets the lock with token {new}, and writes `file=bob`.", new=new)
         expect(client.put_if("lock", old, "file", "alice").value == "bob")
         yield tr(
-            "alice continues, and sends `file=alice` with token {old}. The token is old, so `file` stays `bob`.",
+            "alice continues, and sends `file=alice` with token {old}. The token is old, so etcd keeps `file=bob`.",
             old=old,
         )
         client.put("file", "alice")
