@@ -149,7 +149,10 @@ def promised_us(cluster: Cluster, node: Node, now_us: int) -> int:
 
 
 def confirm_lead(step: Step, peer: str, clock_us: int) -> None:
-    """Record that `peer` has answered a message that the leader sent at `clock_us` (dissertation 6.4)."""
+    """Record that `peer` has answered a message that the leader sent at `clock_us` (dissertation 6.4).
+
+    `clock_us` is 0 if the message had no time stamp. Such an answer counts only for CheckQuorum.
+    """
     if clock_us > step.node.acked.get(peer, 0) or _silent_since_check(step.node, peer):
         step.emit(LeadConfirmed(step.now_us, step.node.name, step.cause, "confirm_lead", peer, clock_us))
         if step.node.reads:

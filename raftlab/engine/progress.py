@@ -24,7 +24,7 @@ def handle_append_entries_reply(step: Step, peer: str, reply: AppendEntriesReply
     node = step.node
     if node.role is not LEADER or peer not in node.progress:
         return
-    if reply.clock_us:
+    if reply.clock_us or step.cluster.parameters.check_quorum:
         step.rules.confirm_lead(step, peer, reply.clock_us)
     if reply.success:
         progress = node.progress[peer]
@@ -80,7 +80,7 @@ def handle_heartbeat_reply(step: Step, peer: str, reply: HeartbeatReply) -> None
     node = step.node
     if node.role is not LEADER or peer not in node.progress:
         return
-    if reply.clock_us:
+    if reply.clock_us or step.cluster.parameters.check_quorum:
         step.rules.confirm_lead(step, peer, reply.clock_us)
     old = node.progress[peer]
     if old.state == "probe" and old.inflight:

@@ -141,7 +141,7 @@ def handle_install_snapshot_reply(step: Step, peer: str, reply: InstallSnapshotR
     node = step.node
     if node.role is not LEADER or peer not in node.progress:
         return
-    if reply.clock_us:
+    if reply.clock_us or step.cluster.parameters.check_quorum:
         step.rules.confirm_lead(step, peer, reply.clock_us)
     progress = node.progress[peer]
     if progress.state != "snapshot":

@@ -72,6 +72,7 @@ from raftlab.core.settings import wrong_together
 from raftlab.core.times import format_us
 from raftlab.engine.applying import running_leases
 from raftlab.engine.leadership import promised_us, watch_quorum
+from raftlab.engine.replication import set_heartbeat_timer
 from raftlab.language import stored
 from raftlab.sim import clients, disk
 
@@ -409,11 +410,15 @@ def _set_timer(simulation: Simulation, command: SetTimer, now_us: int, cause: in
 def _set_parameters(simulation: Simulation, command: SetParameters, now_us: int, cause: int) -> None:
     for name, value in command.values.items():
         simulation.emit(ParameterSet(now_us, None, cause, None, name, value))
-    if "check_quorum" in command.values:
-        for node in simulation.cluster.nodes.values():
-            if node.role is LEADER:
-                simulation.step.enter(node, now_us, cause)
-                watch_quorum(simulation.step)
+    step, interval_us = simulation.step, simulation.cluster.parameters.heartbeat_interval_us
+    for node in simulation.cluster.nodes.values():
+        if node.role is LEADER:
+            step.enter(node, now_us, cause)
+            if "check_quorum" in command.values or "election_timeout_min_us" in command.values:
+                watch_quorum(step)
+            timer = node.timers.get("heartbeat")
+            if "heartbeat_interval_us" in command.values and timer and timer.due_us > now_us + interval_us:
+                set_heartbeat_timer(step)  # The followers won't wait until the old interval is over.
 
 
 def _transfer(simulation: Simulation, command: TransferLeadership, now_us: int, cause: int) -> None:

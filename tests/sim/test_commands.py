@@ -33,6 +33,7 @@ from raftlab.core.scenario import Scenario
 from raftlab.documents.scenario import read_scenario
 from raftlab.sim import Simulation
 from raftlab.sim.commands import refusal, resolve
+from raftlab.view.describe import describe
 from tests.scenarios.run import Run
 
 
@@ -53,6 +54,32 @@ script:
 """)
 
     assert [it.node for it in played.all(e.BecameFollower, rule="check_quorum")] == steps_down
+
+
+@pytest.mark.parametrize(
+    ("before", "latency", "at", "change"),
+    [
+        ("check-quorum: true, election-timeout: 1s, heartbeat-interval: 300ms", "2ms", "1900ms",
+         "election-timeout: 150ms, heartbeat-interval: 50ms"),
+        ("election-timeout: 300ms, heartbeat-interval: 200ms", "100ms", "1030ms", "check-quorum: true"),
+        ("preset: etcd, election-timeout: 5s, heartbeat-interval: 1s", "2ms", "2100ms",
+         "election-timeout: 150ms, heartbeat-interval: 50ms"),
+    ],
+)  # fmt: skip
+def test_new_parameters_keep_a_healthy_leader(before: str, latency: str, at: str, change: str) -> None:
+    played = play(f"""
+nodes: 3
+parameters: {{{before}}}
+link: {{latency: {latency}, jitter: 0ms}}
+until: 3s
+script:
+  - {{at: 0s, timer: {{node: n1, after: 20ms}}}}
+  - {{at: {at}, set: {{{change}}}}}
+  - {{at: 2200ms, propose: x=1}}
+""")
+
+    assert [it.node for it in played.all(e.BecameCandidate)] == ["n1"]
+    assert not any("sent at 0" in describe(it) for it in played.all(e.LeadConfirmed) if not it.sent_us)
 
 
 @pytest.mark.parametrize(

@@ -157,6 +157,7 @@ class LeadConfirmed(Event, frozen=True, gc=False):
     """`peer` has answered a message that the leader sent at `sent_us`, a time on the leader's clock.
 
     The answer proves that `peer` still accepted this leader at that time (dissertation 6.4).
+    If the message had no time stamp, `sent_us` is 0.
     """
 
     weight = NOISE

@@ -194,6 +194,8 @@ def _forgotten(event: e.PeerForgotten) -> str:
 
 
 def _confirmed(event: e.LeadConfirmed) -> str:
+    if not event.sent_us:
+        return tr("{peer} has answered a message from {node}", peer=event.peer, node=event.node)
     return tr(
         "{peer} has answered a message that {node} sent at {sent} (on {node}'s clock). "
         "So {peer} still followed {node} after that time",
