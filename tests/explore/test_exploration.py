@@ -302,7 +302,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--off stand-without-raising-term --property state-machine-safety --limit commands=2", 1, "different command"),
         ("--off timeout-below-round-trip", 1, "`timeout-below-round-trip` means: "),
         ("--off lease-without-drift", 1, "`clock-drift: 50%`"),
-        ("--off vote-twice --property leader-completeness --limit terms=2 --limit commands=2", 1, "lacks the entry"),
+        ("--off vote-twice --property leader-completeness --limit terms=2 --limit commands=2", 1, "leads term 2, but"),
         (
             "--off commit-old-term-by-counting --property state-machine-safety",
             1,
@@ -333,7 +333,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--reach n1.match_index('N2')==1", 2, "'N2'"),
         ("--reach len(n1.hears)==1", 2, "can't check events, times or links"),
         ("--reach n1.transfer_to==n2", 2, "can't check `transfer_to`"),
-        ("--limit terms=1 --reach len(n1.term)>0", 0, "in any state"),
+        ("--limit terms=1 --reach len(n1.term)>0", 2, "needs a list"),
         ("--limit terms=1 --reach leader.term>1", 0, "In some states"),
         ("--limit terms=1 --reach n1.reads>0", 0, "`--limit reads=1`"),
         ("--limit terms=1 --reach n1.snapshot_index>0", 0, "`--limit snapshots=1`"),

@@ -43,7 +43,7 @@ def test_the_story_follows_the_list_of_each_node(actions: str, expected: str) ->
         ("stories/undone-change", "n1 deletes entry 2 with its list of voters", "n1 removes"),
         ("stories/crashed-node-asked", "n3 doesn't run", "knows no leader"),
         ("stories/only-voter-reads", "n1 answers", "asks the others if"),
-        ("stories/catch-up-given-up", "n1 gives up", "n4 is a voter"),
+        ("stories/catch-up-given-up", "n1 cancels", "n4 is a voter"),
         ("stories/joint-on-apply", "From now on, a commit needs", "must confirm it"),
         ("stories/crash-with-learners", "2 of 3 voters still run", "nodes still run"),
         ("stories/cut-with-learners", "1 of 3 voters on its side", "nodes on its side"),

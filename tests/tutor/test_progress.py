@@ -123,7 +123,7 @@ def test_a_place_that_cannot_be_written_is_said_and_the_lesson_goes_on(tmp_path:
 
     progress.finish_lesson("a")
 
-    assert "can't be" in progress.notice
+    assert "won't save" in progress.notice
     assert progress.lesson("a").done
 
 

@@ -224,7 +224,7 @@ ELECTIONS: tuple[Rule, ...] = (
         "ask_first",
         "dissertation 9.6",
         tr(
-            'With PreVote, a node first asks the other voters: "Would you vote for me?" If a majority says yes, the '
+            "With PreVote, a node first asks whether the other voters would vote for it. If a majority says yes, the "
             "node starts an election. In a leadership transfer, the next leader doesn't ask first."
         ),
         "Liveness",
