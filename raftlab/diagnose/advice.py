@@ -17,7 +17,7 @@ from raftlab.language import tr
 _DATA_IS_GONE: Final = ("wiped", "already-bootstrapped", "entries-missing", "files-gone")
 _DATA_IS_DAMAGED: Final = ("damaged-files", "inconsistent-data", "memory-fault", "unknown-peer-removal")
 _PLACEHOLDERS: Final = {
-    "ALL": tr("ALL lists all nodes, as in `n1=http://10.0.0.1:2380,n2=…`."),
+    "ALL": tr("ALL lists the name and peer URL of each node, as in `n1=http://10.0.0.1:2380,n2=…`."),
     "BACKUP_DIR": tr("BACKUP_DIR is a new directory for the copy."),
     "CERT": tr("CERT is the certificate file."),
     "CLIENT_URL": tr("CLIENT_URL is an address in the node's `--listen-client-urls`."),
@@ -33,12 +33,12 @@ _PLACEHOLDERS: Final = {
     "ID": tr("ID is the node's ID in `etcdctl member list`."),
     "KEY": tr("KEY is the key file."),
     "NAME": tr("NAME is the node's `--name`."),
-    "NEW": tr("NEW is a new word that you choose. Use the same word on all nodes."),
-    "NEW_DIR": tr("NEW_DIR is a new directory: use it as `--data-dir` afterwards."),
+    "NEW": tr("NEW is a new cluster token: any word that you choose. Use the same word on all nodes."),
+    "NEW_DIR": tr("NEW_DIR is a new directory. After the restore, start the node with `--data-dir NEW_DIR`."),
     "NEW_ID": tr("NEW_ID is the ID of the added node in `etcdctl member list`."),
     "ONE_NODE": tr("ONE_NODE is the client URL of one node."),
     "OTHER_NODE": tr("OTHER_NODE is the address of another node."),
-    "PEER": tr("PEER.crt is the file in `--peer-cert-file`."),
+    "PEER": tr("PEER.crt is the file that `--peer-cert-file` names."),
     "PEER_URL": tr("PEER_URL is the URL at which other nodes reach this node."),
     "PID": tr("PID is the ID of the node's process."),
     "QUEUE": tr("QUEUE is the name of the queue."),

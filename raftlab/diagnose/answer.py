@@ -35,11 +35,11 @@ if TYPE_CHECKING:
 MOST_STEPS: Final = 4
 _LONGEST_VALUE: Final = 160
 _NO_TROUBLE: Final = tr(
-    "raftlab found no trouble in these files. But such files can't show every pause or failed request."
+    "raftlab found no trouble in these files. But some pauses and failed requests don't appear in such files."
 )
 _QUIET: Final = tr(
     "{quiet}'s log file has no important line after {quiet.time}. "
-    "Perhaps its process or machine hangs, or the file is incomplete."
+    "Perhaps the node or its machine hangs, or the file is incomplete."
 )
 _ABOUT_REMOVALS: Final = (
     "forced-new-cluster",
@@ -172,7 +172,7 @@ def _with_time_warning(findings: tuple[Finding, ...], writer: _Writer) -> Diagno
     if not findings:
         found = writer.without_findings()
         return replace(found, healthy=None, headline=sentences(warning, found.headline))
-    effect = tr("This finding can be wrong, because some times can be wrong.")
+    effect = tr("Some times in the files can be wrong, so this finding can be wrong, too.")
     advice = tuple(_action(it, {}) for it in system_of("etcd-log").advice["clock-difference"])
     findings = tuple(replace(it, effect=effect, do_first=advice) for it in findings)
     first, *rest = _with_name_notes(findings, writer.history.files)
@@ -186,7 +186,7 @@ def _with_name_notes(findings: tuple[Finding, ...], nodes: list[str]) -> tuple[F
     for node in (it for it in nodes if it.endswith("+")):
         for place, it in enumerate(found):
             if any(node in text for text in (it.headline, it.effect, *(step.text for step in it.steps))):
-                note = tr("{node} means a node with the same name as {name}, but with another ID.")
+                note = tr("{node} is another node: it has the same name as {name}, but a different ID.")
                 found[place] = replace(
                     it, effect=sentences(it.effect, note.format(node=node, name=original_name(node)))
                 )
@@ -271,7 +271,9 @@ def _with_endpoints_note(actions: list[Action]) -> tuple[Action, ...]:
     """Explain `--endpoints` at the first action with an `etcdctl` command."""
     for place, it in enumerate(actions):
         if "etcdctl" in it.command:
-            note = tr("Give each `etcdctl` command your TLS flags, and a running node's client URL in `--endpoints`.")
+            note = tr(
+                "Add your TLS flags to each `etcdctl` command. Set `--endpoints` to the client URL of a running node."
+            )
             actions[place] = replace(it, note=note)
             break
     return tuple(actions)
@@ -360,7 +362,7 @@ class _Writer:
         effect = sentences(effect, fill(tr("For {alone_for}, {alone} found no majority."), values))
         effect = sentences(effect, fill(_QUIET, values))
         if len(cases) > 1:
-            again = tr("This happened {count:,} times, first at {time}.")
+            again = tr("This happened {count:,} times. The first time was at {time}.")
             first_us = min(it.first.at_us if kind.sign == "higher-term" else it.start_us for it in cases)
             effect = sentences(effect, again.format(count=len(cases), time=self._time(first_us)))
         effect = sentences(effect, self._writes_stop([case]), self._how_it_ended([case]))
@@ -378,13 +380,13 @@ class _Writer:
         if "back" in cases[-1].marks:
             return ""  # A step already says it.
         if last.state is State.NO_SIGN_OF_AN_END:
-            return tr("raftlab found no sign that this has ended.")
+            return tr("raftlab found no sign that this trouble has ended.")
         if last.works_again:
             time = self._time(max(it.sign.at_us for it in outcomes if it.sign))
-            text = tr("This has ended: at {time}, {nodes} <nodes:works|work> with other nodes again.")
+            text = tr("The trouble has ended: at {time}, {nodes} <nodes:works|work> with other nodes again.")
             return fill(text, {"time": time, "nodes": sorted({node for it in outcomes for node in it.nodes})})
         if start := last.sign:
-            text = tr("{node} starts at {time}. raftlab can't tell if this ended the trouble.")
+            text = tr("{node} starts at {time}. raftlab can't tell whether this start ended the trouble.")
             return fill(text, {"node": start.node, "time": self._time(start.at_us)})
         return ""
 
@@ -393,7 +395,7 @@ class _Writer:
         if self.timeline.header.unit == "step":
             return ""
         first, last = self._time(min(times_us)), self._time(max(times_us))
-        text = tr("The files show this at {time}.") if first == last else tr("The files show this first at {time}.")
+        text = tr("The files show this at {time}.") if first == last else tr("The files first show this at {time}.")
         return fill(text, {"time": first})
 
     def with_changes(self, finding: Finding, last: Case) -> Finding:
@@ -417,9 +419,9 @@ class _Writer:
         steps = [self.step(fill(it.text, it.values), it.sign, it.sign.at_us) for it in changes[:MOST_STEPS]]
         if not self.outcomes[last].works_again and (suspected := self._suspects(finding, changes)):
             suspects = [fill(it.text, it.values) for it in suspected]
-            text = tr("Ask your team if this change was a mistake: {change}", change=suspects[0])
+            text = tr("Ask your team whether this change was a mistake: {change}", change=suspects[0])
             if _TLS_FLAG.search(suspected[0].values.get("flag", "")):
-                text = sentences(text, tr("If it was, undo it and restart the node."))
+                text = sentences(text, tr("If it was a mistake, undo the change and restart the node."))
             reason = sentences(*suspects[1:], tr("The files don't prove that a change caused the trouble."))
             finding = replace(finding, do_first=(Action(text, "", reason), *finding.do_first))
         # Every node logs a membership change, so the finding can already have this step from another file.
@@ -498,16 +500,16 @@ class _Writer:
         searches = history.all("search", start_us=leader.at_us) if leader else []
         healthy = None
         if not leader or any("back" not in it.marks and not history.first("removed", it.node) for it in searches):
-            said = [tr("raftlab can't tell if the cluster is healthy: it found no leader at the end.")]
+            said = [tr("raftlab can't tell whether the cluster is healthy: it found no leader at the end.")]
             if error := history.last("error"):
                 said.append(fill(tr("{node} logs `{text}`."), {"node": error.node, **error.values}))
             if not history.simulated and not self.is_live:
-                said.append(tr("Collect the log files of all nodes, from before the last election until now."))
+                said.append(tr("Collect the log files of all nodes. They must begin before the last election."))
         elif error := history.last("error", start_us=leader.at_us):
             values = {"node": error.node, **error.values}
-            said = [fill(tr("raftlab can't tell if the cluster is healthy. {node} logs `{text}`."), values)]
+            said = [fill(tr("raftlab can't tell whether the cluster is healthy. {node} logs `{text}`."), values)]
         elif self.timeline.cut_short:
-            said = [tr("raftlab can't tell if the cluster is healthy: a part of the files is missing.")]
+            said = [tr("raftlab can't tell whether the cluster is healthy: a part of the files is missing.")]
         else:
             healthy = None if self.missing or (len(history.files) == 1 and not history.voters()) else True
             sure = tr("Nothing went wrong.") if history.simulated else _NO_TROUBLE
@@ -522,7 +524,7 @@ class _Writer:
         said.append(fill(tr("raftlab can't tell why {nodes} restarted."), {"nodes": restarted}))
         if broke := history.last("connection-broke"):
             node, peer = _words(broke.node), _words(broke.peer)
-            said.append(tr("At the very end, {node} loses its connection to {peer}.", node=node, peer=peer))
+            said.append(tr("Just before the files end, {node} loses its connection to {peer}.", node=node, peer=peer))
         if history.shutdown:
             said.append(tr("A shutdown begins at {time}.", time=self._time(history.shutdown.at_us)))
         return Diagnosis(healthy, sentences(*said, self.remarks()), missing=self.surely_missing())
@@ -538,7 +540,7 @@ class _Writer:
         named = {*history.files, *(node for it in findings for node in it.nodes)}
         broke = history.last("connection-broke", start_us=history.end_us - SECOND // 2)
         lost = {"node": broke.node, "peer": broke.peer} if broke and broke.peer not in named else {}
-        loss = fill(tr("At the very end, {node} loses its connection to {peer}."), lost)
+        loss = fill(tr("Just before the files end, {node} loses its connection to {peer}."), lost)
         same_term = fill(SAME_TERM, leaders_of_one_term(history))
         # The main finding can say that a node lost elections. Then the sentence speaks of "another node".
         lost_elections = findings[0].kind in ("log-behind", "votes-refused")
@@ -584,7 +586,7 @@ class _Writer:
         """Return a sentence about the time zone, if the lines of the steps don't use UTC."""
         origins = (self.timeline.origin(step.event) for it in findings for step in it.steps)
         zone = next((found[0] for it in origins if it and (found := _TIME_ZONE.search(it.stamp))), "")
-        return fill(tr("These times are in UTC. The log file uses {zone}."), {"zone": zone})
+        return fill(tr("These times are in UTC. The log file uses the time zone {zone}."), {"zone": zone})
 
     def _values(self, case: Case) -> dict[str, Any]:
         history = self.history

@@ -12,25 +12,31 @@ if TYPE_CHECKING:
 
 _NO_LONGER_LEADS: Final = ("down", "search", "follower", "removed", "removed-still-running")
 SENTENCES: Final = (
-    tr("{?too_few}{?shutdown}Before the shutdown at the end, nobody can write: {down} <down:is|are> down."),
+    tr(
+        "{?too_few}{?shutdown}The files end with a shutdown. "
+        "Just before it, nobody can write: {down} <down:is|are> down."
+    ),
     tr("{?too_few}At the end of these files, nobody can write: {down} <down:is|are> down."),
-    tr("{?too_few}{?searching}{?shutdown}Before the shutdown at the end, nobody can write: no leader has a majority."),
+    tr(
+        "{?too_few}{?searching}{?shutdown}The files end with a shutdown. "
+        "Just before it, no leader has a majority, so nobody can write."
+    ),
     tr("{?too_few}{?searching}At the end of these files, nobody can write: no leader has a majority."),
-    tr("{?shutdown}Before the shutdown at the end, {searching} <searching:has|have> no leader."),
-    tr("At the end of these files, {searching} <searching:has|have> no leader."),
+    tr("{?shutdown}The files end with a shutdown. Just before it, {searching} <searching:knows|know> no leader."),
+    tr("At the end of these files, {searching} <searching:knows|know> no leader."),
     tr("At the end of these files, a node of another cluster answers at {replaced}'s address."),
-    tr("{?shutdown}Before the shutdown at the end, {down} <down:is|are> down."),
+    tr("{?shutdown}The files end with a shutdown. Just before it, {down} <down:is|are> down."),
     tr("At the end of these files, {down} <down:is|are> down."),
-    tr("{?no_leader}{?lost_elections}raftlab can't tell if another node is the leader at the end."),
-    tr("{?no_leader}raftlab can't tell if the cluster has a leader at the end."),
+    tr("{?no_leader}{?lost_elections}raftlab can't tell whether another node is the leader at the end."),
+    tr("{?no_leader}raftlab can't tell whether the cluster has a leader at the end."),
 )
 LAST_LEADER: Final = (
     tr("{?enough}{?is_first}At the end of these files, the last known leader is {leader}."),
     tr("{?enough}The last known leader is {leader}."),
 )
 SAME_TERM: Final = (
-    tr("{?many}{leaders} all led term {term}. The terms begin again in a new cluster, and after a restore."),
-    tr("{?restored}{first} and {second} both led term {term}, because the terms begin again after a restore."),
+    tr("{?many}{leaders} all led term {term}. Term numbers restart in a new cluster, and after a restore."),
+    tr("{?restored}{first} and {second} both led term {term}, because term numbers restart after a restore."),
     tr("{first} and {second} both led term {term}, but in different clusters. Each cluster counts its own terms."),
 )
 

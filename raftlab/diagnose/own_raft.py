@@ -39,8 +39,8 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
             return found("broken-rule", _sentence(event.text), effect, event.proofs, position, action)
     for position in timeline.postings("InvariantBroken"):
         if isinstance(event := timeline.event(position), InvariantBroken) and event.invariant == "Linearizability":
-            effect = tr("Porcupine found no order of the requests that explains all answers.")
-            reason = tr("Answer only after you apply the entry. Apply a repeated request only once.")
+            effect = tr("The checker Porcupine can't put the requests in an order that explains all answers.")
+            reason = tr("A node must apply the entry before it answers. It must apply a repeated request only once.")
             action = Action(tr("Look at the code that answers clients."), reason=reason)
             proofs = [(position, _sentence(event.text))]
             return found(

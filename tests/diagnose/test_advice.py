@@ -36,7 +36,7 @@ def test_each_placeholder_in_a_command_is_explained(source: str, directory: str)
         ("torn-35", "its Raft log on disk (the WAL), a record has an impossible length"),
         ("emptymajority-35", "Otherwise: Stop all nodes."),
         ("torn-35", "Then: Look for the old data of n1."),
-        ("forcenew-35", "Then start all other nodes that are down, with their old data."),
+        ("forcenew-35", "If other nodes are down, start them with their old data."),
     ],
 )
 def test_the_main_finding_has_each_step_of_the_repair(name: str, words: str) -> None:
@@ -50,9 +50,9 @@ def test_the_advice_starts_only_nodes_whose_data_can_be_good(tmp_path: Path) -> 
 
     text = as_text(diagnosed(tmp_path / "x"), 500)
 
-    assert "Get a majority back: if b is down and has good data, start it." in text
+    assert "The cluster needs a majority. If b is down and has good data, start it." in text
     assert "copy the data directories of b and c" in text
-    assert "Get a majority back" not in as_text(diagnosed(OUTAGES / "torn-35"), 500)
+    assert "The cluster needs a majority" not in as_text(diagnosed(OUTAGES / "torn-35"), 500)
 
 
 def test_a_cluster_that_has_a_leader_again_needs_no_forced_start() -> None:
@@ -100,10 +100,10 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
 @pytest.mark.parametrize(
     ("name", "words"),
     [
-        ("addstop-35", "only if there is still no leader after 5 minutes: stop all nodes"),
+        ("addstop-35", "only if there is still no leader after 5 minutes. Stop all nodes"),
         ("newips-35", "If there is no leader after 5 minutes, stop all nodes."),
         ("emptyrepair-35", "Do this first: If n2 still runs, stop it at once."),
-        ("forcenew-35", "Otherwise: If you keep the other side"),
+        ("forcenew-35", "Otherwise: If you choose the old cluster"),
         ("tls-35", "`--peer-trusted-ca-file` and `--peer-client-cert-auth`"),
     ],
 )
@@ -118,12 +118,12 @@ def test_if_nobody_can_write_the_start_comes_before_the_search_for_the_reason(tm
 
     stopped = next(it for it in diagnosed(tmp_path / "x").findings if it.kind == "stopped")
 
-    assert [it.text[:18] for it in stopped.do_first] == ["If c is still down", "If this wasn't pla"]
+    assert [it.text[:18] for it in stopped.do_first] == ["If c is still down", "If you didn't plan"]
 
 
 @pytest.mark.parametrize(("name", "is_undone"), [("newca-35", True), ("halftls-35", False)])
 def test_the_advice_undoes_only_a_change_of_a_certificate_flag(name: str, is_undone: bool) -> None:
-    assert ("If it was, undo it" in as_text(diagnosed(OUTAGES / name), 500)) == is_undone
+    assert ("If it was a mistake, undo" in as_text(diagnosed(OUTAGES / name), 500)) == is_undone
 
 
 FORCED = "healthy; 10 c stops; 11 c forces; 11 c starts 2; 11 c voters 12; 11.1 ab is-out; 12 c leads 3"
@@ -155,7 +155,7 @@ def test_trouble_has_ended_if_the_node_is_back_in_the_cluster(outage: str, past:
     text = text_of(outage, tmp_path).partition("Also found")[0]
 
     assert past in text
-    assert "This has ended: at 02:01:01" in text
+    assert "The trouble has ended: at 02:01:01" in text
     assert "empty director" not in text
 
 
@@ -170,7 +170,7 @@ def test_trouble_has_ended_if_the_node_is_back_in_the_cluster(outage: str, past:
     ],
 )
 def test_trouble_has_not_ended_if_a_node_is_still_apart(outage: str, tmp_path: Path) -> None:
-    assert "This has ended" not in text_of(outage, tmp_path)
+    assert "The trouble has ended" not in text_of(outage, tmp_path)
 
 
 @pytest.mark.parametrize("source", ["etcd", "hashicorp", "raft-rs", "kafka", "rabbitmq", "dragonboat"])
@@ -222,13 +222,13 @@ def test_the_last_good_node_is_used_even_if_it_is_down(tmp_path: Path) -> None:
     text = advice_after(tmp_path / "logs", story, a=f"20.000000 {WRONG_CHECKSUM}", b=f"15.000000 {WRONG_CHECKSUM}")
 
     assert "If only c has good data" in text
-    assert "Get a majority back" not in text
+    assert "The cluster needs a majority" not in text
 
 
 def test_a_forced_cluster_has_ended_if_its_node_is_back_with_a_new_id() -> None:
     text = as_text(diagnosed(OUTAGES / "forcereadd-35"), 500)
 
-    assert "This has ended: at 06:53:18, n1 works with other nodes again." in text
+    assert "The trouble has ended: at 06:53:18, n1 works with other nodes again." in text
     assert "no sign" not in text
     assert "empty director" not in text
 

@@ -67,7 +67,11 @@ def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:
 @pytest.mark.parametrize(
     ("name", "true", "false"),
     [
-        ("tlslisten-35", "^n1 expected TLS.*\nn2 stays the leader.*no sign that this has ended", "nc -vz|urls=http:"),
+        (
+            "tlslisten-35",
+            "^n1 expected TLS.*\nn2 stays the leader.*no sign that this trouble has ended",
+            "nc -vz|urls=http:",
+        ),
         ("token-35", "(?s)^n2 and n3 lost their data.*first: If n1 still runs, stop it", "empty directory"),
         ("addlate-35", "can't connect to 3d58d89fff6995b7: .*127.0.0.1:28559", "replaced"),
         ("portdown-35", r"Repair the problem that stopped n1.\s+n1 logs .*address already in use", "replaced"),

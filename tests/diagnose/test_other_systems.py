@@ -127,7 +127,7 @@ def test_the_advice_for_a_refused_candidate_names_the_node_that_nobody_reaches(t
     found = of_lines(tmp_path, [voters("a", "b", "c"), fails("c", "dial tcp: it actively refused it."), *[refusal] * 2])
 
     assert "the node c:1. Check it first, because the node in n1.log could" in found.findings[0].do_first[0].text
-    assert "raftlab can't tell if another node is the leader at the end." in found.remarks
+    assert "raftlab can't tell whether another node is the leader at the end." in found.remarks
     assert "refused it`." in as_text(found)
 
 

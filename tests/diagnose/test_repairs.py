@@ -51,20 +51,24 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
             "(?s)^n2 could not start.*Do this first: Check that all nodes are healthy",
             r"n2\+|is down|empty dir",
         ),
-        ("certfixed-35", "n3 starts at 07:39:42. raftlab can't tell if this ended", "no sign"),
-        ("corruptfixed-35", "Do this first: Check if somebody has already repaired this", "nodes have different"),
+        ("certfixed-35", "n3 starts at 07:39:42. raftlab can't tell whether this start ended", "no sign"),
+        ("corruptfixed-35", "Do this first: Check whether somebody has already repaired", "nodes have different"),
         ("fullfixed-35", "Nobody could write from", "etcdctl compact"),
-        ("forcegrown-35", "This has ended", "nobody can write|is down|are down|empty dir"),
+        ("forcegrown-35", "The trouble has ended", "nobody can write|is down|are down|empty dir"),
         (
             "emptyrestored-35",
-            "Do this first: Check if somebody has already repaired this",
-            "lacks the old|has no leader",
+            "Do this first: Check whether somebody has already repaired",
+            "lacks the old|(has|knows) no leader",
         ),
-        ("emptymajority-35", "raftlab found no sign that this has ended", "already repaired"),
-        ("forcegrown-35", r"A majority is 2 of the 3 voters(?s:.*)n2\+ means a node", r"(?s)n2\+ means.*n2\+ means"),
+        ("emptymajority-35", "raftlab found no sign that this trouble has ended", "already repaired"),
+        (
+            "forcegrown-35",
+            r"A majority is 2 of the 3 voters(?s:.*)n2\+ is another node",
+            r"(?s)n2\+ is another.*n2\+ is another",
+        ),
         ("torn-35", "(?s)etcd FLAGS --force-new-cluster", "already repaired"),
-        ("wipe-34", "Give each `etcdctl` command your TLS flags", "already repaired"),
-        ("torn-35", "raftlab found no sign that this has ended", "already repaired"),
+        ("wipe-34", "Add your TLS flags", "already repaired"),
+        ("torn-35", "raftlab found no sign that this trouble has ended", "already repaired"),
     ],
 )
 def test_the_answer_fits_the_end_of_the_files(name: str, true: str, false: str) -> None:
@@ -77,7 +81,7 @@ def test_the_answer_fits_the_end_of_the_files(name: str, true: str, false: str) 
 def test_a_broken_node_that_was_removed_is_not_removed_again(tmp_path: Path) -> None:
     text = advice_after(tmp_path / "logs", "healthy; 5 c stops; 40 a removes c", c=f"15.000000 {WRONG_CHECKSUM}")
 
-    assert "Somebody removed c from the cluster later" in text
+    assert "Later, somebody removed c from the cluster" in text
     assert not re.search("member remove|one more node fails", text)
 
 
@@ -86,8 +90,8 @@ def test_each_command_for_a_full_database_is_one_action_after_one_note() -> None
     text = as_text(found, 500)
 
     assert [len(it.command.splitlines()) for it in found.findings[0].do_first[:5]] == [1] * 5
-    assert text.count("\n    Give each `etcdctl` command") == 1
-    assert text.index("Give each `etcdctl`") < text.index("  etcdctl ")
+    assert text.count("\n    Add your TLS flags") == 1
+    assert text.index("Add your TLS flags") < text.index("  etcdctl ")
 
 
 def findings_of(outage: str, folder: Path) -> tuple[Finding, ...]:
@@ -130,7 +134,7 @@ def test_a_stopped_voter_must_still_start_after_the_new_voter_has_joined(tmp_pat
         tmp_path,
     )
 
-    assert main.do_first[0].text == "If b is still down, start it with the old data."
+    assert main.do_first[0].text == "If b is still down, start it with its old data."
     assert others
     assert not any("Somebody adds" in step.text for it in others for step in it.steps)
 

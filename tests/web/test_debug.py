@@ -736,7 +736,7 @@ def test_if_the_text_does_not_know_the_last_leader_the_legend_does_not_know_it_e
 
     reader = dropped(*sorted((tmp_path / "logs").iterdir()))
 
-    assert "can't tell if the cluster has a leader" in reader.view.text
+    assert "can't tell whether the cluster has a leader" in reader.view.text
     assert set(texts(reader, "is-gap")) == {"no known leader"}
 
 
@@ -822,7 +822,7 @@ def test_a_risk_comes_before_the_button_that_copies_the_command():
     reader = dropped(*sorted((OUTAGES / "addstop-35").iterdir()))
 
     assert re.search(
-        r"Risk:\s*this removes all other nodes.*--force-new-cluster\s*Copy", texts(reader, "aside")[0], re.S
+        r"Risk:\s*this flag removes all other nodes.*--force-new-cluster\s*Copy", texts(reader, "aside")[0], re.S
     )
 
 

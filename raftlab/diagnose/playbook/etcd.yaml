@@ -143,14 +143,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   other:
     - text: Look at the state of all nodes.
       command: etcdctl endpoint status --cluster -w table
-      reason: This changes nothing. It shows the leader, the terms and the alarms.
-    - text: "{?has_log_files}Give raftlab the log files of all nodes for the same 5 minutes."
+      reason: This command changes nothing. It shows the leader, the terms and the alarms.
+    - text: "{?has_log_files}Give raftlab the log files of all nodes. Each file must include the same 5 minutes."
   works-again:
-    - text: "If {still_stopped} is still down, start it with the old data."
+    - text: "If {still_stopped} is still down, start it with its old data."
     - text: Check that all nodes are healthy.
       command: etcdctl endpoint health --cluster
   perhaps-repaired:
-    - text: Check if somebody has already repaired this. If somebody has, skip the next steps, because they can delete data.
+    - text: Check whether somebody has already repaired the cluster. In that case, skip the next steps, because they can delete data.
       command: etcdctl endpoint health --cluster; etcdctl alarm list
       reason: A node can be healthy and still have wrong data. So also read a few important keys from each node.
   crashed: &on-purpose [{text: "Open this run with `raftlab debug`, and press `f` to go to the next fault.", reason: A command in `raftlab etcd up` caused this fault.}]
@@ -160,47 +160,47 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Stop {nodes}. Start each one with its own data directory and its own address."
       reason: Check the mounts and `--data-dir`. Don't remove a node, and don't delete any data.
   second-process:
-    - text: "Run only one process for {node}: the process at the address that this list shows. Don't remove {node}."
+    - text: "Run only one process for {node}. Keep the process whose address is in the output of this command. Don't remove {node}."
       command: etcdctl member list -w table
       reason: A copy of a data directory has the same node ID as the original.
   wrong-id:
-    - text: "Compare the addresses in this list with your machines. Don't remove {owner}."
+    - text: "This command lists the nodes. Compare their addresses with the real addresses of your machines. Don't remove {owner}."
       command: etcdctl member list -w table
       reason: Correct a wrong address with `etcdctl member update`.
-    - text: "If {node} has a copy of {owner}'s data, stop {node}. Remove it, and add it again with an empty directory."
+    - text: "If {node} has a copy of {owner}'s data, stop {node}. Remove {node} from the cluster, and add it again with an empty data directory."
       wipes: true
-      reason: A data directory contains the ID of its node, so no other node can use this directory.
+      reason: A data directory contains the ID of its node. So no other node can use this directory.
     - text: "{?panic}If {owner} is down, start it with its old data."
   empty-majority:
     - text: "If {rest} still <rest:runs|run>, stop <rest:it|them> at once. Then copy <rest:its|their> data <rest:directory|directories> to a safe place."
-      reason: Each new request mixes more new keys into the old data. If the copy has the old keys, you can restore them later.
+      reason: Each new request can add new keys to the old data. If your copy has the old keys, you can restore these keys later.
     - text: If all nodes still have their old data, correct `--data-dir` or the mounts, and skip the restore.
-    - text: Stop all nodes. Restore each one from the same file. This file must have the old keys.
+    - text: Stop all nodes. Restore each node from the same snapshot file. This file must contain the old keys.
       wipes: true
       is_fallback: true
       command: &restore |-
         etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
           --initial-cluster ALL --initial-cluster-token NEW \
           --initial-advertise-peer-urls PEER_URL
-      reason: &from-copy "If you have no recent snapshot, use etcd's database file as FILE, and add `--skip-hash-check`. This file is `member/snap/db` in the data directory of a node with good data. Before etcd 3.5, use `etcdctl` instead of `etcdutl`. Risk: you lose all changes that are not in FILE."
+      reason: &from-copy "If you have no recent snapshot, use etcd's database file as FILE, and add `--skip-hash-check`. The database file is `member/snap/db` in the data directory. Take it from a node with good data. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`. Risk: you lose all changes that are not in FILE."
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
   term-won-twice:
     - text: Stop the nodes that still have the old data, and copy their data directories. Don't delete any data.
-      reason: Each new request mixes more new keys into the old data.
-    - text: Add the log files of the other nodes. They show which nodes started without their old data.
+      reason: Each new request can add new keys to the old data.
+    - text: Also give raftlab the log files of the other nodes. These files show which nodes started without their old data.
   first-request-fails:
     - text: Compare the revisions of all nodes. Don't delete any data.
       command: etcdctl --endpoints=EACH_NODE endpoint status -w json
       reason: If the leader's revision stays lower than another node's revision, a majority has probably lost its data.
-    - text: Give raftlab the whole log files of all nodes.
+    - text: Give raftlab the complete log files of all nodes.
   empty-disk: &lost-data
     - text: &undo-directory "If {node}'s data is still in the old place, undo the change of `--{directory_flag}`. Start {node}, and skip the next steps."
     - &repair
-      - text: "{?too_few}Look for the old data of {misplaced}. If it is there, correct `--data-dir` or the mount."
-        reason: "Data is also missing on {misplaced}. If you find this data, the majority can come back. This step deletes nothing."
-      - text: "{?too_few}Get a majority back: if {to_start} <to_start:is|are> down and <to_start:has|have> good data, start <to_start:it|them>."
+      - text: "{?too_few}Look for the old data of {misplaced}. If you find it, correct `--data-dir` or the mount."
+        reason: "Data is also missing on {misplaced}. If you find this data, the cluster can have a majority again. This step deletes nothing."
+      - text: "{?too_few}The cluster needs a majority. If {to_start} <to_start:is|are> down and <to_start:has|have> good data, start <to_start:it|them>."
         reason: &needs-majority "Without a majority, you can't remove or add a node."
-      - text: "{?too_few}{?voters_unknown}Get a majority back: start each node that is down and has good data."
+      - text: "{?too_few}{?voters_unknown}The cluster needs a majority. Start each node that is down and has good data."
         reason: *needs-majority
       - text: "{?too_few}{?several}If the cluster has a majority again, remove {node}. Add it again with an empty directory."
         wipes: true
@@ -210,21 +210,21 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         command: &force |-
           cp -a DATA_DIR BACKUP_DIR &&
           etcd FLAGS --force-new-cluster
-        reason: &after-force "Then remove the flag, and add the other nodes with empty directories. Risk: you lose all changes that this node doesn't have."
-      - text: "{?too_few}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Start only the node with the newest good data, with `--force-new-cluster`."
+        reason: &after-force "After this start, remove the flag. Add the other nodes again, each with an empty data directory. Risk: you lose all changes that the started node doesn't have."
+      - text: "{?too_few}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and add `--force-new-cluster`."
         wipes: true
         is_fallback: true
         command: *force
         reason: *after-force
       - &from-backup
-        text: "{?no_survivor}{?no_other_way}If too little good data remains, restore the cluster from a backup."
+        text: "{?no_survivor}{?no_other_way}If too few nodes have good data, restore the cluster from a backup."
         wipes: true
         command: *restore
         reason: *from-copy
       - <<: *from-backup
-        text: "{?no_survivor}{?too_few}{?several}If too little good data remains, restore the cluster from a backup."
+        text: "{?no_survivor}{?too_few}{?several}If too few nodes have good data, restore the cluster from a backup."
         is_fallback: true
-      - text: "{?is_needed}Don't remove {node} yet: too few running voters would remain. First start the nodes that are down."
+      - text: "{?is_needed}Don't remove {node} yet: without it, too few voters would be running. First start the nodes that are down."
         wipes: true
       - text: "{?enough}{?several}Check that all other nodes are healthy, and save a snapshot."
         command: etcdctl --endpoints=ONE_NODE snapshot save FILE
@@ -234,99 +234,99 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           etcdctl member remove {id} &&
           etcdctl member add {name} --peer-urls={peer_url}
         reason: "Risk: until {node} runs again, another failure can stop the cluster."
-      - text: "{?enough}{?not_needed}{?several}Move {node}'s data directory `{directory}` away. Start {node} with an empty directory and `--initial-cluster-state=existing`."
+      - text: "{?enough}{?not_needed}{?several}Move {node}'s data directory `{directory}` to another place. Start {node} with an empty directory and `--initial-cluster-state=existing`."
         wipes: true
-    - text: "Find out why the data was gone: a new machine, a wrong volume, or an old backup."
+    - text: "Find out why the data was missing. Common causes are a new machine, a wrong volume, or an old backup."
   old-data: *lost-data
   wiped:
-    - text: "Look for {node}'s old data. If it is still there, correct `--data-dir` or the mount, and skip the next steps."
+    - text: "Look for {node}'s old data. If you find it, correct `--data-dir` or the mount, and skip the next steps."
     - *repair
   damaged-files:
     - &copy {text: "Copy the data directory of {node} to a safe place.", command: "cp -a {directory} BACKUP_DIR"}
     - *repair
-    - text: "Look for errors of {node}'s disk with `journalctl -k`."
+    - text: "Run `journalctl -k` on {node}'s machine, and look for disk errors."
   files-gone:
-    - {text: "Look for {node}'s data. If somebody only moved or unmounted it, put it back and skip the repair.", command: "ls -lR {directory}; findmnt"}
+    - {text: "Look for {node}'s data. If somebody only moved or unmounted the data, put it back and skip the next steps.", command: "ls -lR {directory}; findmnt"}
     - *repair
   inconsistent-data:
     - *copy
-    - text: If other nodes stop with the same error, skip the repair and look for this error in etcd's changelog.
+    - text: If other nodes stop with the same error, skip the next steps. Look for this error in etcd's changelog.
     - *repair
   damaged-snapshot:
-    - {text: "Check that {node} is healthy.", command: etcdctl endpoint health --cluster, reason: "Instead of the damaged snapshot, etcd tries an older snapshot or its log."}
+    - {text: "Check that {node} is healthy.", command: etcdctl endpoint health --cluster, reason: "etcd skips the damaged snapshot. It tries to load an older snapshot, or the node's log."}
     - text: Find out what changed the files in `member/snap`, and check the disk.
   certificate-files:
-    - text: "{?no_pem}Check that the certificate and the key are PEM files, with a line `-----BEGIN`. If not, convert or replace them."
-    - text: "Check that {node}'s flags name a certificate, its key and a CA file. Correct them, and start {node}."
+    - text: "{?no_pem}Check that the certificate and the key are PEM files. A PEM file has a line with `-----BEGIN`. Convert or replace a file that has another format."
+    - text: "Check that {node}'s flags name a certificate, the matching key and a CA file. Correct the flags, and start {node}."
       command: openssl x509 -noout -pubkey -in CERT; openssl pkey -pubout -in KEY
       reason: Both commands must print the same key. Don't delete any data.
-    - text: If `openssl` asks for a password, give etcd a copy of the key without a password.
+    - text: If `openssl` asks for a password, make a copy of the key that needs no password. Give etcd this copy.
   certificate-revoked:
     - text: Find the node or client that has the certificate with this serial number. Give it a new certificate.
       command: openssl x509 -noout -serial -in CERT
-      reason: The list of revoked certificates is in `--peer-crl-file` or `--client-crl-file`.
+      reason: The file in `--peer-crl-file` or `--client-crl-file` lists the revoked certificates.
   name-not-allowed:
-    - text: "Compare {node}'s `--peer-cert-allowed-cn` and `--…-allowed-hostname` with the names in the refused certificates."
+    - text: "Compare the names in the refused certificates with the names that {node} allows. Look at `--peer-cert-allowed-cn`, `--peer-cert-allowed-hostname` and `--client-cert-allowed-hostname`."
       command: openssl x509 -noout -subject -ext subjectAltName -in PEER.crt
   nobody-to-join:
-    - text: If the cluster exists, check that its nodes run and answer at the addresses in `--initial-cluster`.
+    - text: If the cluster exists, check that its nodes are running. They must answer at the addresses in `--initial-cluster`.
       reason: If a node had data before, also check its `--data-dir` and its mount.
-    - text: Only if the cluster has never run, start all nodes with `--initial-cluster-state=new`.
-  proxy-directory: [{text: "Move `proxy` out of the data directory, and start {node}.", reason: Keep `member`. It has the data.}]
+    - text: If the cluster has never run, start all nodes with `--initial-cluster-state=new`. Don't do this in any other case.
+  proxy-directory: [{text: "Move the directory `proxy` out of the data directory, and start {node}.", reason: Keep the directory `member`. It contains the node's data.}]
   aborted:
-    - {text: "Find out where the signal came from: a person, a watchdog, or a fault of the program."}
+    - {text: "Find out where the signal came from: a person, a watchdog, or a bug in the program."}
     - text: "{?not_back}Start {node} with its old data."
   short-timeout: &timers
-    - text: Give all nodes the same `--heartbeat-interval` and `--election-timeout`. Restart the nodes one by one. Wait until each node is healthy before you restart the next.
-      reason: By default, the interval is 100 ms and the timeout is 1000 ms. The timeout should be at least 10 times as long as a round trip.
+    - text: Give all nodes the same `--heartbeat-interval` and `--election-timeout`. Restart the nodes one by one. Wait until each node is healthy before you restart the next node.
+      reason: By default, the interval is 100 ms and the timeout is 1000 ms. The timeout should be at least 10 times as long as a round trip between two nodes.
   rare-heartbeats: *timers
   access-denied:
-    - text: Give the client the current password. Check the client's user name and roles. Ask if somebody has turned on authentication.
+    - text: Give the client the current password. Check the client's user name and roles. Ask your team whether somebody has turned on authentication.
       command: etcdctl --user root user get USER --detail
-  request-failed: [{text: "Read the request in these lines, and find the client that sends it."}]
+  request-failed: [{text: "Read the failed request in these lines of the log file. Find the client that sends this request."}]
   cleanup-fails: [{text: "Read the error in this line. Check {node}'s free disk space, and the size of its database.", command: df -h; etcdctl endpoint status -w table}]
   memory-fault:
-    - text: Look for `bolt` in the lines after the error. If it isn't there, check the machine's memory and skip the next steps.
+    - text: Look for `bolt` in the lines after the error. If you don't find this word, check the machine's memory and skip the next steps.
       reason: etcd maps its database file into memory. If the file is too short, this error appears.
     - *copy
     - *repair
   unknown-peer-removal: [*copy, *repair]
   already-bootstrapped:
     - text: *undo-directory
-    - text: "Look for {node}'s data. If it is there, correct `--data-dir` or the mount, and you are done."
+    - text: "Look for {node}'s data. If you find it, correct `--data-dir` or the mount, and skip the next steps."
       command: "ls -la {directory}/member/wal; findmnt -T {directory}"
       reason: "`--initial-cluster-state=existing` alone doesn't help: without its data, the node panics."
     - *repair
   corrupt-alarm:
-    - text: Save a snapshot of each node, and find the node whose hash differs.
+    - text: Save a snapshot of each node. Then run this command, and find the node whose hash differs from the other hashes.
       command: etcdctl endpoint hashkv --cluster -w table
       reason: The alarm doesn't prove which node is wrong. The node with bad data can give clients wrong values.
-    - text: Remove that node, add it again with an empty directory, and run `etcdctl alarm disarm`.
+    - text: Remove the node with the different hash, and add it again with an empty directory. Then run `etcdctl alarm disarm`.
       wipes: true
   no-space:
-    - text: "{?not_back}{?defragmented}If each database is now below its limit, remove the alarm, and you are done."
+    - text: "{?not_back}{?defragmented}If each database is now below its limit, remove the alarm and skip the next steps."
       command: |-
         etcdctl endpoint status --cluster -w table
         etcdctl alarm disarm
-    - {text: "{?not_back}{?restart}If you have raised the limit on all nodes, remove the alarm, and you are done.", command: etcdctl alarm disarm}
-    - {text: "{?not_back}Save a snapshot as a backup. The next steps make room in the database.", command: etcdctl snapshot save backup.db}
+    - {text: "{?not_back}{?restart}If you have raised the limit on all nodes, remove the alarm and skip the next steps.", command: etcdctl alarm disarm}
+    - {text: "{?not_back}Save a snapshot as a backup. The next steps free space in the database.", command: etcdctl snapshot save backup.db}
     - text: "{?not_back}Look up the current revision."
       command: etcdctl endpoint status -w json
       reason: The revision is the number in `Status.header.revision`. It grows with each change of the data.
-    - text: "{?not_back}Delete the old values from before this revision."
+    - text: "{?not_back}Delete the history that is older than this revision."
       command: etcdctl compact REVISION
-      reason: "Replace REVISION with this number. Each key keeps its current value. Risk: you can't read older values any more."
+      reason: "REVISION is the number from the previous step. Each key keeps its current value. Risk: you can't read older values any more."
     - text: "{?not_back}Shrink the database file on one node at a time. Do this on the leader last."
       command: etcdctl defrag --endpoints=ONE_NODE
       reason: "Risk: a node doesn't answer during its `defrag`."
     - {text: "{?not_back}Remove the alarm.", command: etcdctl alarm disarm}
     - text: Turn on `--auto-compaction-retention`, or raise `--quota-backend-bytes`.
-      reason: Give all nodes the same limit. If one node's database is full, the whole cluster gets the alarm.
+      reason: Give all nodes the same limit. If one node's database is full, the alarm affects the whole cluster.
   each-alone:
     - &keep-all
       text: "If these nodes should be one cluster, stop the clients and keep the data of all nodes."
       reason: "Each cluster can have keys that the other clusters don't have."
-    - text: Save a snapshot of the node with the best data. Stop all nodes, and restore this file on each one.
+    - text: Save a snapshot of the node with the best data. Stop all nodes, and restore this snapshot on each node.
       wipes: true
       command: *restore
       reason: "`--initial-cluster` must list all nodes. Risk: you lose the changes that only the other nodes have."
@@ -334,95 +334,95 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver.
       reason: If the revision is now lower than before, these programs can miss changes. Next time, restore with `--bump-revision` and `--mark-compacted`.
   restored-differently:
-    - text: If a majority has a leader and the right data, let these nodes run. Remove every other node, and add it again with an empty directory.
+    - text: If a majority has a leader and the right data, don't stop these nodes. Remove each node that isn't in this majority, and add it again with an empty directory.
       wipes: true
-    - text: Otherwise stop all nodes. Restore the same file on each one, with the same `--initial-cluster` and `--initial-cluster-token`.
+    - text: If there is no such majority, stop all nodes. Restore the same snapshot on each node, with the same `--initial-cluster` and `--initial-cluster-token`.
       wipes: true
       command: *restore
-      reason: "Risk: all changes after the snapshot are lost. Keep the old directories."
+      reason: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
     - *watchers
   different-snapshots:
     - &save-each {text: "Stop the clients, and save a snapshot of each node.", command: etcdctl --endpoints=ONE_NODE snapshot save FILE}
     - &restore-again
-      text: Stop all nodes. Restore the same file on each one, with a new `--initial-cluster-token`.
+      text: Stop all nodes. Restore the same snapshot on each node, with a new `--initial-cluster-token`.
       wipes: true
       command: *restore
-      reason: "Risk: all changes after the snapshot are lost. Keep the old directories."
+      reason: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
     - *watchers
   not-restored: [*save-each, *restore-again, *watchers]
   restored-too-few:
-    - text: "If the whole cluster is lost, restore the same file on {rest}, too. Then start all nodes."
+    - text: "If the whole cluster is lost, restore the same snapshot on {rest}, too. Then start all nodes."
       wipes: true
       command: *restore
-      reason: "Risk: all changes after the snapshot are lost. Keep the old directories."
-    - text: "If that is already done, check that the nodes run and can reach each other."
+      reason: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
+    - text: "If you have already restored all nodes, check that they are running and can reach each other."
   learner-missing:
     - text: "Start {node} with the settings that `etcdctl member add` printed. Or remove {node} from the cluster."
   restore-mistake:
-    - text: "If the other nodes are a healthy majority, don't restore. Remove {node}, and add it again with an empty directory."
+    - text: "If the other nodes are a healthy majority, don't restore a snapshot. Remove {node}, and add it again with an empty directory."
       wipes: true
-    - text: If the whole cluster is lost, stop all nodes. Restore the same file on each one.
+    - text: If the whole cluster is lost, stop all nodes. Restore the same snapshot on each node.
       wipes: true
       command: *restore
-      reason: "Risk: all changes after the snapshot are lost. Keep the old directories."
+      reason: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
   new-instead-of-join:
-    - text: "Stop {node}, and move `{directory}` away. Start {node} with `--initial-cluster-state=existing`."
+    - text: "Stop {node}, and move `{directory}` to another place. Start {node} with `--initial-cluster-state=existing`."
       wipes: true
       reason: "Use the settings that `etcdctl member add` printed. Don't change {added}'s data."
   cluster-id-mismatch: &two-clusters
-    - text: Compare the data of both sides before you delete anything.
+    - text: Compare the data of the two clusters before you delete anything.
       command: etcdctl --endpoints=EACH_NODE endpoint status -w json
-      reason: Look at `cluster_id` and `revision`. Perhaps only the smaller side has the data that you need.
+      reason: Look at `cluster_id` and `revision`. Perhaps only the smaller cluster has the data that you need.
     - text: "{?no_leader_yet}If the cluster is new and has no data, give all nodes the same `--initial-cluster` and `--initial-cluster-token`."
       wipes: true
-      reason: Then start them with empty directories.
-    - text: "{?defaults}If {node} has only lost its settings, stop `{defaults}`. Start {node} with its old settings and data, and skip the next step."
+      reason: Then start all nodes with empty data directories.
+    - text: "{?defaults}If {node} has lost only its settings, stop the node `{defaults}`. Start {node} with its old settings and data, and skip the next step."
       reason: With `--config-file`, etcd ignores all other flags and all `ETCD_` variables.
-    - text: Choose the side whose data you need. Stop each node of the other side, and keep a copy of its data.
+    - text: Choose the cluster whose data you need. Stop each node of the other cluster, and keep a copy of its data.
       wipes: true
-      reason: If your side has a leader, remove each stopped node, and add it again with an empty directory. Start it with `--initial-cluster-state=existing`. If your side has no majority, restore all nodes from its data.
+      reason: If the chosen cluster has a leader, remove each stopped node from it. Add the node again, and start it with an empty directory and `--initial-cluster-state=existing`. If the chosen cluster has no majority, restore all nodes from this cluster's data.
   stranger: *two-clusters
   forced-new-cluster:
-    - text: "{?several_forced}Stop the clients, and keep the data of all nodes. Remove the flag everywhere."
+    - text: "{?several_forced}Stop the clients, and keep the data of all nodes. Remove `--force-new-cluster` on all nodes."
       reason: "Each cluster can have keys that the other clusters don't have."
-    - text: "{?only_one}{?gone}Keep the data of {gone}, although etcd tells you to remove it."
+    - text: "{?only_one}{?gone}Keep the data of {gone}, although etcd tells you to delete this data."
       reason: "This data can contain changes that {node} doesn't have."
     - text: "{?only_one}{?all_gone}Remove `--force-new-cluster` from {node}'s flags."
-      reason: With this flag, each restart removes all other nodes again.
+      reason: With this flag, the node removes all other nodes from its cluster at each restart.
     - text: "{?only_one}{?some_left}Remove `--force-new-cluster`. If other nodes still run with their old data, stop {node} at once."
-      reason: If you don't, two clusters accept requests, and their data differs more and more.
-    - text: "{?only_one}{?no_side_chosen}Choose the side whose data you keep. If you keep {node}'s data, add the other nodes with empty directories."
+      reason: Otherwise two clusters accept requests, and their data becomes more and more different.
+    - text: "{?only_one}{?no_side_chosen}Choose the cluster whose data you want to keep. If you choose {node}'s cluster, add the other nodes to it with empty directories."
       wipes: true
-    - text: "{?only_one}{?no_side_chosen}If you keep the other side, stop {node}. Then start all other nodes that are down, with their old data."
+    - text: "{?only_one}{?no_side_chosen}If you choose the old cluster, stop {node}. If other nodes are down, start them with their old data."
       wipes: true
       is_fallback: true
-      reason: "Keep a copy of {node}'s data, but don't start {node} with it: the other nodes would stop. When they have a leader, remove {node}. Add it again with an empty directory. Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
-    - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with it."
+      reason: "Keep a copy of {node}'s data, but don't start {node} with this data. That would make the other nodes stop. When the other nodes have a leader, remove {node}. Add it again with an empty directory. Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
+    - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with this data."
       wipes: true
-      reason: "With that data, {node} makes the other nodes stop. Remove {node} from their cluster, and add it again with an empty directory. Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
-    - text: "{?several_forced}Choose the side whose data you keep. Add the other nodes to it with empty directories."
+      reason: "If {node} starts with this data, the other nodes stop. Remove {node} from their cluster, and add it again with an empty directory. Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
+    - text: "{?several_forced}Choose the cluster whose data you want to keep. Add the other nodes to this cluster with empty directories."
       wipes: true
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
-      reason: With this flag, each restart removes all other nodes again.
+      reason: With this flag, the node removes all other nodes from its cluster at each restart.
   certificate-expired:
     - text: Replace each certificate that has expired. Don't restart any node until you have done this.
       command: openssl x509 -noout -dates -in PEER.crt
       reason: A restart closes the connections that still work. With kubeadm, `kubeadm certs renew all` replaces the certificates.
-    - text: If the errors continue, restart the nodes one by one. Wait until each node is healthy before you restart the next.
+    - text: If the errors continue, restart the nodes one by one. Wait until each node is healthy before you restart the next node.
     - text: If no certificate has expired, check the dates of the CA file and the clock of every node.
       is_fallback: true
   trusts-nobody: &certificates
     - text: Check the certificate, the CA file and the clock of every node.
       command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
-      reason: A certificate must list the node's address. It must allow both server and client authentication.
+      reason: A certificate must list the node's address. The certificate must also allow both server and client authentication.
     - text: "{?unknown_ca}If an intermediate CA signed the certificate, add that CA's certificate to the end of the certificate file."
-    - text: If you are changing the CA, put both CAs into the CA file of every node. Restart the nodes one by one. Wait until each node is healthy before you restart the next.
+    - text: If you are changing the CA, put the old CA and the new CA into the CA file of every node. Restart the nodes one by one. Wait until each node is healthy before you restart the next node.
     - text: If a certificate is wrong or has expired, replace it and restart its node.
       reason: With kubeadm, run `kubeadm certs renew all`.
   certificate-early:
-    - text: "Check the clock of {first}. If it is right, give {node} a certificate that is valid now."
+    - text: "Check the clock of {first}. If this clock is right, give {node} a certificate that is valid now."
       command: date -u; openssl x509 -noout -dates -in PEER.crt
-      reason: Check the dates of the CA file, too, and the clock of the machine that made the certificate.
+      reason: Also check the dates in the CA file. Then check the clock of the machine that made the certificate.
   certificate-reload: &key-pair
     - text: "Check that {node} can read its certificate and its key. Also check that the key matches the certificate."
       command: openssl x509 -noout -pubkey -in CERT; openssl pkey -pubout -in KEY
@@ -436,54 +436,54 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: openssl x509 -noout -ext extendedKeyUsage -in CERT
       reason: A node also connects to other nodes, so it needs both `serverAuth` and `clientAuth`.
   client-expired:
-    - text: "{?refusal}Check the dates of `--cert-file` on each node. If a certificate has expired, renew it and skip the next step."
-      reason: etcd also uses this certificate as a client, when it connects to itself.
-    - text: "Check the clock of {first}. If it is right, renew the certificate of the program at {address}."
+    - text: "{?refusal}On each node, check the dates of the certificate in `--cert-file`. If a certificate has expired, renew it and skip the next step."
+      reason: etcd also connects to itself. For that connection, it uses this certificate as its client certificate.
+    - text: "Check the clock of {first}. If this clock is right, renew the certificate of the program at {address}."
       command: openssl x509 -noout -subject -dates -in CERT
       reason: Check the dates of the CA file, too. With kubeadm, `kubeadm certs check-expiration` shows all dates.
   own-certificate: *certificates
   connection-rejected: &find-client
-    - text: "{?refused}The other side refuses {first}'s certificate. Check the certificate's dates, addresses and CA."
-    - text: "{?plain_client}The other side doesn't use TLS. If it is your client, change its endpoints to `https://`."
-    - text: "{?no_certificate}If this is your client, give it a certificate and a key. `etcdctl` has `--cert` and `--key`."
+    - text: "{?refused}The program that connects refuses {first}'s certificate. Check the certificate's dates, addresses and CA."
+    - text: "{?plain_client}The program that connects doesn't use TLS. If this program is your client, change its endpoints to `https://`."
+    - text: "{?no_certificate}If your own client makes these connections, give it a certificate and a key. With `etcdctl`, use `--cert` and `--key`."
     - text: "Find the client or node at {address}. Check its certificate and its CA file. Also check that it uses `https`."
   connections-rejected: *find-client
   several-clusters:
     - *keep-all
     - text: "Compare `--initial-cluster` and `--initial-cluster-token` on all nodes."
-      reason: "A new node that lists only itself starts its own cluster."
+      reason: "If `--initial-cluster` lists only the new node itself, this node starts its own cluster."
     - text: "To look for other problems, give raftlab only the files of one cluster."
   expects-tls:
-    - text: "Check that {node}'s peer address in this list begins with `https`."
+    - text: "Run this command, and check that {node}'s peer URL begins with `https`."
       command: etcdctl member list -w table
-    - text: "If it doesn't, start {node} with `http` again. Or give all nodes certificates, and then change the address."
+    - text: "If the URL begins with `http://`, start {node} with `http` again. Or give all nodes certificates, and then change the URL."
       command: "etcdctl member update {id} --peer-urls={url}"
   plain-http:
     - text: "Start {node} with `https` addresses, and with the same peer TLS flags as the other nodes."
-      reason: "These are usually `--peer-cert-file`, `--peer-key-file`, `--peer-trusted-ca-file` and `--peer-client-cert-auth`. Use {node}'s own certificate and key."
+      reason: "These flags are usually `--peer-cert-file`, `--peer-key-file`, `--peer-trusted-ca-file` and `--peer-client-cert-auth`. Use {node}'s own certificate and key."
   old-id:
-    - text: "{?not_back}Stop {node}, and move its data directory away. Then start it with `--initial-cluster-state=existing`."
+    - text: "{?not_back}Stop {node}, and move its data directory to another place. Then start {node} with `--initial-cluster-state=existing`."
       wipes: true
-      reason: Each failed start leaves the old ID in this directory. You don't need `etcdctl member add` again.
+      reason: After each failed start, this directory still contains the old ID. You don't need to run `etcdctl member add` again.
     - text: "Check that {node} has the status `started`."
       command: etcdctl member list -w table
   updated-address:
-    - text: "Check that {new_url} is the address that {node} offers to other nodes, not to clients. Correct it if necessary."
+    - text: "Check that {new_url} is {node}'s address for other nodes, not its address for clients. If the address is wrong, correct it."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: This command needs a majority. Don't delete any data.
   removed-still-running:
-    - text: "If the removal was on purpose, turn off the service on {node}."
-    - text: "To get {node} back, add it again. Start it with an empty directory and `--initial-cluster-state=existing`."
+    - text: "If somebody removed {node} on purpose, turn off the etcd service on its machine."
+    - text: "If you still need {node}, add it again. Start it with an empty directory and `--initial-cluster-state=existing`."
       wipes: true
       command: "etcdctl member add {name} --peer-urls={peer_url}"
       reason: If `etcdctl member list` already shows this address, skip this command.
   majority-removed:
-    - text: "Keep the data of {nodes}, although etcd tells you to remove it."
-    - text: Look for `--force-new-cluster` on the other nodes, and add their log files.
+    - text: "Keep the data of {nodes}, although etcd tells you to delete this data."
+    - text: Look for `--force-new-cluster` in the flags of the other nodes. Also give raftlab their log files.
   other-address:
     - text: "{?corrected}The cluster now has the address {address} for {node}. Check that all nodes are healthy."
       command: etcdctl endpoint health --cluster
-    - text: "{?not_corrected}{?too_few}Get a majority back: start {node} at {tried}, and start the nodes that are down."
+    - text: "{?not_corrected}{?too_few}The cluster needs a majority. Start {node} at the address {tried}, and start the nodes that are down."
     - text: "{?not_corrected}If {address} is right, store this address in the cluster with the command below. Otherwise start {node} at {tried}."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: This command needs a majority. Don't delete any data.
@@ -491,15 +491,15 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If the cluster has no leader, start {nodes} at their old addresses. Don't delete any data."
     - text: When there is a leader, change the addresses, one node at a time.
       command: etcdctl member update ID --peer-urls=PEER_URL
-    - text: If there is no leader after 5 minutes, stop all nodes. Restore each one from the same file, with the new addresses.
+    - text: If there is no leader after 5 minutes, stop all nodes. Restore each node from the same snapshot, with the new addresses.
       wipes: true
       command: *restore
       reason: *from-copy
-  discovery: [{text: Check that the discovery service answers., command: curl -s DISCOVERY_URL, reason: A token works for only one new cluster.}]
+  discovery: [{text: Check that the discovery service answers., command: curl -s DISCOVERY_URL, reason: A discovery token works for only one new cluster.}]
   dns: [{text: "Look up the host name on {node}'s machine. If {node} runs in a container, do this in the container.", command: "getent hosts {host}"}]
   wrong-flags:
-    - {text: "{?back}Check if {node} is healthy now. If it is, skip the next steps.", command: etcdctl endpoint health --cluster}
-    - text: "The variable `{variable}` and a flag set the same thing. Remove one of them."
+    - {text: "{?back}Check whether {node} is healthy now. If it is, skip the next steps.", command: etcdctl endpoint health --cluster}
+    - text: "The variable `{variable}` and a flag both give the same setting. Remove the variable or the flag."
     - text: "Correct the setting that the error describes, and start {node}."
       reason: The setting can also come from an environment variable that begins with `ETCD_`. Don't delete any data.
   not-added:
@@ -508,90 +508,90 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: "etcdctl member add {name} --peer-urls={peer_url}"
       reason: Start the node with the settings that this command prints. etcd can refuse the command while a voter is down or has just started.
   peer-url-mismatch:
-    - text: Copy the names and addresses of this list to `--initial-cluster` and `--initial-advertise-peer-urls`.
+    - text: This command lists the nodes. Copy their names and peer URLs to `--initial-cluster` and `--initial-advertise-peer-urls`.
       command: etcdctl member list -w table
       reason: "If {node} isn't in the list, run `etcdctl member add` first."
   already-running:
     - {text: Find the other process., command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process until you know whether it is a working node.}
-    - text: "{?address}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."
+    - text: "{?address}{?not_back}If that process isn't a working node, stop it, or give {node} another port. Then start {node}."
       reason: If you change the port that other nodes connect to, also run `etcdctl member update`.
-  version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: Upgrade only one minor version at a time. You can't go back to an older minor version by only replacing the program.}]
+  version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: "Upgrade only one minor version at a time. To return to an older minor version, it isn't enough to replace the program."}]
   no-access:
     - text: Check that the directory and its files belong to the user who runs etcd.
       command: "namei -l {directory}; ls -lR {directory}"
       reason: Also check the mount. Don't delete any data.
-  no-memory: [{text: "Check {node}'s free memory and its limits.", command: free -m; cat /sys/fs/cgroup/memory.max, reason: Don't delete any data.}]
+  no-memory: [{text: "Check {node}'s free memory and its memory limits.", command: free -m; cat /sys/fs/cgroup/memory.max, reason: Don't delete any data.}]
   new-voter-missing:
-    - text: "The cluster has a leader again at {back.time}. Check that each voter in this list is running."
+    - text: "The cluster has a leader again at {back.time}. Run this command, and check that each listed voter is running."
       command: etcdctl member list -w table
-      reason: Remove a voter that will never start. Next time, add a node with `--learner`.
-    - text: "{?not_back}Make {also} work again. When there is a leader again, remove {new}, and you are done."
+      reason: If a voter will never start, remove it. Next time, use `--learner` when you add a node.
+    - text: "{?not_back}Repair {also}. When the cluster has a leader again, remove {new} and skip the next steps."
       command: "etcdctl member remove {new_id}"
-    - text: "{?not_back}If {new} doesn't run, start it with `--initial-cluster-state=existing`, at the address that you added."
+    - text: "{?not_back}If {new} isn't running, start it with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."
       is_fallback: true
-      reason: Without a majority, you can't remove it or change its address.
-    - text: "{?not_back}Do this only if there is still no leader after 5 minutes: stop all nodes, and copy {node}'s data. Start {node} with `--force-new-cluster`, but only one time."
+      reason: Without a majority, you can't remove this node or change its address.
+    - text: "{?not_back}Do this only if there is still no leader after 5 minutes. Stop all nodes, and copy {node}'s data. Start {node} with `--force-new-cluster`. Use this flag for only one start."
       wipes: true
       command: *force
-      reason: "Risk: this removes all other nodes. Add them again one by one, each with an empty data directory. Next time, add the node with `--learner`."
+      reason: "Risk: this flag removes all other nodes from the cluster. Add them again one by one, each with an empty data directory. Next time, use `--learner` when you add a node."
   many-elections:
-    - text: Measure the network between the nodes.
+    - text: Measure the network delay between the nodes.
       command: ping -c 20 OTHER_NODE
-      reason: "`--election-timeout` should be at least 10 times as long as a round trip."
+      reason: "`--election-timeout` should be at least 10 times as long as a round trip between two nodes."
     - text: If the network is fast, check the disks and the CPUs.
   file-limit:
     - text: "{?ends}If {node} is still down, start it with its old data."
     - {text: Find the client with the most connections., command: ss -tnp | grep etcd}
-    - text: Raise the limit with `LimitNOFILE=65536` in the service.
+    - text: Raise the limit for open files. Set `LimitNOFILE=65536` in etcd's systemd service.
   restored: [*watchers]
   revision-back: [*watchers]
   slow-disk:
     - &fsync
       text: "Measure {node}'s disk."
       command: curl -s CLIENT_URL/metrics | grep wal_fsync_duration
-      reason: 99 % of the writes must take less than 10 ms. The line with `le="0.008"` shows how many writes took at most 8 ms. The line with `_count` shows the number of all writes.
-    - text: Move other programs off this disk, or give etcd its own SSD.
+      reason: 99 % of the disk writes must take less than 10 ms. The line with `le="0.008"` shows how many writes took at most 8 ms. The line with `_count` shows the number of all writes.
+    - text: Let other programs use another disk, or give etcd its own SSD.
   slow-disks:
     - text: "Check what these nodes share: a disk, a storage system, or a job such as a backup."
       command: iostat -x 1 5
-    - text: Check if clients wrote much more than usual at this time.
+    - text: Check whether clients wrote much more than usual at this time.
   overloaded: &load
-    - {text: "Check if {node} gets enough CPU time.", command: vmstat 1 5; cat /sys/fs/cgroup/cpu.stat, reason: "If `st` is above 0 or `nr_throttled` grows, programs have to wait for the CPU."}
+    - {text: "Check whether {node} gets enough CPU time.", command: vmstat 1 5; cat /sys/fs/cgroup/cpu.stat, reason: "If `st` is above 0 or `nr_throttled` grows, programs have to wait for the CPU."}
     - *fsync
   heartbeat-late: *load
   too-many-requests: *load
   slow-requests:
-    - {text: "{?reads_wait}Measure the network delay between the nodes.", command: ping ADDRESS, reason: "Run this on one node, with another node's ADDRESS."}
-    - text: "Compare the keys in these lines. If the keys are always the same, one client asks for too much."
+    - {text: "{?reads_wait}Measure the network delay between the nodes.", command: ping ADDRESS, reason: "Run this command on one node. ADDRESS is the address of another node."}
+    - text: "Compare the keys of the slow requests in the log file. If the keys are always the same, one client asks for too much data."
     - *fsync
     - text: If the disks are fast, measure the bandwidth between the nodes.
-  defragmentation: [{text: "Let the defragmentation finish. Defragment only one node at a time, and the leader last."}]
+  defragmentation: [{text: "Let the defragmentation finish. Defragment only one node at a time. Defragment the leader last."}]
   returning-node:
     - text: Turn on PreVote on all nodes.
       command: --pre-vote=true
       reason: >-
-        Then a node that was cut off can't make a leader step down. The flag exists from etcd 3.4 on.
-        Restart the nodes one by one, and the leader last. Wait until each node is healthy before you restart the next. Risk: the leader's restart causes a short election.
+        Then a node that was cut off can't make a leader step down. The flag exists in etcd 3.4 and newer.
+        Restart the followers one by one, and then the leader. Wait until each node is healthy before you restart the next node. Risk: the leader's restart causes a short election.
     - text: "{?not_our_cut}Find out why {node} started elections."
-      reason: "Check the network from the leader to {node}. Also check if {node}'s CPU or disk was too busy."
+      reason: "Check the network from the leader to {node}. Also check whether {node}'s CPU or disk was too busy."
   rolling-restart:
     - text: "If you want etcd {version}, install it on {unchanged}, too."
-      reason: The cluster uses only the features of its oldest version.
+      reason: The cluster uses only the features of the oldest etcd version among its nodes.
     - text: If you planned these restarts, they need no repair.
       reason: "Otherwise find out who sent the signals: a person, an automatic update, or a liveness probe."
   not-listening:
-    - text: "{?too_few}{?new_address}Get a leader back: start the nodes that are down, and start the moved nodes at their old addresses."
-    - text: "Compare {node}'s `--listen-peer-urls` with its address in this list."
+    - text: "{?too_few}{?new_address}The cluster needs a leader. Start the nodes that are down. If a node has moved, start it at its old address."
+    - text: "Compare {node}'s `--listen-peer-urls` with {node}'s peer URL in the output of this command."
       command: etcdctl member list -w table
       reason: If the node has moved, run `etcdctl member update`. If the addresses match, look for a firewall or a proxy.
-    - text: "{?still_searches}If no node leads, `member update` fails. Then use the old addresses, or restore all nodes with the new addresses."
+    - text: "{?still_searches}If no node leads, `member update` fails. In that case, use the old addresses, or restore all nodes with the new addresses."
       wipes: true
-      reason: "Risk: all changes after the snapshot are lost. Keep the old directories."
+      reason: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
   snapshot-fails: &smaller
     - {text: "Check the bandwidth, and make the database smaller with `etcdctl compact` and `etcdctl defrag`.", reason: "Risk: a node doesn't answer during its `defrag`."}
   snapshot-slow: *smaller
-  learner-not-ready: [{text: "{node} became a voter at {promoted.time}, so this needs no repair."}, {text: "{?still_learner}Check that the learner runs. Promote it when its `RAFT INDEX` is almost the same as the leader's.", command: etcdctl endpoint status --cluster -w table}]
+  learner-not-ready: [{text: "{node} became a voter at {promoted.time}, so you don't need to repair anything."}, {text: "{?still_learner}Check that the learner is running. Promote it when its `RAFT INDEX` is almost the same as the leader's.", command: etcdctl endpoint status --cluster -w table}]
   member-change-refused:
     - {text: "Wait 10 s, check all nodes, and try again.", command: etcdctl endpoint health --cluster, reason: Remove a broken node before you add a new one.}
-  send-buffer-full: [{text: "Check that {peer} runs, and measure the traffic.", command: sar -n DEV 1}]
-  request-too-large: [{text: "Make the value smaller, or split it.", reason: A higher `--max-request-bytes` can make other requests slower.}]
+  send-buffer-full: [{text: "Check that {peer} is running, and measure the network traffic.", command: sar -n DEV 1}]
+  request-too-large: [{text: "Make the value in the request smaller, or split it into several values.", reason: A higher `--max-request-bytes` can make other requests slower.}]

@@ -9,7 +9,7 @@ signs:
   error: ['(?P<start>error|fail|DATA RACE)']
 
 advice:
-  other: [{text: Give raftlab the log files of all nodes for the same 5 minutes.}]
+  other: [{text: Give raftlab the log files of all nodes. Each file must include the same 5 minutes.}]
   broken-rule: &bug
     - text: Check that the files come from one run of one cluster.
     - text: Open this step with `raftlab debug`, and follow its causes.
@@ -20,25 +20,25 @@ advice:
       reason: raftlab doesn't know this error, so it can't name the cause.
     - text: "Copy {node}'s data before you change anything. Don't restart the nodes that still work."
   disk-error:
-    - text: "{?size_limit}Check if {node}'s process has a limit for file sizes: `ulimit -f`, or `LimitFSIZE` in systemd."
+    - text: "{?size_limit}Check whether {node}'s process has a limit for file sizes. Look at `ulimit -f`, or at `LimitFSIZE` in systemd."
     - {text: "Check {node}'s disk.", command: df -h; dmesg | tail, reason: Don't delete files in the data directory.}
     - text: "{?ends}{?not_back}When the disk works and has free space, start {node} with its old data."
   damaged-files:
     - text: "Copy the data directory of {node} to a safe place, and check the disk."
       command: df -h; dmesg | tail
-    - text: "{?is_needed}Don't remove {node} yet: too few running voters would remain. First start the nodes that are down."
+    - text: "{?is_needed}Don't remove {node} yet: without it, too few voters would be running. First start the nodes that are down."
     - text: "{?not_needed}If the other nodes have a leader, remove {node}. Then add it again with an empty directory."
-      reason: "Without a leader, delete nothing: this node can have the only copy of some entries."
+      reason: "If there is no leader, delete nothing. Perhaps this node has the only copy of some entries."
   dns: &dns
     - text: "Look up the host name on {node}'s machine. If {node} runs in a container, do this in the container."
       command: "getent hosts {host}"
-      reason: In Kubernetes, a pod that isn't ready often has no name in DNS. Check the pod and its headless Service.
+      reason: In Kubernetes, DNS often has no name for a pod that isn't ready. Check the pod and its headless Service.
   lookup-fails: *dns
   local-address:
-    - text: If the voter still has this address, give the voter an address that the other nodes can reach.
+    - text: If the voter still has this address, change it. The other nodes must be able to reach the new address.
       reason: "The cluster has stored the old address. So remove the voter, and add it again. Risk: this works only if the other voters are a majority."
   # After a reboot, `journalctl -k` shows only the new boot. `-t kernel` also shows the older ones.
-  all-ended: [{text: "Look for a cause that the machines share: power, a host, or a script.", command: last -x reboot; journalctl -t kernel}]
+  all-ended: [{text: "Look for one cause that affects all machines: a power failure, a shared host, or a script.", command: last -x reboot; journalctl -t kernel}]
   needed-voter-removed:
     - text: "{?not_back}Start {down} with the old data."
       reason: "A restart of {node} doesn't help. If the old data is lost for ever, restore a backup."
@@ -55,7 +55,7 @@ advice:
     - text: "{?not_back}Repair the problem that stopped {failed}."
       reason: "{fatal} logs `{fatal.text}`."
     - text: "{?not_back}Start each node that is still down, if its data is good."
-      reason: With a majority, the cluster works again by itself. Restore a backup only if the disks are lost for ever.
+      reason: When a majority is running, the cluster works again without your help. Restore a backup only if the disks are lost for ever.
     - text: "If {learners} should vote, promote <learners:it|them> when the cluster has a leader again."
   leaders-killed:
     - text: "On the machines of {nodes}, find out what ended the processes."
@@ -66,7 +66,7 @@ advice:
     - &start {text: "{?not_back}{?belongs}If {node} is still down, start it with its old data. Don't restart the other nodes."}
   stopped:  # If nobody can write, the start comes first.
     - text: "{?too_few}{?not_back}{?belongs}If {node} is still down, start it with its old data. Don't restart the other nodes."
-    - text: "If this wasn't planned, find out who stopped {node}: a person, systemd, or a liveness probe."
+    - text: "If you didn't plan this stop, find out who stopped {node}: a person, systemd, or a liveness probe."
     - text: "{?enough}{?not_back}{?belongs}If {node} is still down, start it with its old data. Don't restart the other nodes."
   rolling-restart:
     - text: If you planned these restarts, they need no repair.
@@ -75,7 +75,7 @@ advice:
     - text: "Find out what paused {node}'s process or machine at {time} or earlier."
       command: journalctl -k
       reason: Common causes are swapping, the signal STOP, and a migration or snapshot of the virtual machine.
-  silent-leader: [&hangs {text: "Check that {node}'s machine and its process are running.", command: "ps -eo pid,stat,comm", reason: "In the state `T`, a process is paused. In the state `D`, it usually waits for a disk."}]
+  silent-leader: [&hangs {text: "Check that {node}'s machine and its process are running.", command: "ps -eo pid,stat,comm", reason: "The column `STAT` shows the state of each process. `T` means that the process is paused. `D` usually means that it waits for a disk."}]
   paused-leader: *paused
   paused-follower: *paused
   paused-together:
@@ -83,14 +83,14 @@ advice:
       command: journalctl -k
       reason: Common causes are swapping, the signal STOP, and a migration or snapshot of the virtual machine.
   paused-voter: *paused
-  one-way-network: [&from-leader {text: "Test the connection from the leader to {node}.", command: &connect nc -vz ADDRESS PORT, reason: "Run this on the leader, with {node}'s ADDRESS and Raft PORT. Also check the leader's routes and firewall."}]
+  one-way-network: [&from-leader {text: "Test the connection from the leader to {node}.", command: &connect nc -vz ADDRESS PORT, reason: "Run this command on the leader. ADDRESS and PORT are {node}'s address and Raft port. Also check the leader's routes and firewall."}]
   returning-node:
     - {<<: *from-leader, text: "{?failed}Test the connection from the leader to {node}."}
-    - text: "Read {node}'s log file: why did its term rise?"
+    - text: "Read {node}'s log file, and find out why {node} raised its term."
     - text: "Turn on PreVote, if your system has it."
-      reason: With PreVote, a node raises its term only if a majority would vote for it. So a cut-off node doesn't raise its term.
+      reason: With PreVote, a node raises its term only if a majority would vote for it. So a node that is cut off doesn't raise its term.
   cut-off:
-    - &network {text: "Test the connections between {node} and the other nodes, in both directions.", command: *connect, reason: "Run this on each node, with another node's ADDRESS and Raft PORT."}
+    - &network {text: "Test the connections between {node} and the other nodes, in both directions.", command: *connect, reason: "Run this command on each node. ADDRESS and PORT are the address and the Raft port of another node."}
     - text: "Look for changes of the firewall or the network at {time}."
   all-cut-off:
     - text: "Check what all nodes share: a switch, a firewall or a proxy. Look for changes at {time}."
@@ -99,34 +99,34 @@ advice:
   mute-leader: [*network]
   no-majority:
     - {<<: *hangs, text: "Check that {quiet}'s machine and its process are running."}
-    - {text: Check that the other nodes run. Start stopped nodes with their old data., reason: "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader."}
+    - {text: "Check that the other nodes are running. If a node has stopped, start it with its old data.", reason: "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader."}
     - *network
   unreachable: &unreachable
     - text: "{?tls}Compare the certificates and the TLS settings of both nodes."
-    - text: "Check that {node} runs, and read the end of its log file."
+    - text: "Check that {node} is running, and read the end of its log file."
     - *network
-    - text: "{?no_answer}If {node} runs but doesn't answer, compare the number of its open files with its limit."
+    - text: "{?no_answer}If {node} is running but doesn't answer, count its open files. Compare this number with the limit for open files."
       command: ls /proc/PID/fd | wc -l; grep 'open files' /proc/PID/limits
   connection-broke: *unreachable
-  removed-later: [{text: "Somebody removed {node} from the cluster later. If this was on purpose, {node} needs no repair."}]
+  removed-later: [{text: "Later, somebody removed {node} from the cluster. If your team planned this, {node} needs no repair."}]
   connections-close: [&proxy {text: "Check the timeouts of each proxy, load balancer and firewall between these nodes."}]
   connections-hang:
     - text: Test whether these nodes can send large packets to each other.
       command: ping -M do -s 1472 ADDRESS
-      reason: Use the other node's ADDRESS. This tests an MTU of 1500 bytes. With a wrong MTU, heartbeats arrive but large entries don't.
+      reason: ADDRESS is the address of the other node. The command tests an MTU (largest packet size) of 1500 bytes. With a wrong MTU, heartbeats arrive but large entries don't.
     - *proxy
   log-behind:
     - text: "If there is no leader, start each node that is down. The files also name the <unreached:node|nodes> {unreached}. Check <unreached:it|them> first, because {callers} could not reach <unreached:it|them>."
-      reason: &keep-data "Don't delete the data of {others}. This data can contain the only copy of some entries."
+      reason: &keep-data "Don't delete the data of {others}. Perhaps this data contains the only copy of some entries."
     - {text: "{?all_reached}If there is no leader, start the nodes that are down.", reason: *keep-data}
-    - {text: "{?moved}Turn on PreVote, if your system has it.", reason: "Then a node raises the term only if a majority would vote for it. From etcd 3.4 on, the flag is `--pre-vote=true`."}
+    - {text: "{?moved}Turn on PreVote, if your system has it.", reason: "Then a node raises the term only if a majority would vote for it. In etcd 3.4 and newer, the flag is `--pre-vote=true`."}
     - text: "Find out why {node} got no entries."
-      reason: A node misses entries while it is down or cut off, so check its log file and its network.
-  votes-refused: [{text: "Add the log files of {others}. They show the reason.", reason: Often the candidate's log is behind.}]
+      reason: A node misses entries while it is down or cut off. So check the node's log file and its network.
+  votes-refused: [{text: "Also give raftlab the log files of {others}. These files show why the candidate didn't get the votes.", reason: Often the candidate's log is older than the voter's log.}]
   many-elections: [{text: Check that the election timeouts are random and much longer than a round trip.}]
   leader-lost:
-    - text: "{?absent}Add the log file of {node}."
+    - text: "{?absent}Also give raftlab the log file of {node}."
     - text: "Check {node}'s network, CPU and disk at {time}."
   not-a-member: [{text: "If {node} was removed on purpose, stop its process."}]
   many-groups: [{text: "Find out which node led these groups before, and check that node."}]
-  clock-difference: [{text: Check the clocks., command: chronyc tracking, reason: Let chrony correct the clocks slowly. A big jump can disturb other programs.}]
+  clock-difference: [{text: Check the clocks., command: chronyc tracking, reason: Let the time service chrony correct the clocks slowly. A big jump in the time can disturb other programs.}]

@@ -30,15 +30,15 @@ advice:
       reason: &others This command lists the nodes of the cluster. Consul, Nomad and Vault all have `operator raft list-peers`.
     - text: "If {node} belongs to the cluster, test the connection from the leader to {node}. Also read {node}'s log file."
   no-majority:
-    - {text: Check which nodes run. Start stopped nodes with their old data., command: *list, commands: *lists, reason: *others}
-    - text: "If all nodes run, check {node}'s network, CPU and disk at {time}."
+    - {text: "Check which nodes are running. If a node has stopped, start it with its old data.", command: *list, commands: *lists, reason: *others}
+    - text: "If all nodes are running, check {node}'s network, CPU and disk at {time}."
     - text: Do this only if a majority is lost for ever. Stop all nodes, and write the same `raft/peers.json` on each node.
-      reason: "Risk: committed entries can be lost. Copy the data directories first."
+      reason: "Risk: you can lose committed entries. Copy the data directories first."
   never-joined:
     - text: "Let {node} join the cluster."
       command: consul join ADDRESS
       commands: {nomad: nomad server join ADDRESS, vault: vault operator raft join ADDRESS}
-      reason: "Use the ADDRESS of a node in the cluster. Nomad has `server join`, and Vault has `operator raft join`. Risk: with `bootstrap_expect`, a node that should join can start a second cluster."
+      reason: "ADDRESS is the address of a node in the cluster. Nomad has `server join`, and Vault has `operator raft join`. Risk: if the new node has `bootstrap_expect`, it can start a second cluster instead."
   snapshot-fails:
     - text: Read the log file of the node that should get the snapshot.
-      reason: If the leader logs `no such file`, its snapshot is gone. Then let another node lead.
+      reason: If the leader logs `no such file`, its snapshot is missing. In that case, make another node the leader.

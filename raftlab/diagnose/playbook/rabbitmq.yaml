@@ -8,7 +8,7 @@ signs:
 advice:
   other: [{text: Check which node leads the queue., command: rabbitmq-queues quorum_status QUEUE}]
   many-groups:
-    - {text: Check that all nodes run and can reach each other., command: rabbitmq-diagnostics cluster_status}
-    - text: When all nodes run, spread the leaders of the queues evenly over the nodes.
+    - {text: Check that all nodes are running and can reach each other., command: rabbitmq-diagnostics cluster_status}
+    - text: When all nodes are running, spread the leaders of the queues evenly over the nodes.
       command: rabbitmq-queues rebalance quorum
       reason: "Risk: a queue pauses for a short time when its leader changes."

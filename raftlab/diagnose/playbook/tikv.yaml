@@ -13,7 +13,7 @@ advice:
   one-way-network: &region
     - text: "Ask PD (TiKV's cluster manager) which node leads region {group}."
       command: "pd-ctl region {group}"
-      reason: "{node} is a peer ID: a peer is one copy of the region, on one TiKV store. In the output, `leader` is the last leader that PD knows. If `down_peers` or `pending_peers` lists {node}, check its store (`store_id`) and the network to this store. If `peers` doesn't list {node}, this peer no longer belongs to the region."
+      reason: "{node} is a peer ID: a peer is one copy of the region, on one TiKV store. In the output, `leader` is the last leader that PD has heard of. If `down_peers` or `pending_peers` lists {node}, check this peer's store (`store_id`) and the network to this store. If `peers` doesn't list {node}, this peer no longer belongs to the region."
     - {text: "{?no_group}Ask PD (TiKV's cluster manager) which node leads this region.", command: pd-ctl region GROUP}
   leader-missing: *region
   empty-disk: &replace
@@ -22,4 +22,4 @@ advice:
   old-data: *replace
   stranger:
     - text: Check that `--pd` names the PD nodes of this TiKV cluster. Don't delete TiKV's data.
-      reason: If PD has lost its own data, it has a new cluster ID. Your keys are still in TiKV.
+      reason: If PD has lost its own data, PD now has a new cluster ID. Your keys are still in TiKV.
