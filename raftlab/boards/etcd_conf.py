@@ -58,7 +58,7 @@ class EtcdConf(Board, frozen=True):
                 tr("File {number} of {count}.", number=self.shown + 1, count=len(self.configs)), sentence
             )
         line = config.lines[self.cursor]
-        reason = sentences(config.explain(line), tr("The # turns this line off.") * line.is_comment)
+        reason = sentences(config.explain(line), tr("The # at the start turns this line off.") * line.is_comment)
         return Sheet(sentence, f"▸ {reason}", tuple(rows), cursor, moves=tuple(moves))
 
     def facts(self) -> dict[str, object]:
@@ -160,6 +160,10 @@ def _error(config: ConfigFile) -> str:
     for it in sorted(config.addresses("listen-peer-urls") | config.addresses("listen-client-urls")):
         if not (it.is_local or it.is_any or it.host == config.file):
             errors.append(
-                tr("It can't listen at {host}: its computer has the address {file}.", host=it.host, file=config.file)
+                tr(
+                    "It can't listen at {host}, because its computer has the address {file}.",
+                    host=it.host,
+                    file=config.file,
+                )
             )
     return errors[0] if errors else ""

@@ -46,9 +46,11 @@ class EtcdDiscovery(Board, frozen=True):
             return Sheet(sentence, tr("All nodes have read the full list, and have elected a leader."), rows)
         if self.asked:
             return Sheet(
-                tr("A client sends `x=1`, and gets no answer."), tr("Raft starts only when the list is full."), rows
+                tr("A client sends `x=1`, and gets no answer."),
+                tr("Raft starts only when the list has the addresses of all nodes."),
+                rows,
             )
-        return Sheet(count, tr("When a node starts, it adds its own address."), rows)
+        return Sheet(count, tr("When a node starts, it adds its own address to the list."), rows)
 
     def facts(self) -> dict[str, object]:
         return {"started": self.started, "written": self.asked and self.started == self.size}

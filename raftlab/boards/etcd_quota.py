@@ -70,14 +70,14 @@ class EtcdQuota(Board, frozen=True):
         match word:
             case "del":
                 said = (
-                    tr("`del` deletes the useless keys. etcd keeps their old values.")
+                    tr("`del` deletes the useless keys. But etcd keeps their old values.")
                     if self.junk
                     else tr("`del` finds no useless keys.")
                 )
                 return [replace(self, junk=0, old=self.old + self.junk, said=said)]
             case "compact":
                 said = (
-                    tr("`compact` forgets the old values. The file keeps its size.")
+                    tr("`compact` removes the old values. The file doesn't get smaller.")
                     if self.old
                     else tr("`compact` finds no old values.")
                 )

@@ -118,7 +118,11 @@ class Plot(Board, frozen=True):
     def move(self, word: str, rest: str) -> list[Self]:
         if rest not in ("", *map(str, range(1, len(self.bars) + 1))):
             raise CommandError(
-                tr("can't measure {rest!r} bars: write a number from 1 to {count}", rest=rest, count=len(self.bars))
+                tr(
+                    "raftlab can't measure {rest!r} bars: write a number from 1 to {count}",
+                    rest=rest,
+                    count=len(self.bars),
+                )
             )
         states = [replace(self, shown=it + 1) for it in range(self.shown, int(rest or len(self.bars)))]
         return states[-1:] if self.source else states
@@ -127,13 +131,15 @@ class Plot(Board, frozen=True):
 def _measured(label: str, reader: Reader, what: str) -> Bar:
     scenario = read_fields(reader, label)
     if scenario.end_us is None or not scenario.workloads:
-        reader.wrong(tr("with 'measure', a bar needs the keys 'workload' and 'until'"))
+        reader.wrong(tr("in a plot with 'measure', each bar needs the keys 'workload' and 'until'"))
     return Bar(label, cache(partial(measure, what, scenario)), MEASURES[what][0])
 
 
 def _given(label: str, reader: Reader) -> Bar:
     parts = reader.items()
     if len(parts) != 2 or not 0 <= (value := parts[0].number()) < inf:
-        reader.wrong(tr("with 'source', a bar needs a number (0 or more) and a unit, such as [583, a second]"))
+        reader.wrong(
+            tr("in a plot with 'source', each bar needs a number (0 or more) and a unit, such as [583, a second]")
+        )
         return Bar(label, float, "")
     return Bar(label, lambda: value, tr(parts[1].text()))

@@ -119,7 +119,10 @@ class Recording(Board, frozen=True):
             ):
                 # raftlab's own lessons skip this check, because some installers replace their files with links.
                 file.wrong(
-                    tr("{text!r} is outside the lesson's folder. Copy the file into this folder", text=file.text())
+                    tr(
+                        "{text!r} is outside the lesson's folder. Copy the file into the lesson's folder",
+                        text=file.text(),
+                    )
                 )
         beats, cuts = (fields[key].pairs() if key in fields else {} for key in ("beats", "cuts"))
         return cls(
@@ -164,9 +167,9 @@ class Recording(Board, frozen=True):
         nodes = (
             tr("{name}: {role}, term {term}", name=it.name, role=_ROLES[it.role], term=it.term or 0) for it in line.rows
         )
-        files = tr("These are Raft's lines in all log files. Press 1 for the first file only.")
+        files = tr("You see the Raft lines of all log files. Press 1 to see only the first file.")
         if self.only:
-            files = tr("These are Raft's lines in {node}'s log file. Press 0 for all files.", node=self.only)
+            files = tr("You see the Raft lines of {node}'s log file. Press 0 to see all files.", node=self.only)
         return Sheet(" · ".join(nodes), files, tuple(rows), cursor, act, tuple(moves))
 
     def _places(self) -> list[int]:
@@ -207,7 +210,7 @@ class Recording(Board, frozen=True):
         if word == "open":
             return [type(self)(self.files, at, is_open=True)]
         if not self.files.lines[at].node:
-            raise CommandError(tr("This is only a note. Pick a line of a log file."))
+            raise CommandError(tr("This line is only a note. Choose a line from a log file."))
         return [replace(self, at=at, picked=self.files.lines[at], only="" if rest else self.only)]
 
     def _next_place(self, way: str) -> int:

@@ -49,7 +49,7 @@ class WordTable(Board, frozen=True):
     def move(self, word: str, rest: str) -> list[Self]:
         if not rest.isdecimal() or not 1 <= int(rest) <= len(self.pages):
             raise CommandError(
-                tr("there is no page {rest!r}. Choose one from 1 to {count}", rest=rest, count=len(self.pages))
+                tr("there is no page {rest!r}. Choose a page from 1 to {count}", rest=rest, count=len(self.pages))
             )
         return [replace(self, page=page) for page in (*range(self.page + 1, int(rest)), int(rest))]
 

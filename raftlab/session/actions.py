@@ -137,7 +137,7 @@ ACTIONS: Final = {
     ),
     "timer": Action(
         tr("start an election"),
-        tr("the timer of a node runs out now"),
+        tr("a node's election timeout ends now"),
         "timer",
         lambda node, _: SetTimer(node, 0),
         tr("Which node should start an election?"),
@@ -150,11 +150,11 @@ ACTIONS: Final = {
         "clock",
         lambda node, text: SetClock(node, _rate_ppm(text)),
         tr("Which clock should run fast or slow?"),
-        (tr("run at"), "110%", tr("the clock speed of {}: 100% is normal, 110% is 10% too fast, 50% is half as fast")),
+        (tr("run at"), "110%", tr("the clock speed of {}: 100% is normal, 110% is faster, and 50% is half as fast")),
     ),
     "keep-alive": Action(
         tr("keep a lease alive"),
-        tr("the lease's timer starts again"),
+        tr("restart the timer of a lease"),
         "keep-alive",
         lambda _, lease: KeepAlive(lease),
         field=(tr("keep alive"), "", tr("the name of a lease")),
@@ -185,7 +185,7 @@ def refusal(cluster: Cluster, command: AnyCommand) -> str:
 def why_not(cluster: Cluster, name: str) -> str:
     """Return why an action isn't possible now, or "" if it is possible."""
     if name in ("transfer", "members", "leave-joint", "keep-alive") and cluster.leader() is None:
-        return tr("there is no leader to ask")
+        return tr("this action needs a leader")
     if name == "leave-joint" and not configuration(cluster).outgoing:
         return tr("there is only one list of voters")
     if name == "keep-alive" and not leases(cluster):

@@ -208,9 +208,9 @@ class Breakpoints:
 
     def search(self, position: int, way: int) -> Search:
         """Start a search for the next (`way` 1) or previous (`way` -1) event that matches an enabled breakpoint."""
-        text = tr("to a breakpoint {part:.0%} · esc stops")
+        text = tr("searching for a breakpoint {part:.0%} · esc stops")
         if way < 0:
-            text = tr("back to a breakpoint {part:.0%} · esc stops")
+            text = tr("searching back for a breakpoint {part:.0%} · esc stops")
         return Search(self.tracks, [breakpoint.track for breakpoint in self.enabled], position, way, text.format)
 
     def hit_words(self, position: int) -> str:
@@ -271,7 +271,7 @@ def checked_query(text: str, nodes: Collection[str]) -> Query:
             )
         )
     if fields := query.unknown_fields():
-        problem = tr("a node has no {name!r}", name=fields[0])
+        problem = tr("a node has no field {name!r}", name=fields[0])
         close = get_close_matches(fields[0], NODE_NAMES, 1)
         raise QueryError(f"{problem}. {tr('Did you mean `{name}`?', name=close[0]) if close else examples}")
     return query

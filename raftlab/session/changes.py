@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 OFFERED: Final = {
     "election-timeout": tr("each timeout is a random time between these two values"),
     "heartbeat-interval": tr("the time between two heartbeats, such as 100ms"),
-    "pre-vote": tr("before an election, a node asks if it could win"),
+    "pre-vote": tr("a node first asks whether it could win an election"),
     "check-quorum": tr("a leader without a majority steps down"),
     "noop-on-election": tr("a new leader adds an empty entry"),
     "read-mode": tr("log, read-index or lease"),
@@ -114,7 +114,7 @@ def parameter_change(parameters: Parameters, word: str, text: str) -> SetParamet
     if word in ("election-timeout", "heartbeat-interval") and changed.election_timeout_max_us > longest_us:
         raise CommandError(
             tr(
-                "the election timeout can be at most {most} heartbeat intervals ({seconds:g}s)",
+                "the election timeout is too long. Choose at most {seconds:g}s ({most} heartbeat intervals)",
                 most=MOST_HEARTBEATS,
                 seconds=longest_us / 1e6,
             )

@@ -226,7 +226,7 @@ def _meant(word: str, value: str, known: list[str]) -> str:
     if word == "kind":
         return _chosen(tr("there is no kind of event {value!r}.", value=value), value, KINDS)
     if word == "message":
-        return _chosen(tr("there is no message {value!r}.", value=value), value, MESSAGES)
+        return _chosen(tr("there is no kind of message {value!r}.", value=value), value, MESSAGES)
     if word == "node" and known and value not in known:
         raise QueryError(tr("there is no node {value!r}. The nodes are {known}", value=value, known=", ".join(known)))
     return value

@@ -91,7 +91,7 @@ class Replay:
         except CommandError:
             self.waiting = []
             raise CommandError(
-                tr("An action in this link doesn't work. You see the cluster just before that action.")
+                tr("raftlab can't repeat one action from this link. You see the cluster just before that action.")
             ) from None
         if not self.waiting:
             self._player.go(self._beat)
@@ -126,16 +126,14 @@ def _limits(*, is_modified: bool) -> Iterator[None]:
     except ScenarioError:
         raise CommandError(
             tr(
-                "This page stops at {most:,} events. Try something else, or start again.",
+                "This page can simulate at most {most:,} events. Try another action, or start again.",
                 most=MOST_EVENTS,
             )
         ) from None
     except AssertionError:
         if not is_modified:
             raise
-        raise CommandError(
-            tr("With this broken rule, a node gets into an impossible state. Try something else.")
-        ) from None
+        raise CommandError(tr("A rule is off, so a node reaches an impossible state. Try another action.")) from None
 
 
 def number_in(options: Mapping[str, str], name: str, default: int) -> int:

@@ -38,7 +38,7 @@ def _problems(play: LessonPlay) -> Iterator[str]:
         play.problems.clear()
         if not play.passed:
             yield tr(
-                "{file}:{line}: {id}: the later steps can't be reached",
+                "{file}:{line}: {id}: raftlab can't finish this step, so it can't check the later steps",
                 file=play.lesson.file,
                 line=play.step.line,
                 id=play.step.id,
@@ -58,7 +58,7 @@ def _step_problems(play: LessonPlay) -> Iterator[str]:
             names=", ".join(lesson_names()),
         )
     if play.already_met:
-        yield tr("the goal is met before anything happens. Add a condition that is false when the step begins")
+        yield tr("the goal is already reached when the step begins. Add a condition that is false at the beginning")
     if step.allow:
         play.let_pass(_IDLE_US)
         if play.verdict is not None and play.verdict.right:
@@ -81,7 +81,7 @@ def _step_problems(play: LessonPlay) -> Iterator[str]:
         show = LessonShow(play)
         show.solve()
         if len(show.missed) == len(step.show):
-            yield tr("the beats can't be shown: {missed}", missed=show.missed[0])
+            yield tr("raftlab can't show the beats: {missed}", missed=show.missed[0])
     if step.solution or step.goal:
         led_to = _try(play, step.solution)
         if led_to in (LATE, NOT_YET) and step.goal:

@@ -406,7 +406,7 @@ class LessonShow:
                 reason = tr("Some time has passed.")
                 if any(it.role is CANDIDATE for it in nodes.values()):
                     reason = sentences(
-                        reason, tr("Each new election raises the term. A node's small number is its term.")
+                        reason, tr("Each election starts a higher term. A node's small number is its term.")
                     )
                 self.players[number] = self._still(lane, reason)
 

@@ -195,7 +195,10 @@ class Menus:
     def _propose(self, command: Propose) -> None:
         if command.node is None and self._cluster.leader() is None:
             self._display.refused(
-                tr("There is no leader now, so no node can store the value. Elections happen only while time runs.")
+                tr(
+                    "There is no leader now, so no node can store the value. Let time run, so that an "
+                    "election can start."
+                )
             )
         else:
             self._display.give(command)
@@ -207,7 +210,7 @@ class Menus:
         """
         cluster, place = self._cluster, 0
         if ACTIONS[name].word in ("read", "watch"):
-            options = [*node_options(cluster, lambda node: True), Option("", "  " + tr("whichever node is the leader"))]
+            options = [*node_options(cluster, lambda node: True), Option("", "  " + tr("the current leader"))]
             running = (at for at, node in enumerate(present(cluster)) if cluster.nodes[node].status is UP)
             place = len(options) - 1 if cluster.leader() else next(running, 0)
         else:
@@ -248,7 +251,7 @@ class Menus:
         ]
         self._display.ask(
             Choice(
-                tr("One end is {one}. Which node is at the other end?", one=one),
+                tr("The link starts at {one}. Which node is at the other end?", one=one),
                 options,
                 then=lambda other: self._ask_link_change(one, other),
             )
@@ -272,7 +275,9 @@ class Menus:
     def _ask_delay(self, source: str, target: str) -> None:
         change = partial(link_delay, source, target)
         hint = tr(
-            "how long each message from {source} to {target} waits. 0ms ends the delay", source=source, target=target
+            "the delay of each message from {source} to {target}. Type 0ms to end the delay",
+            source=source,
+            target=target,
         )
         self._display.ask(Field(tr("delay"), "500ms", hint, change, lambda text: self._display.give(change(text))))
 

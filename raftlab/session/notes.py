@@ -179,7 +179,7 @@ class Notes:
             self._take_away(old)
         told = "" if self.where is None else self._save()
         is_back = old and position in self._all and self._all[position].is_about_same_event(old)
-        return tr("Somebody else has written a note here. raftlab keeps that note.") if is_back else told
+        return tr("Somebody else has written a note at this event. raftlab keeps that note.") if is_back else told
 
     def save_again(self) -> list[str]:
         """Try once more to write unsaved changes. If that fails, return lines that show the notes to the user."""
@@ -232,7 +232,7 @@ class Notes:
     def _save(self) -> str:
         """Write the changes to the file. Keep the notes that another raftlab process has written there."""
         if self.where is None:
-            return tr("this run has no file, so raftlab keeps your notes only until you leave")
+            return tr("this run has no file, so you lose your notes when you leave")
         for file in filter(_is_read_only, self._files):
             self._follow(file)
         try:
@@ -289,7 +289,9 @@ class Notes:
                     found = _read(file)
                 except TraceError:
                     told = tr(
-                        "{name} is damaged. raftlab keeps it as {copy}", name=file.name, copy=set_aside(file).name
+                        "{name} is damaged. raftlab keeps the damaged file as {copy}",
+                        name=file.name,
+                        copy=set_aside(file).name,
                     )
                     self.problem = ""
                 else:

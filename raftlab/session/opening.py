@@ -188,7 +188,8 @@ def _standard_input() -> Iterator[str]:
         if copy.stat().st_size > MOST_INPUT_BYTES:
             raise TraceError(
                 tr(
-                    "standard input has more than {most} GB. Save the important part in a file, and open this file",
+                    "standard input has more than {most} GB of data. Save the important part in a file, and"
+                    " open this file",
                     most=MOST_INPUT_BYTES >> 30,
                 )
             )

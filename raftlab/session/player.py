@@ -49,7 +49,7 @@ def _why_repeated(cluster: Cluster) -> str:
     for node in cluster.nodes.values():
         for one, other in combinations(node.log.tail(5), 2):
             if one.client and (one.client, one.sequence) == (other.client, other.sequence):
-                return tr("The client asked again, so the log repeats `{command}`.", command=one.text)
+                return tr("The client asked again, so the log stores `{command}` again.", command=one.text)
     return ""
 
 

@@ -189,14 +189,14 @@ class Presenter:
         if self.player.has_acted and not self._leaving:
             self._leaving = True
             self._message = tr(
-                "Nothing new happens. Change something, or press the same key again to go on with the lecture."
+                "Nothing new happens. Change the cluster, or press the same key again to continue the lecture."
             )
             if longer_logs(self.player.state()):
-                self._message = tr("Press w to give the leader a new entry, or PageDown to go on with the lecture.")
+                self._message = tr("Press w to give the leader a new entry, or PageDown to continue the lecture.")
             if count := self.player.question_waits_for:
                 self._message = tr(
-                    "A question appears when {count} nodes are down. Crash a node, or press the same key again to "
-                    "go on.",
+                    "A question appears when {count} nodes are down. Crash a node, or press the same key "
+                    "again to continue.",
                     count=count,
                 )
         elif not self.part.is_live and self.player.leave_actions():
@@ -355,14 +355,14 @@ class Presenter:
             self._finish_step()
             self._cut = max(1, len(self._names()) // 2)
         elif self.player.finish_step():
-            self._message = tr("The last step had one more effect. Now press your key again.")
+            self._message = tr("raftlab first showed the rest of this step. Now press your key again.")
         elif key == "x":
             self._repair()
         else:
             cluster = self.player.state()
             last = max((node.log.last_index for node in cluster.nodes.values()), default=0)
             if cluster.leader() is None:
-                self._message = tr("No node leads now, so nobody can store your entry.")
+                self._message = tr("There is no leader now, so no node can store your entry.")
             else:
                 self._do(Propose(f"z={last + 1}"))
 

@@ -64,7 +64,7 @@ class RealGuide:
                 text = tr("You crash {node}.") if isinstance(command, Crash) else tr("You restart {node}.")
                 return text.format(node=node)
             case e.SourceNoted(rule="check_quorum"):
-                text = tr("{node} steps down, because no majority answers it.", node=event.node)
+                text = tr("{node} steps down, because it doesn't hear from a majority.", node=event.node)
                 self._step_downs[event.node, before.nodes[str(event.node)].current_term] = text
                 return ""
             case e.TermAdvanced(term=term):
@@ -75,7 +75,7 @@ class RealGuide:
                 return shown(event.text) if event.ends_request else ""
             case e.BecameCandidate() if not _reaches_majority(before, str(event.node)):
                 self._hopeless[event.node] += 1
-                text = tr("{node} can't reach a majority. Each failed election raises its term.")
+                text = tr("{node} can't reach a majority. Its term grows with each failed election.")
                 return text.format(node=event.node) if self._hopeless[event.node] == 2 else ""
             case e.BecamePreCandidate() if not _reaches_majority(before, str(event.node)):
                 self._hopeless[event.node] += 1
@@ -91,7 +91,7 @@ class RealGuide:
                 return text.format(command=event.text, node=event.node)
             case e.ClientAsked(reads="serializable"):
                 return tr(
-                    "You ask {node} for its own value of `{key}`. This value can be old.",
+                    "You ask {node} for its local value of `{key}`. This value can be old.",
                     node=event.node,
                     key=event.text,
                 )

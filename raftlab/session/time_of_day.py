@@ -46,7 +46,11 @@ def parse_position(text: str, timeline: Timeline) -> int:
 
 def known_events(timeline: Timeline) -> str:
     """Return a sentence such as "The events are 0 to 412", for an error message."""
-    return tr("The events are 0 to {last}", last=len(timeline) - 1) if len(timeline) else tr("The trace has no events")
+    return (
+        tr("The events have the numbers 0 to {last}", last=len(timeline) - 1)
+        if len(timeline)
+        else tr("The trace has no events")
+    )
 
 
 def typed_time_us(text: str, timeline: Timeline) -> int:
@@ -98,7 +102,7 @@ def _on_its_day(text: str, of_day_us: int, timeline: Timeline) -> int:
         )
         raise RaftlabError(
             tr(
-                "this trace has the time {text} on {count} days. Write the day, too: {whole}",
+                "the time {text} appears on {count} days of this trace. Write the date, too: {whole}",
                 text=text,
                 count=len(within),
                 whole=whole,

@@ -136,9 +136,9 @@ class Watches:
     def search(self, watches: Iterable[Watch], position: int, way: int) -> Search:
         """Start a search for the next (`way` 1) or previous (`way` -1) change of some watches."""
         wanted = list(watches)
-        text = tr("to the next change of {names} {part:.0%} · esc stops")
+        text = tr("searching for a change of {names} {part:.0%} · esc stops")
         if way < 0:
-            text = tr("to the last change of {names} {part:.0%} · esc stops")
+            text = tr("searching back for a change of {names} {part:.0%} · esc stops")
         status = partial(text.format, names=", ".join(it.words for it in wanted))
         return Search(self.tracks, [it.track for it in wanted], position, way, status)
 

@@ -29,7 +29,7 @@ class Acting(Screen[None]):
         shown("c", "crash", tr_as("key", "crash"), tr("crash a node")),
         shown("r", "restart", tr_as("key", "restart"), tr("restart a crashed node")),
         shown("p", "propose", tr_as("key", "write"), tr("write a value")),
-        shown("slash", "cut", tr_as("key", "cut"), tr("cut the network in two"), display="/"),
+        shown("slash", "cut", tr_as("key", "cut"), tr("cut the network into two parts"), display="/"),
         shown("x", "heal", tr_as("key", "repair"), tr("repair the network")),
         shown("e", "ask_for('timer')", tr_as("key", "election"), tr("start an election on a node")),
         shown("l", "ask_for('link')", tr("one link"), tr("cut or repair one link, or one direction of it")),

@@ -90,7 +90,7 @@ class CompareScreen(Screen[None]):
         notes = tr("both runs are the same")
         if self._parted is not None:
             when = short_time(session.lanes[0].timeline.time_of(self._parted), "us")
-            notes = tr("the first difference is event {parted:,}, {when}", parted=self._parted, when=when)
+            notes = tr("the first difference is at event {parted:,}, {when}", parted=self._parted, when=when)
         self.query_one(TitleLine).show(tr("what if"), notes, short_time(session.now_us, "us"))
         for number, (lane, scan) in enumerate(zip(session.lanes, self._scans, strict=True)):
             scan.catch_up(LOOK_S)

@@ -24,7 +24,9 @@ from raftlab.tui.pane import Line, Pane, Said
 from raftlab.tui.prose import ProsePane, prose
 from raftlab.tui.real_etcd import RealEtcdScreen
 
-_TITLES: Final = {name: demo.title for name, demo in DEMOS.items()} | {"live": tr("Try your own faults on three nodes")}
+_TITLES: Final = {name: demo.title for name, demo in DEMOS.items()} | {
+    "live": tr("Break a cluster of three nodes yourself")
+}
 _ROLES: Final = {
     "StateLeader": tr("leader"),
     "StateFollower": tr("follower"),

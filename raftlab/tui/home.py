@@ -280,7 +280,7 @@ def _paths_of(text: str) -> list[str]:
     try:
         words = shlex.split(text)
     except ValueError as error:
-        raise RaftlabError(tr("{text!r} can't be read: {error}", text=text, error=error)) from None
+        raise RaftlabError(tr("raftlab can't read {text!r}: {error}", text=text, error=error)) from None
     found: list[str] = []
     for word in words:
         path = os.path.expanduser(word)

@@ -271,7 +271,7 @@ class LearnScreen(Acting):
     def on_unmount(self) -> None:
         self.play.progress.save()
         if self._cannot_save and isinstance(self.app, RaftlabApp):
-            lost = tr("Your last steps in the lesson {name} are not saved.", name=self.play.lesson.name)
+            lost = tr("raftlab couldn't save your last steps in the lesson {name}.", name=self.play.lesson.name)
             self.app.unsaved += [self.play.progress.notice, lost]
 
     def reload(self) -> None:

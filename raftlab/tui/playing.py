@@ -75,8 +75,8 @@ class Playing(Clock):
         if speed == 1:
             return tr("plays at normal speed")
         if speed > 1:
-            return tr("plays at {speed:g} times the speed", speed=speed)
-        return tr("plays at 1/{factor} of the speed", factor=round(1 / speed))
+            return tr("plays at {speed:g} times normal speed", speed=speed)
+        return tr("plays at 1/{factor} of normal speed", factor=round(1 / speed))
 
     def advance(self, elapsed_us: int) -> None:
         """Advance the session by `elapsed_us` times its speed. `elapsed_us` is the real time that has passed."""

@@ -40,7 +40,7 @@ _REFUSAL_S: Final = 6
 _OWN_ENTRIES: Final = {
     "–": tr("[{entry}] is a new leader's empty entry."),
     r"v\d+\.\d+": tr("[{entry}] is etcd's version."),
-    r"n\d+ addr": tr("[{entry}] has a node's address."),  # not for people
+    r"n\d+ addr": tr("[{entry}] stores a node's address."),  # not for people
     r"\+n\d+": tr("[{entry}] adds a voter."),
     re.escape(MEMBERS): tr("[{entry}] changes the list of nodes."),
 }
@@ -96,7 +96,7 @@ class Guide(ProsePane):
         if player.shows_now or not player.live.timeline.postings("CommandGiven"):
             return self._guide.next_try() or self._etcdctl()
         if player.playing:
-            return tr("Watch the picture. `space` stops it, and `←` goes back.")
+            return tr("Watch the picture. Press `space` to stop, or `←` to go back.")
         return tr("The picture has stopped. Press `space` to continue.")
 
     def _meanings(self) -> list[str]:

@@ -64,7 +64,7 @@ class RoomScreen(Acting):
     SIGNS: Final = (
         ("–", tr("an empty entry")),
         ("+n4 -n4", tr("an entry that adds or removes n4")),
-        ("?", tr("a request, for example for a vote")),
+        ("?", tr("a request, such as a vote request")),
         (tr("grey crown"), tr("an old leader")),
         ("━ ━ ━", tr("a link of this node is broken")),
     )
@@ -251,6 +251,6 @@ def _words(panel: Panel, *, is_wide: bool) -> list[Line]:
     about_terms = tr("An entry begins with its term. For example, `7 y=4` is from term 7.")
     legend = prose(about_terms, "muted") * _has_entries(panel.player)
     if is_wide:
-        keys = prose(tr("You can also change the cluster with the keys in the last line."), "muted") * panel.can_act
+        keys = prose(tr("You can also change the cluster. The bottom line shows the keys."), "muted") * panel.can_act
         return lines + others + [line for it in (*legend, *keys) for line in ((), it)]
     return [line for line in (*lines, tuple(said for it in others for said in it), *prose(panel.harm), *legend) if line]

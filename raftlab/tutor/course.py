@@ -67,7 +67,7 @@ def _names_by_group() -> dict[str, list[str]]:
                 else:
                     item.wrong(
                         tr(
-                            "name each lesson at most once, and use only these lessons: {names}",
+                            "don't name a lesson twice, and use only these lessons: {names}",
                             names=", ".join(lesson_names()),
                         )
                     )

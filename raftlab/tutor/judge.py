@@ -157,7 +157,9 @@ class Judge:
             CommandError: the step asks nothing, the question is already answered, or the text is not a valid answer.
         """
         if self.step.answer and (self.done or self.revealing):
-            raise CommandError(tr("you have answered this question: start the step again to change your answer"))
+            raise CommandError(
+                tr("you have already answered this question. To change your answer, start the step again")
+            )
         self.chosen = self.step.read_answer(text.strip())
         if self.step.goal is None:
             self._decide()

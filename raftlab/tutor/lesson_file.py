@@ -137,10 +137,13 @@ def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Boar
         identifier = found[kind.kind].text()
         _check_name(found[kind.kind], identifier, tr("a step's id must be lower-case words with hyphens, not {name!r}"))
         if any(step.id == identifier for step in steps):
-            found[kind.kind].wrong(tr("two steps have the id {identifier!r}: change one", identifier=identifier))
+            found[kind.kind].wrong(tr("two steps have the id {identifier!r}: change one id", identifier=identifier))
         if identifier == CLUSTERS:
             found[kind.kind].wrong(
-                tr("a step can't have the id 'clusters', because the lesson's text needs this name: choose another id")
+                tr(
+                    "a step can't have the id 'clusters', because the lesson's text file uses this name. "
+                    "Choose another id"
+                )
             )
         setup = fields.actions("do")
         beats = read_story(found["beats"]) if "beats" in found else ()
@@ -180,7 +183,7 @@ class StepFields:
             if not 1 <= len({each.text() for each in items}) == len(names) <= 2:
                 fields["show"].wrong(tr("'show' needs one name, or two different names"))
             elif len(names) == 2 and set(names) <= set(boards):
-                fields["show"].wrong(tr("a step can show only one board: remove one"))
+                fields["show"].wrong(tr("a step can show only one board: remove a board from 'show'"))
             self.show = names or show
             self.focus = self.show[0]
         if "focus" in fields:
@@ -215,7 +218,7 @@ class StepFields:
         """Read the tables that the step shows below the cluster."""
         found = self["tables"].fields((), (*TABLES, "timeout")) if "tables" in self else {}
         if found and not self.clusters:
-            self["tables"].wrong(tr("tables need a cluster: name one in 'show'"))
+            self["tables"].wrong(tr("tables need a cluster: name a cluster in 'show'"))
         timeout_us = found.pop("timeout").duration(1000) if "timeout" in found else None
         return tuple(Table(kind, names.texts(), timeout_us) for kind, names in found.items())
 
@@ -226,7 +229,7 @@ class StepFields:
         for item in reader.items():
             _check_name(item, item.text(), tr("an option's name must be lower-case words with hyphens, not {name!r}"))
         if len(set(names)) != len(names):
-            reader.wrong(tr("two options have the same name: change one"))
+            reader.wrong(tr("two options have the same name: rename one option"))
         return names
 
     def fails(self, name: str) -> tuple[Fail, ...]:
@@ -284,7 +287,7 @@ class StepFields:
             if unknown := sorted(query.asks_for.difference(facts)):
                 reader.wrong(
                     tr(
-                        "a query can't use {unknown}. This board has {names}",
+                        "a query can't use {unknown}. This board offers {names}",
                         unknown=", ".join(unknown),
                         names=", ".join(facts) or tr("no names"),
                     )
@@ -302,7 +305,7 @@ class StepFields:
         elif unknown := query.unknown_fields():
             reader.wrong(
                 tr(
-                    "a node has no {unknown!r}. It has {names}",
+                    "a node has no field {unknown!r}. The fields are {names}",
                     unknown=unknown[0],
                     names=", ".join(NODE_NAMES),
                 )
@@ -319,7 +322,7 @@ class StepFields:
             elif "move" in words:
                 found.append(Move(item.fields(("move",))["move"].text()))
                 if not self.board:
-                    item.wrong(tr("a move needs a board: name one in 'show'"))
+                    item.wrong(tr("a move needs a board: name a board in 'show'"))
             elif "until" in words:
                 fields = item.fields(("until",), ("in", "within", "holds-for"))
                 found.append(Until(self._goal(fields["until"], fields)))

@@ -52,7 +52,7 @@ def lesson_folders() -> dict[str, Path]:
     if not found:
         raise LessonError(
             tr(
-                "there are no lessons in {folder}. To write one: raftlab lessons {option}--new NAME",
+                "there are no lessons in {folder}. To create a lesson, run: raftlab lessons {option}--new NAME",
                 folder=course_folder(),
                 option=course_option(),
             )

@@ -262,12 +262,12 @@ class Progress:
         """
         try:
             if msgspec.json.decode(document, type=_Version).raftlab_progress > _VERSION:
-                raise OSError(None, tr("a newer raftlab wrote this file"))
+                raise OSError(None, tr("a newer version of raftlab wrote this file"))
             kept = msgspec.json.decode(document, type=_Kept)
         except JSON_ERRORS as error:
             aside = set_aside(path)
             self.notice = tr(
-                "{path} was damaged ({error}). raftlab keeps it as {name}, and begins a new file",
+                "{path} was damaged ({error}). raftlab keeps the damaged file as {name}, and begins a new file",
                 path=path,
                 error=error,
                 name=aside.name,
@@ -309,7 +309,7 @@ def read_records(text: str, file: str) -> dict[str, LessonRecord]:
     except JSON_ERRORS:
         raise LessonError(tr("this file is not from `raftlab progress export`. Name another file"), file=file) from None
     if kept.raftlab_progress > _VERSION:
-        raise LessonError(tr("a newer raftlab wrote this file. Update raftlab first"), file=file)
+        raise LessonError(tr("a newer version of raftlab wrote this file. Update raftlab first"), file=file)
     return kept.lessons
 
 

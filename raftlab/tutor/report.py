@@ -73,7 +73,7 @@ def _exam(lesson: Lesson, words: Words, record: LessonRecord) -> Iterator[str]:
         return
     yield _p(tr("<strong>{score}</strong> questions right at the first try, without a hint", score=score(asked)))
     if left:
-        yield _p(tr("Not answered yet: {left} of {total} questions.", left=left, total=len(asked)))
+        yield _p(tr("The student hasn't answered {left} of {total} questions yet.", left=left, total=len(asked)))
     yield f'<div class="log">{"".join(map(_box, asked))}</div></div>'  # not for people
     for title, own in by_lesson(asked).items():
         right = tr("{score} right", score=score(own))

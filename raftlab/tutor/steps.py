@@ -201,7 +201,10 @@ class AskStep(Step, frozen=True, kw_only=True):
                 fields["answer"].wrong(tr("this question also needs 'wrong': a list of wrong numbers, such as [2, 5]"))
             elif answer in wrong or not wrong:
                 fields["wrong"].wrong(
-                    tr("'wrong' must list at least one number, but not the right one ({answer})", answer=answer)
+                    tr(
+                        "'wrong' must list at least one number, and must not list the right answer ({answer})",
+                        answer=answer,
+                    )
                 )
         return {"options": options, **_question(fields, answer, {text: text for text in wrong})}
 
@@ -236,7 +239,7 @@ class PredictStep(AskStep, frozen=True, kw_only=True):
     """The learner predicts what the cluster does. Then the script runs until the cluster reaches the goal."""
 
     kind = "predict"
-    wanted = tr("First say what you expect.")
+    wanted = tr("First predict what will happen.")
     verdicts = (tr("Right."), tr("It went differently."))
     required = ("options", "answer", "shows")
     optional = ("then", "hints", "within", "holds-for", "taught-in")
@@ -266,7 +269,10 @@ class OrderStep(AskStep, frozen=True, kw_only=True):
             fields["options"].wrong(tr("name 2 to 9 sentences to put in order"))
         elif sorted(parts) != sorted(order) or parts == order:
             fields["answer"].wrong(
-                tr("the answer must name each option once. Its order must differ from the order in 'options'")
+                tr(
+                    "the answer must name each option exactly one time. The answer must also have a "
+                    "different order than 'options'"
+                )
             )
         digits = {name: str(parts.index(name) + 1) for name in order if name in parts}
         answer = "".join(digits.values())
@@ -275,7 +281,9 @@ class OrderStep(AskStep, frozen=True, kw_only=True):
 
     def read_answer(self, text: str) -> str:
         if sorted(text) != sorted(self.answer):
-            raise CommandError(tr("the answer must have each number from 1 to {count} once", count=len(self.parts)))
+            raise CommandError(
+                tr("the answer must have each number from 1 to {count} exactly one time", count=len(self.parts))
+            )
         return text
 
     def type_key(self, typed: str, key: str) -> str:

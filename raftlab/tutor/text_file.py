@@ -99,11 +99,12 @@ class _Check:
         titles = self._sections(text)
         if len(titles) != 1:
             self._wrong(
-                titles[1].line if titles else 1, tr("a lesson needs one title, in its first line: # Quorum math")
+                titles[1].line if titles else 1,
+                tr("a lesson needs exactly one title. Write it in the first line, for example: # Quorum math"),
             )
         top = titles[0] if titles else _Section("", 1)
         if not top.text:
-            self._wrong(top.line, tr("the title needs one sentence below it, for the list of lessons"))
+            self._wrong(top.line, tr("write one sentence below the title. The list of lessons shows this sentence"))
         known = {step.id: step for step in self._lesson.steps}
         found = self._by_name(top.parts, [*known, CLUSTERS])
         clusters = self._clusters(found.pop(CLUSTERS, None))
@@ -169,7 +170,11 @@ class _Check:
                 first = found[section.title].line
                 self._wrong(
                     section.line,
-                    tr("'{title}' is here twice (first in line {first}): keep one", title=section.title, first=first),
+                    tr(
+                        "'{title}' is already in line {first}: remove one of the two sections",
+                        title=section.title,
+                        first=first,
+                    ),
                 )
             else:
                 found[section.title] = section

@@ -184,7 +184,7 @@ class Acting:
 
         def add() -> None:
             if not draft.add():
-                raise CommandError(tr("There is no room for another node."))
+                raise CommandError(tr("You can't add more nodes."))
 
         stay = switch(tr("Stay in joint consensus"), draft.stays, draft.change_stay)
         return (

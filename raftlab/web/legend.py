@@ -32,7 +32,7 @@ def legend(browser: Browser) -> Element:
             Row("n1", "leader", term=1),
             Row("n2", term=1, is_learner=True),
         ),
-        tr("An **empty crown** marks an old leader. It doesn't know about the higher term yet."): (
+        tr("An **empty crown** marks an old leader. This node doesn't know yet that a higher term has begun."): (
             Row("n1", "old", term=1),
         ),
         tr("The **colour and small number of a node** show its term. Each election starts a higher term."): (
@@ -44,14 +44,14 @@ def legend(browser: Browser) -> Element:
             _SECOND,
         ),
         tr(
-            "The **colour and small number of an entry** show the term in which a leader created it. "
-            "An entry without this number has the same term as the entry before it."
+            "The **colour and small number of an entry** show the term in which a leader created the entry."
+            " An entry without this number has the same term as the previous entry."
         ): (_FIRST, Cell(2, 2, "y=2", "committed")),
         tr(
-            "A **filled** entry is committed in the cluster. A follower learns this later, and only then applies the "
-            "entry. An entry with a **dashed** border isn't committed yet."
+            "A **filled** entry is committed in the cluster. A follower learns about the commit later, and "
+            "then it applies the entry. An entry with a **dashed** border isn't committed yet."
         ): (_FIRST, replace(_SECOND, state="waiting")),
-        tr("A node with a **ring** but no crown is a candidate: it asks the others for their votes."): (
+        tr("A node with a **ring** but no crown is a candidate. It asks the other nodes for their votes."): (
             Row("n2", "candidate", term=2),
         ),
         tr(
@@ -62,10 +62,10 @@ def legend(browser: Browser) -> Element:
             Row("n2", status="crashed", term=1),
         ),
         tr(
-            "The **bar** has one slot for each voter. It counts votes, confirmations, or the nodes that a leader "
-            "reaches. If all slots before the line are filled, that is a majority."
+            "The **bar** has one slot for each voter. A filled slot is a vote, a confirmation, or a node "
+            "that the leader reaches. When the filled slots reach the line, they are a majority."
         ): (Bar("n1", ("n1", "n2", "n3"), ("n1", "n2")),),
-        tr("An entry marked **–** is empty: it has no command."): (replace(_FIRST, text="–"),),
+        tr("An entry with the sign **–** is empty: it has no command."): (replace(_FIRST, text="–"),),
     }
     title = tag("h2", tr("How to read the picture of a Raft cluster"))
     close = tag("button.button", tr("Close"), popovertarget="legend")

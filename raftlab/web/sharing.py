@@ -12,7 +12,7 @@ from raftlab.web.elements import Element, tag
 def link_warning(site: str) -> str:
     """Return a warning if other people can't open links to this site."""
     if urlsplit(site).hostname in ("localhost", "127.0.0.1", "0.0.0.0", "::1"):
-        return tr("The link works only on this computer. To share it, first put the site on a web host.")
+        return tr("The link works only on this computer. To share a link, first put this site on a public web server.")
     return ""
 
 
@@ -29,4 +29,4 @@ def leaving_keys(player: Player, *, is_first: bool = True, is_last: bool = True)
 
 def replay_notice() -> Element:
     """Return the page that the reader sees while the actions of a link are repeated."""
-    return tag("main.notice", tag("p", tr("raftlab repeats the actions in this link."), role="status"))
+    return tag("main.notice", tag("p", tr("raftlab is repeating the actions from this link."), role="status"))

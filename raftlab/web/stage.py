@@ -167,7 +167,7 @@ def description(shown: Picture) -> Element:
     if shown.cuts:
         for start, stop in pairwise((0, *shown.cuts, len(shown.rows))):
             names = ", ".join(row.name for row in shown.rows[start:stop])
-            lines.append(tr("The network has a partition. One part has {names}.", names=names))
+            lines.append(tr("The network has a partition. One part contains {names}.", names=names))
     for bar in shown.bars:
         lines.append(
             tr("{node} counts {count} of {total} nodes.", node=bar.node, count=len(bar.counted), total=len(bar.voters))

@@ -48,7 +48,7 @@ def check_export(path: Path, endings: tuple[str, ...]) -> None:
     if path.suffix.lower() not in endings:
         raise RaftlabError(
             tr(
-                "{name}: the name must end in {others} or {last}",
+                "{name}: the file name must end in {others} or {last}",
                 name=path.name,
                 others=", ".join(endings[:-1]),
                 last=endings[-1],
@@ -68,7 +68,10 @@ def _ffmpeg() -> str:
             import imageio_ffmpeg
         except ImportError:
             raise RaftlabError(
-                tr("a film needs ffmpeg. Install it, or run: pip install imageio-ffmpeg. A .gif works without it")
+                tr(
+                    "a film needs ffmpeg. Install ffmpeg, or run: pip install imageio-ffmpeg. A .gif file "
+                    "doesn't need ffmpeg"
+                )
             ) from None
         found = str(imageio_ffmpeg.get_ffmpeg_exe())
     return found
@@ -129,7 +132,7 @@ def _new_file(path: Path) -> Iterator[IO[bytes]]:
             yield file
     except OSError as error:
         raise RaftlabError(
-            tr("{path}: this file can't be written: {reason}", path=path, reason=error.strerror or error)
+            tr("{path}: raftlab can't write this file: {reason}", path=path, reason=error.strerror or error)
         ) from None
 
 
@@ -179,7 +182,7 @@ def _write_mp4(frames: Iterator[pygame.Surface], file: IO[bytes], path: Path, si
             raise RaftlabError(tr("{path}: ffmpeg can't write this film: {reason}", path=path, reason=reason))
         raise RaftlabError(
             tr(
-                "{path}: ffmpeg can't write this film: it ended with code {code}. Check the free space on the disk",
+                "{path}: ffmpeg can't write this film (exit code {code}). Check the free space on the disk",
                 path=path,
                 code=code,
             )

@@ -45,8 +45,8 @@ def check_pygame() -> None:
     if not getattr(pygame, "IS_CE", False):
         raise RaftlabError(
             tr(
-                "another package has replaced pygame-ce with classic pygame. Repair it with: pip uninstall -y "
-                "pygame pygame-ce && pip install pygame-ce"
+                "another package has replaced pygame-ce with classic pygame. To repair this, run: pip "
+                "uninstall -y pygame pygame-ce && pip install pygame-ce"
             )
         )
 

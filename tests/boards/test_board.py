@@ -78,7 +78,7 @@ def counter(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_a_board_goes_on_from_step_to_step_and_is_checked_like_a_cluster() -> None:
     assert check_lesson(*small(STRUCTURE, TEXT)) == []
     assert "doesn't become true" in check_lesson(*small(STRUCTURE.replace("== 5", "== 6"), TEXT))[0]
-    assert "met before" in check_lesson(*small(STRUCTURE.replace("== 3", "== 1"), TEXT))[0]
+    assert "already reached" in check_lesson(*small(STRUCTURE.replace("== 3", "== 1"), TEXT))[0]
 
 
 def test_only_the_moves_that_a_task_allows_can_be_made() -> None:
@@ -92,7 +92,7 @@ def test_only_the_moves_that_a_task_allows_can_be_made() -> None:
 @pytest.mark.parametrize(
     ("right", "wrong", "message"),
     [
-        ("number == 3", "leader == None", "can't use leader. This board has number"),
+        ("number == 3", "leader == None", "can't use leader. This board offers number"),
         ("{move: add 1}", "{crash: n1}", "'sum' is a board"),
         ("[sum, three]", "[sum, table]", "only one board"),
         ("[sum, three]", "[three]", "a move needs a board"),

@@ -31,7 +31,7 @@ def test_nothing_that_matches_is_told_beside_the_output(more: list[str]) -> None
 def test_a_range_that_holds_nothing_is_a_mistake(bounds: tuple[str, str]) -> None:
     result = raftlab("events", *LOGS, "--from", bounds[0], "--to", bounds[1], code=2)
     assert "there is no event in this range" in result.stderr
-    assert "The events are 0 to" in result.stderr
+    assert "The events have the numbers 0 to" in result.stderr
 
 
 def test_a_time_of_day_as_shown_is_accepted() -> None:

@@ -68,4 +68,4 @@ def test_a_chain_that_goes_on_says_where(trace: str, monkeypatch: pytest.MonkeyP
 def test_a_number_out_of_range_is_refused(trace: str, number: str) -> None:
     result = raftlab("why", trace, "--event", number, code=2)
 
-    assert f"there is no event {number}. The events are 0 to " in result.stderr
+    assert f"there is no event {number}. The events have the numbers 0 to " in result.stderr

@@ -317,7 +317,7 @@ def test_the_guide_lists_what_happened_and_suggests_one_step_after_the_other() -
         "n3 becomes the leader of term 2: 2 of 3 votes are a majority.",
         "You cut n3 off from n1 and n2.",
         "n2 becomes the leader of term 3: 2 of 3 votes are a majority.",
-        "n3 steps down, because no majority answers it.",
+        "n3 steps down, because it doesn't hear from a majority.",
         "You repair the network.",
         "You send `x=10` to n2.",
         "n2 answers that `x=10` is done: a majority has stored it.",
@@ -340,7 +340,7 @@ def test_the_guide_does_not_read_the_words_of_an_event() -> None:
     (guide := RealGuide(timeline)).catch_up()
 
     assert [text for _, text in guide.history if "steps down" in text or "request" in text] == [
-        "n3 steps down, because no majority answers it.",
+        "n3 steps down, because it doesn't hear from a majority.",
         "n2 steps down, because it sees the higher term 9.",
     ]
 
@@ -357,7 +357,7 @@ def test_the_guide_says_how_each_request_ends() -> None:
     assert {text for _, text in guide.history} >= {
         "You crash n2.",
         "You send `x=1` to n1. But n1 can't reach a majority of the nodes.",
-        "You ask n1 for its own value of `x`. This value can be old.",
+        "You ask n1 for its local value of `x`. This value can be old.",
         "n1 answers that `x` does not exist.",
         "Your request got no answer before the timeout. You can't know whether it has succeeded.",
     }

@@ -291,7 +291,7 @@ def test_a_node_that_no_event_has_spoken_of_yet_stops_nothing() -> None:
         ('text "lease', "a quotation mark is missing"),
         ("n1.term >", "is not a valid search"),
         ("leader.term > 3 node", "is not a valid search"),
-        ("n1.colour == 3", "a node has no 'colour'"),
+        ("n1.colour == 3", "a node has no field 'colour'"),
         ('text * 10000000000 == ""', "you can't use Python's Mult here"),
         ("nonsense", "raftlab doesn't know 'nonsense'"),
         ('kind == "becameleader"', "there is no kind of event 'becameleader'. Did you mean `BecameLeader`?"),
@@ -378,8 +378,8 @@ def test_the_words_of_a_search_say_its_way_and_how_far_it_is() -> None:
     for search in (forward, back):
         search.step(0.0)
 
-    assert forward.words == f"to a breakpoint {1 / (blocks - 1):.0%} · esc stops"
-    assert back.words == "back to a breakpoint 50% · esc stops"
+    assert forward.words == f"searching for a breakpoint {1 / (blocks - 1):.0%} · esc stops"
+    assert back.words == "searching back for a breakpoint 50% · esc stops"
 
 
 def test_progress_counts_all_events_for_all_tracks() -> None:

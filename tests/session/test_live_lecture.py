@@ -190,7 +190,7 @@ def test_after_three_quick_crashes_the_question_comes_before_the_third_one() -> 
     assert [row.name for row in scene_of(it).after.rows if row.status == "crashed"] == ["n2", "n3"]
     assert it.player.show.beats[1].sentence == "n4 crashes."
     assert it.player.show.beats[-1].reason == (
-        "The client asked again, so the log repeats `t=3`. No committed entry is missing."
+        "The client asked again, so the log stores `t=3` again. No committed entry is missing."
     )
 
     press(it, *"5c")

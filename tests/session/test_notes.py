@@ -226,7 +226,7 @@ def test_notes_in_the_loaded_part_are_found_again_before_the_rest_is_loaded(trac
 def test_a_run_without_a_file_says_so(trace: Path) -> None:
     notes = Notes(None)
 
-    assert "until you leave" in notes.put(3, 30, "x")
+    assert "when you leave" in notes.put(3, 30, "x")
     assert len(notes) == 1
     assert notes.remove(3) == "", "the screen says that the note is deleted"
     assert len(notes) == 0

@@ -167,7 +167,7 @@ def test_a_part_needs_an_event(ours: str) -> None:
     assert trace_part([ours], first="5", last="5").begin().show.beats
     with pytest.raises(RaftlabError, match="there is no event in this range"):
         trace_part([ours], first="5", last="4")
-    with pytest.raises(RaftlabError, match=r"there is no event in this range\. The events are 0 to"):
+    with pytest.raises(RaftlabError, match=r"there is no event in this range\. The events have the numbers 0 to"):
         trace_part([ours], first="99999")
 
 

@@ -412,7 +412,7 @@ def test_nothing_is_written_without_a_leader() -> None:
     press(it, "w")
 
     assert given(it) == []
-    assert "nobody can store your entry" in it.view().message
+    assert "no node can store your entry" in it.view().message
 
 
 # -- the player ---------------------------------------------------------------------------------------------------

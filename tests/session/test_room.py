@@ -39,7 +39,9 @@ def test_each_rule_protects_a_guarantee_that_its_variant_breaks() -> None:
         assert rule.protects in content().symptoms
 
 
-@pytest.mark.parametrize(("guess", "verdict"), [("two leaders", "You were right"), ("old value", "another problem")])
+@pytest.mark.parametrize(
+    ("guess", "verdict"), [("two leaders", "You were right"), ("old value", "a different problem")]
+)
 def test_a_reader_predicts_watches_and_checks_the_true_rule(guess: str, verdict: str) -> None:
     reader = Reader("#/break/double-vote")
     reader.use(guess)
@@ -52,7 +54,7 @@ def test_a_reader_predicts_watches_and_checks_the_true_rule(guess: str, verdict:
     reader.use("with the rule on")
     reader.wait()
     assert "found no run that goes wrong" in reader.view.text
-    assert all(it in reader.view.text for it in ("for 3 nodes", "up to term 1", "not a proof"))
+    assert all(it in reader.view.text for it in ("for 3 nodes", "no term higher than 1", "not a proof"))
     reader.use("Back")
     assert "Why the rule exists" in reader.view.text
     reader.use("Back")
@@ -166,12 +168,12 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
 @pytest.mark.parametrize(
     ("secret", "key", "guess", "answer"),
     [
-        ("lead-on-in-higher-term", "6", "append-without-comparing", "another problem: Two logs share an entry"),
+        ("lead-on-in-higher-term", "6", "append-without-comparing", "a different problem: Two logs share an entry"),
         ("vote-twice", "2", "forget-vote-at-restart", "can't explain why experiment 2 went wrong. No node restarts"),
         ("vote-twice", "2", "read-at-once", "No client reads"),
         ("read-at-once", "4", "vote-twice", "the experiment would go well"),
-        ("vote-twice", "4", "read-at-once", "experiment 4 would go wrong. But it went well"),
-        ("forget-vote-at-restart", "2", "vote-twice", "experiment 2 would go wrong. But it went well"),
+        ("vote-twice", "4", "read-at-once", "experiment 4 would go wrong. But the experiment went well"),
+        ("forget-vote-at-restart", "2", "vote-twice", "experiment 2 would go wrong. But the experiment went well"),
         ("forget-vote-at-restart", "3", "vote-twice", "could explain experiment 3, too"),
         ("vote-twice", "1", "read-at-once", "Try more experiments"),
     ],
@@ -234,7 +236,7 @@ def at_the_end(variant: str, guess: str) -> Room:
         ("vote-without-comparing", "1", "can't happen"),
         ("vote-without-comparing", "2", "You were right"),
         ("vote-without-comparing", "4", "can happen, too"),
-        ("vote-without-comparing", "5", "This run shows another problem"),
+        ("vote-without-comparing", "5", "This run shows a different problem"),
         ("read-at-once", "3", "can't happen"),
     ],
 )
@@ -315,7 +317,7 @@ async def test_experiment_6_explains_its_moves_its_end_and_the_damage_in_a_small
             press(room, "enter")
         app.screen.update_views()
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("still on their way", "esc Experiments"))
+        assert all(it in words_on(app) for it in ("arrived yet", "esc Experiments"))
         await pilot.press("n", "5")
         await pilot.pause()
         assert all(it in words_on(app) for it in ("It says: A follower", "n1 would apply", "L Leave"))
@@ -340,7 +342,7 @@ def test_after_a_repair_the_game_says_what_makes_two_leaders_talk(command: Propo
     press(room, "7")
     for it in (SetTimer("n1", 0), Partition((("n1",), ("n2", "n3"))), SetTimer("n2", 0), Heal()):
         room.game.give(it)
-    assert "they never run out" in room.panel().note
+    assert "the timers are off" in room.panel().note
     assert "a command or a read" in room.game.run.player.show.beats[-1].reason
 
     room.game.give(command)
@@ -391,7 +393,7 @@ def test_the_win_shows_the_run_in_which_the_player_broke_a_guarantee() -> None:
     press(room, "escape", "1", "n", "1")
 
     assert room.panel().player is own.player
-    assert "your last run that went wrong" in room.panel().note
+    assert "the last run in which something went wrong" in room.panel().note
 
 
 async def test_a_win_without_a_bad_run_names_the_experiment_in_the_picture() -> None:

@@ -31,7 +31,7 @@ async def test_a_crash_that_was_not() -> None:
         await pilot.pause()
         words = words_on(app)
         assert "without: n4 crashes" in words or "without:" in words
-        assert f"the first difference is event {crash():,}" in words
+        assert f"the first difference is at event {crash():,}" in words
         await pilot.press("end")
         one, other = screen.session.lanes
         assert one.state().leader() is not None

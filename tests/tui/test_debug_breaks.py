@@ -79,7 +79,7 @@ async def test_into_the_causes_and_back_out_the_same_way() -> None:
         await pilot.press("u", "U")
         assert session.position == second, "not the first effect of its cause"
         await pilot.press("home", "n", "u")
-        assert "raftlab doesn't know what caused this event" in words_in(app, "#keys")
+        assert "raftlab doesn't know the cause of this event" in words_in(app, "#keys")
         await pilot.press("U")
         assert recorded().event(session.position).cause == 0
         assert "first effect" in words_in(app, "#keys")
@@ -240,7 +240,7 @@ async def test_a_long_run_shows_how_far_it_is_and_escape_stops_it(monkeypatch: p
         monkeypatch.setattr("raftlab.session.search.Search.step", lambda self, budget_s=0.0: None)
         await pilot.press("r")
         await pilot.pause(0.1)
-        assert "to a breakpoint" in words_in(app, "#keys")
+        assert "for a breakpoint" in words_in(app, "#keys")
         assert "esc stops" in words_in(app, "#keys")
 
         await pilot.press("escape")

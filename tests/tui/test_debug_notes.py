@@ -122,7 +122,7 @@ async def test_a_run_without_a_file_says_how_long_its_notes_are_kept() -> None:
     async with showing(debugger) as (app, pilot):
         await pilot.press("n")
         await type_in(pilot, "a", "x")
-        assert "until you leave" in words_in(app, "#keys")
+        assert "when you leave" in words_in(app, "#keys")
 
 
 async def test_the_list_is_limited_its_title_says_so_and_escape_lists_all() -> None:

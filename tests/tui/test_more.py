@@ -92,8 +92,8 @@ async def test_without_a_leader_there_is_nobody_to_ask() -> None:
         await pilot.press("m")
         await pilot.pause()
 
-        assert "there is no leader" in line(app, "hand over")
-        assert "there is no leader to ask" in line(app, "change the membership")
+        assert "needs a leader" in line(app, "hand over")
+        assert "this action needs a leader" in line(app, "change the membership")
         assert "a snapshot replaces old entries" in line(app, "take a snapshot")
 
 

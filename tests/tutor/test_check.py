@@ -96,12 +96,12 @@ def test_the_small_lesson_is_right() -> None:
 
 
 WRONG = [
-    ("until: leader is not None", "until: leader is not None\n    beats: [snap.take]", "the beats can't be shown"),
-    ("until: leader is not None", "until: leader is None", "leader: the goal is met before anything happens"),
+    ("until: leader is not None", "until: leader is not None\n    beats: [snap.take]", "can't show the beats"),
+    ("until: leader is not None", "until: leader is None", "leader: the goal is already reached"),
     (
         "goal: max(n.last_index for n in up) > commit\n    holds-for: 1s",
         "goal: commit >= 1",
-        "stop-it: the goal is met before anything happens",
+        "stop-it: the goal is already reached",
     ),
     (
         "goal: max(n.last_index for n in up) > commit",
@@ -109,9 +109,9 @@ WRONG = [
         "stop-it: the student can solve the step without any action",
     ),
     ("until: leader is not None", "until: commit >= 1", "leader: `commit >= 1` doesn't become true in time"),
-    ("fail: {no-leader: leader is None}", "fail: {no-leader: len(up) < 2}", "the later steps can't be reached"),
+    ("fail: {no-leader: leader is None}", "fail: {no-leader: len(up) < 2}", "can't check the later steps"),
     ("shows: commit >= 1", "shows: commit >= 9", "crash-one: `commit >= 9` doesn't become true in time"),
-    ("shows: commit >= 1", "shows: leader is not None", "crash-one: the goal is met before anything happens"),
+    ("shows: commit >= 1", "shows: leader is not None", "crash-one: the goal is already reached"),
     ('[{crash: follower-1}, {propose: "x=2"}]\n', '[{propose: "x=2"}]\n', "doesn't become true in time"),
     ('[{crash: follower-1}, {propose: "x=2"}]\n', "[{crash: leader}]\n", "the solution leads to 'no-leader'"),
     (
@@ -169,7 +169,7 @@ def test_a_folder_of_ones_own_is_checked(folder: Path) -> None:
     (folder / "lesson.yaml").write_text(STRUCTURE.replace("is not None", "is None", 1), "utf-8")
     code, output = run("--check", str(folder))
     assert code == 1
-    assert "the goal is met before anything happens" in output
+    assert "the goal is already reached" in output
 
     (folder / "lesson.yaml").write_text("minutes: x", "utf-8")
     code, output = run("--check", "--format", "json", str(folder))

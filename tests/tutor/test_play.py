@@ -73,7 +73,7 @@ def test_a_number_is_asked_for() -> None:
     verdict = it.answer("2")
     assert verdict is not None
     assert (verdict.right, verdict.words, it.passed, it.credit) == (True, "Two it is.", True, 1)
-    with pytest.raises(CommandError, match="have answered"):
+    with pytest.raises(CommandError, match="already answered"):
         it.answer("3")
 
 
@@ -114,7 +114,7 @@ def test_a_prediction_is_committed_before_the_reveal(answer: str, right: bool, c
     assert it.answer(answer) is None, "no verdict before the cluster has shown it"
     assert it.revealing
     assert crashed(it) == 1
-    with pytest.raises(CommandError, match="have answered"):
+    with pytest.raises(CommandError, match="already answered"):
         it.answer("stops")
     run(it, 3_000_000)
 

@@ -103,7 +103,7 @@ def test_a_newer_file_is_left_alone(tmp_path: Path, when: str) -> None:
 
     progress.finish_lesson("a")
 
-    assert "newer raftlab" in progress.notice
+    assert "newer version of raftlab" in progress.notice
     assert path.read_text() == newer
 
 
@@ -160,7 +160,7 @@ def test_the_state_directory_can_be_chosen(tmp_path: Path, monkeypatch: pytest.M
 def test_a_newer_file_can_have_any_shape_and_a_very_deep_one_is_damaged(tmp_path: Path) -> None:
     path = tmp_path / "progress.json"
     for text, notice in (
-        ('{"raftlab_progress": 2, "lessons": []}', "newer raftlab"),
+        ('{"raftlab_progress": 2, "lessons": []}', "newer version of raftlab"),
         ('{"x":' + "[" * 99_999, "was damaged"),
     ):
         path.write_text(text)

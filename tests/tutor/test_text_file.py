@@ -27,7 +27,7 @@ def test_words_are_read_by_step() -> None:
     [
         ("## hello", "## hallo", 8, "unknown section 'hallo'. Did you mean 'hello'?"),
         ("## hello", "## hallo", 61, "add a section '## hello' for the step in lesson.yaml:5"),
-        ("## quorum", "## leader", 20, "'leader' is here twice (first in line 15)"),
+        ("## quorum", "## leader", 20, "'leader' is already in line 15"),
         ("### goal\nthere is a leader\n", "", 15, "'leader' needs a section '### goal'"),
         ("### hint\ntwo\n", "", 20, "'quorum' has 1 hint here, but 2 in lesson.yaml:9"),
         ("### hint\ntwo\n", "### hint\ntwo\n### hint\n2\n", 20, "'quorum' has 3 hints here, but 2 in lesson.yaml:9"),
@@ -39,8 +39,8 @@ def test_words_are_read_by_step() -> None:
         ("Good morning.\n\n```\n# no heading, but code\n```\n", "", 8, "'hello' needs a text"),
         ("Good morning.\n", "Good morning.\n````\n", 10, "this code block has no end. Close it with ````"),
         ("# A small lesson\n", "", 1, "the title must be in the first line"),
-        ("# A small lesson\n", "", 1, "a lesson needs one title, in its first line"),
-        ("For tests.\n", "", 1, "the title needs one sentence below it"),
+        ("# A small lesson\n", "", 1, "a lesson needs exactly one title"),
+        ("For tests.\n", "", 1, "write one sentence below the title"),
         ("### three\nThree servers\n", "", 4, "'## clusters' needs '### three', with the cluster's title"),
         ("## clusters\n### three\nThree servers\n", "", 1, "add a section '## clusters'"),
         ("## clusters\n", "", 4, "there is no ## heading above this ###"),
@@ -60,7 +60,7 @@ def test_an_empty_file_says_all_that_is_missing() -> None:
     with pytest.raises(LessonError) as caught:
         small(text="")
 
-    assert "a lesson needs one title" in str(caught.value)
+    assert "a lesson needs exactly one title" in str(caught.value)
     assert str(caught.value).count("add a section") == 6
 
 

@@ -373,7 +373,7 @@ def test_your_own_command_needs_no_cause():
 
     stepper.seek(0)
 
-    assert "does not link" not in tag("div", stepper.panels["why"][1]()).text
+    assert "names no earlier event" not in tag("div", stepper.panels["why"][1]()).text
 
 
 def test_a_whole_new_set_of_files_replaces_a_single_open_file():
@@ -619,7 +619,7 @@ def test_the_legend_explains_the_number_only_if_a_circle_has_one(term, has_numbe
 def test_why_says_that_a_fatal_error_ends_a_running_node():
     reader = dropped(*sorted((OUTAGES / "waltwo-35").glob("*.gz")))
 
-    assert "This error ends the process" in reader.view.text
+    assert "This error stops" in reader.view.text
 
 
 @pytest.mark.parametrize("new", [LOGS[2:], LOGS])
@@ -629,7 +629,7 @@ def test_a_drop_adds_files_of_the_open_cluster_and_offers_to_open_them_alone(new
     reader.use(DROP, "files", [str(it) for it in new])
 
     assert texts(reader, "file-names") == texts(dropped(*LOGS), "file-names")
-    assert "added them" in texts(reader, "dropped")[0]
+    assert "all files together" in texts(reader, "dropped")[0]
     reader.use("Open only the new files")
     assert reader.view.text == dropped(*new).view.text
 
@@ -794,7 +794,7 @@ def test_a_node_without_a_name_has_one_name_in_both_pictures(tmp_path):
     reader = dropped(tmp_path / "a.log")
 
     assert "unnamed-1" in texts(reader, "time-scale")[0]
-    assert "unnamed-1 is the node in a.log." in texts(reader, "stepper")[0]
+    assert "unnamed-1 is the node that wrote a.log." in texts(reader, "stepper")[0]
 
 
 def test_a_removed_voter_that_caused_the_outage_is_drawn():
@@ -807,7 +807,7 @@ def test_a_removed_voter_that_caused_the_outage_is_drawn():
 def test_the_page_says_which_node_has_another_name_in_the_picture():
     reader = dropped(*sorted((OUTAGES / "token-35").glob("*.gz")))
 
-    assert "call this node n3+" in texts(reader, "remarks")[0]
+    assert "in the events is n3+" in texts(reader, "remarks")[0]
 
 
 def test_files_with_the_same_name_keep_their_folders(tmp_path):

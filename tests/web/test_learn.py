@@ -76,7 +76,7 @@ def test_enter_cuts_off_the_chosen_nodes():
     learner = at("quorum-math", "stop-it")
     learner.press("/", "1", "enter")
     learner.see_all()
-    assert "One part has n1." in learner.view.text
+    assert "One part contains n1." in learner.view.text
 
 
 def test_a_tab_keeps_what_another_tab_has_done():
@@ -152,7 +152,7 @@ def test_a_crashed_node_stays_on_its_side_of_the_cut():
     learner = at("quorum-math", "stop-it")
     learner.press("/", "1", "2", "enter", "c", "3")
     learner.see_all()
-    assert "One part has n3, n4, n5." in learner.view.text
+    assert "One part contains n3, n4, n5." in learner.view.text
 
 
 def test_a_screen_reader_hears_of_ballots_in_paxos():
@@ -305,7 +305,7 @@ def test_a_value_without_a_leader_closes_the_dialog_and_promises_no_election():
     learner.write("x=1")
     assert (
         learner.now["error"]
-        == "There is no leader now, so no node can store the value. Elections happen only while time runs."
+        == "There is no leader now, so no node can store the value. Let time run, so that an election can start."
     )
     assert learner.buttons()["space"].text == "Play"
     assert sum(it.attributes.get("data-keys") == "space" for it in learner.view.walk()) == 1

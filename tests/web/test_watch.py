@@ -41,7 +41,7 @@ def test_the_list_has_all_scenarios_and_typed_words_find_one():
         ("Cut the link s5 – s1", c.SetLink("s5", "s1", both=True, cut=True)),
         ("Cut the network|s1|Move s5|Cut", c.Partition((("s1", "s5"), ("s2", "s3", "s4")))),
         ("Write|to s2|Send", c.Propose("x=7", "s2")),
-        ("More|read a key|  whichever node is the leader|OK", c.Read("x")),
+        ("More|read a key|  the current leader|OK", c.Read("x")),
         ("More|a parameter|pre-vote", c.SetParameters({"pre_vote": True})),
         ("More|membership|Add a node|n1: learner|s1: not|Send", c.ChangeMembers(("s2", "s3", "s4", "s5"), ("n1",))),
         ("Let time pass", None),
@@ -120,7 +120,7 @@ def test_a_link_stops_before_an_action_that_is_wrong_or_endless(command, monkeyp
     monkeypatch.setattr(experiment, "MOST_EVENTS", 8000)
     reader = Reader(with_actions(command))
     reader.wait()
-    assert "An action in this link doesn't work" in reader.now["error"]
+    assert "can't repeat one action from this link" in reader.now["error"]
     assert "s5 is the leader." in reader.view.text
 
 
@@ -173,7 +173,7 @@ def follow(address):
 def test_the_link_of_the_hall_has_the_actions_of_the_teacher(place):
     reader = Reader(f"#/present/{place}")
     press(reader, "w 2 c 3 / 5 /")
-    assert reader.view.text.count("One part has") == 3
+    assert reader.view.text.count("One part contains") == 3
     assert values(reader, "data-copy") == [reader.now["address"]]
     student = follow(reader.now["address"])
     assert student.view.text == reader.view.text
@@ -299,7 +299,7 @@ def test_the_dialog_for_a_cut_offers_to_cut_off_the_leader_alone():
     press(hall, "/")
     assert "cut off only n4" in hall.view.text
     press(hall, "l")
-    assert "One part has n4." in hall.view.text
+    assert "One part contains n4." in hall.view.text
 
 
 def test_a_click_on_a_node_in_the_hall_chooses_it():

@@ -103,7 +103,8 @@ def prepared(before: Paxos, after: Paxos, name: str) -> list[Sheet]:
     return [
         Sheet(
             tr("Round 1: {name} prepares ballot {ballot}.", name=name, ballot=own.ballot),
-            _missing(after, name) or tr("{name} asks each node for a promise to refuse all lower ballots.", name=name),
+            _missing(after, name)
+            or tr("{name} asks each node to promise that it will refuse all lower ballots.", name=name),
             act=Act(_not_arrived(asked, before, name), asked, asks),
         ),
         Sheet(*_after_promises(after, name), act=Act(asked, picture(after), _answers(promises))),
@@ -117,16 +118,16 @@ def _after_promises(paxos: Paxos, name: str) -> tuple[str, str]:
         reason = tr("{name} can't send a value in this ballot.", name=name)
     elif highest is None:
         sentence = tr("{name} gets {count} of {total} promises, and can send its own value: {value}.")
-        reason = tr("None of these nodes has accepted a value.")
+        reason = tr("No node that promised has accepted a value yet.")
     elif paxos.own_value:
         sentence = tr("{name} gets {count} of {total} promises, and keeps its own value: {value}.")
         reason = tr("It ignores {value} from ballot {ballot}.", value=highest.value, ballot=highest.ballot)
     else:
         sentence = tr("{name} gets {count} of {total} promises, and must send {value}.")
         reason = (
-            tr("In the answers, {value} has the highest ballot: {ballot}.")
+            tr("The answers report {value} with the highest ballot ({ballot}).")
             if wants == own.value
-            else tr("{name} wants {wants}. But in the answers, {value} has the highest ballot: {ballot}.")
+            else tr("{name} wants {wants}. But the answers report {value} with the highest ballot ({ballot}).")
         ).format(name=name, wants=wants, ballot=highest.ballot, value=own.value)
     return sentence.format(name=name, count=len(own.promises), total=len(paxos.nodes), value=own.value), reason
 
@@ -169,7 +170,7 @@ def _after_accepts(before: Paxos, after: Paxos, name: str) -> tuple[str, str]:
         chosen = tr("The value {value} stays chosen.") if before.chosen else tr("The value {value} is chosen.")
         return chosen.format(value=own.value), sentences(count, tr("That is a majority."))
     if refusing := after.refusing(name):
-        reason = tr("{names} promised a higher ballot.", names=listed(sorted(refusing)))
+        reason = tr("{names} already promised a higher ballot.", names=listed(sorted(refusing)))
         return tr("Ballot {ballot} is refused.", ballot=own.ballot), reason
     return count, sentences(tr("That is not a majority."), _missing(after, name))
 

@@ -75,7 +75,7 @@ class Room:
 
 
 def _entrance() -> Panel:
-    about = tr("One rule is secretly off. Try experiments on a cluster, and find the rule.")
+    about = tr("The nodes secretly ignore one rule. Try experiments, and find this rule.")
     options = [Button(tr("Which rule is off?"), "game", "g", about, tr("10 minutes"), "game", tr("Play the game"))]
     for name, it in content().famous.items():
         options.append(Button(it.title, name, note=it.about, look="famous", group=tr("See a famous mistake")))

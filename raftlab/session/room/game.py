@@ -35,8 +35,8 @@ _OWN: Final = Experiment(
     tr("Your own experiment"),
     tr("You decide everything. Can you make something go wrong?"),
     about=tr(
-        "Real Raft has timers, but here they never run out. "
-        "So a leader sends no regular heartbeats, and a client never asks again."
+        "Real Raft has timers, but here the timers are off. So a leader sends no regular heartbeats, and a "
+        "client never repeats a request."
     ),
 )
 _LEAVE: Final = Button(tr("Leave"), "", "L")  # The key isn't `escape`: players could press that by accident.
@@ -120,7 +120,7 @@ class Game:
         pair = suspects().index(self._secret) // 2 * 2
         titles = [f"**{content().rules[name].title}**" for name in suspects()[pair : pair + 2]]
         hints = (
-            tr("**Hint:** Look for this problem. {symptom}", symptom=content().symptoms[guarantee]),
+            tr("**Hint:** Look for the following problem. {symptom}", symptom=content().symptoms[guarantee]),
             tr("**Hint:** Experiment {number} shows the mistake more clearly. Try it, too.", number=number)
             if any(self._results.values())
             else tr("**Hint:** Try experiment {number}.", number=number),
@@ -156,13 +156,16 @@ class Game:
                 return sentences(answer, _why_harmless(variant, experiment))
             elif seen:
                 return tr(
-                    "If this rule were off, experiment {number} would show another problem: {symptom}",
+                    "If this rule were off, experiment {number} would show a different problem: {symptom}",
                     number=number,
                     symptom=_symptom(expected),
                 )
             else:
-                return tr("If this rule were off, experiment {number} would go wrong. But it went well.", number=number)
-        return sentences(fits, tr("This rule is on. Try more experiments to find the rule that is off."))
+                return tr(
+                    "If this rule were off, experiment {number} would go wrong. But the experiment went well.",
+                    number=number,
+                )
+        return sentences(fits, tr("The nodes follow this rule. Try more experiments to find the rule that is off."))
 
     # -- what the player sees -----------------------------------------------------------------------------------------
 
@@ -209,7 +212,7 @@ class Game:
             buttons = [Button(tr("Next"), partial(step_on, player), "enter"), guess]
         elif self.run.broken:
             question = "" if self._news else tr("Which node made a mistake? You can go back and look.")
-            stop = "" if self._news else tr("The experiment stops here, even if messages are still on their way.")
+            stop = "" if self._news else tr("The experiment stops here, even if some messages haven't arrived yet.")
             news = paragraphs(_explained(self.run.broken), sentences(stop, question))
             buttons = [Button(guess.label, guess.then, "enter n")]
         elif left:
@@ -257,7 +260,7 @@ class Game:
         if self.run.commands == [command for _, command in moves_of(experiment)]:
             picture = sentences(tr("The picture shows experiment {number}.", number=number), damage)
         else:
-            picture = tr("The picture shows your last run that went wrong.")
+            picture = tr("The picture shows the last run in which something went wrong.")
         return Panel(
             "won",
             title=tr("You found it!"),
@@ -292,7 +295,7 @@ def _why_harmless(variant: str, experiment: Experiment) -> str:
         kind, sentence = _NEEDS[variant]
         if not any(isinstance(command, kind) for _, command in moves_of(experiment)):
             return sentence
-    return tr("If the nodes ignored only this rule, the experiment would go well.")
+    return tr("If only this rule were off, the experiment would go well.")
 
 
 def _numbered(experiment: Experiment) -> str:

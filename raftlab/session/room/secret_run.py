@@ -45,7 +45,7 @@ class SecretRun:
         if len(commands) > MOST_COMMANDS:
             raise CommandError(
                 tr(
-                    "An experiment can have at most {most_commands} actions. Start a new one.",
+                    "An experiment can have at most {most_commands} actions. Start a new experiment.",
                     most_commands=MOST_COMMANDS,
                 )
             )
@@ -80,9 +80,7 @@ def _give(lane: Lane, command: AnyCommand, at_us: int) -> None:
         lane.do(command, at_us)
         lane.run_limited(at_us + _TURN_US - 1, _MOST_EVENTS)
     except (AssertionError, ScenarioError):
-        raise CommandError(
-            tr("With this broken rule, a node gets into an impossible state. Try something else.")
-        ) from None
+        raise CommandError(tr("A rule is off, so a node reaches an impossible state. Try another action.")) from None
     lane.position = len(lane.timeline) - 1
 
 
@@ -93,10 +91,10 @@ def _beat(lane: Lane, sentence: str, reason: str = "") -> Beat:
 def _quiet_reason(command: AnyCommand) -> str:
     """Return the second line for a command that causes no beat, or ""."""
     if isinstance(command, Heal):  # A heartbeat here would end experiments 5 and 6 before their last move.
-        return tr("To make the leader send messages, send it a command or a read.")
+        return tr("Send a command or a read to the leader. Then the leader sends messages.")
     for group in command.groups if isinstance(command, Partition) else ():
         if len(group) == 2:
-            return tr("Only the link between {one} and {other} is not cut.", one=group[0], other=group[1])
+            return tr("All links are cut, except the link between {one} and {other}.", one=group[0], other=group[1])
     return ""
 
 

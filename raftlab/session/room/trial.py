@@ -81,7 +81,10 @@ class Trial:
         ]
         text = paragraphs(
             self._about,
-            tr("The nodes now ignore the rule above. Predict the problem. Then raftlab searches for a bad run."),
+            tr(
+                "The nodes now ignore the rule above. Predict the problem. Then raftlab searches for a run "
+                "that goes wrong."
+            ),
         )
         heading = tr("What will go wrong?")
         return Panel(
@@ -140,14 +143,16 @@ class Trial:
         if self._broken == self._guess:
             return sentences(prediction, tr("**You were right.**"))
         # The lists below don't have every possible effect. So a prediction that isn't listed can still be right.
-        verdict = tr("Perhaps that can happen in another run.")
+        verdict = tr("Perhaps your prediction is right for another run.")
         if self._guess in (*VARIANTS[self._variant].breaks, *self._rule.also_breaks):
             verdict = tr("**That can happen, too.**")
         for it in content().safe:
             if self._variant in it.rules and self._guess in it.guarantees:
                 verdict = sentences(tr("**That can't happen here.**"), it.why)
         symptom = content().symptoms.get(self._broken, "")
-        return paragraphs(sentences(prediction, verdict), sentences(tr("**This run shows another problem.**"), symptom))
+        return paragraphs(
+            sentences(prediction, verdict), sentences(tr("**This run shows a different problem.**"), symptom)
+        )
 
 
 def _not_tried(search: Exploration) -> str:
@@ -156,7 +161,8 @@ def _not_tried(search: Exploration) -> str:
         return tr("But the search stopped early, because there are too many runs. So this is not a proof.")
     if isinstance(search, AllRuns):
         return tr(
-            "But the search tried only runs up to term {term}, with few commands and faults. So this is not a proof.",
+            "But the search tried no term higher than {term}, and only a few commands and faults. So this "
+            "is not a proof.",
             term=search.limits.terms,
         )
     return ""

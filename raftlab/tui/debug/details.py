@@ -89,7 +89,7 @@ def why(view: View) -> list[Line]:
         _event(view.timeline, place, words, is_here=place == view.position) for place, words in view.causes.items()
     ]
     if len(lines) == 1 and not isinstance(view.timeline.event(view.position), CommandGiven):
-        lines += [(), *_muted(tr("The trace does not link this event to an earlier one."))]
+        lines += [(), *_muted(tr("The trace names no earlier event as the cause of this event."))]
     effects = view.effects
     if effects:
         lines += [(), (Said(tr("It led to"), "muted"),), *(_event(view.timeline, place) for place in effects)]
@@ -119,7 +119,7 @@ def node(view: View) -> list[Line]:
     if found.log is not UNKNOWN and len(found.log):
         lines += [(), (Said(tr("log, newest first"), "muted", BOLD),), *((Said(line),) for line in log_words(found))]
     missing = tr_as("list", ", ").join(word for part, word in PARTS.items() if part not in view.timeline.header.knows)
-    return [*lines, (), *_muted(tr("Missing in these files: {missing}.", missing=missing))] if missing else lines
+    return [*lines, (), *_muted(tr("These files don't show: {missing}.", missing=missing))] if missing else lines
 
 
 # -- what changed -------------------------------------------------------------------------------------------------

@@ -498,7 +498,7 @@ class DebugScreen(Screen[None]):
         position = self.session.position
         cause = into(self.session.timeline, position)
         if cause is None:
-            self.say(tr("raftlab doesn't know what caused this event."))
+            self.say(tr("raftlab doesn't know the cause of this event."))
             return
         self.workbench.trail.went(position, cause)
         self.seek(cause)
@@ -650,7 +650,7 @@ class DebugScreen(Screen[None]):
         self.say(
             tr("You removed the mark.")
             if self.workbench.mark is None
-            else tr("Now go to another event: the view `diff` compares the two states.")
+            else tr("Now go to another event. The view `diff` then shows what changed.")
         )
 
     def action_to_mark(self) -> None:

@@ -121,7 +121,7 @@ class Breaks:
         def run(value: str, way: int = 1) -> None:
             it = at(value)
             words = tr("breakpoint {number}: {words}", number=it.number, words=it.words)
-            text = tr("to breakpoint {number}: {words} {part:.0%} · esc stops")
+            text = tr("searching for breakpoint {number}: {words} {part:.0%} · esc stops")
             status = partial(text.format, number=it.number, words=it.words)
             search = Search(self.screen.workbench.tracks, [it.track], self.screen.session.position, way, status)
             nothing = tr("{words}: no later event matches.") if way > 0 else tr("{words}: no earlier event matches.")
@@ -284,7 +284,7 @@ class Notes:
             self.screen.say(tr("A note belongs to an event. Go to an event first."))
             return
         note = old or note_for(self.screen.session.timeline, position)
-        hint = tr("A note at event {position:,}. A note without words is a bookmark.", position=position)
+        hint = tr("Type a note for event {position:,}. An empty note is a bookmark.", position=position)
         prompt = Prompt(tr_as("key", "note"), value=note.text, hint=hint, empty=True, select=False)
         prompt.ask(self.screen, lambda text: self._put(note, text))
 
@@ -390,8 +390,8 @@ def note_lines(view: View) -> list[Line]:
     lines = detail(
         note_options(view),
         tr(
-            "Press 'a' to write a note here, or 'k' to set a bookmark. Press '.' for the next one, or ',' for the "
-            "previous one."
+            "Press 'a' to write a note here, or 'k' to set a bookmark. '.' goes to the next note or "
+            "bookmark, and ',' goes back."
         ),
     )
     if notes.problem:

@@ -73,7 +73,10 @@ class Check(Page):
                 self._errors.append(screen_text(tr("{text}.", text=str(error).replace(path, Path(path).name))))
             except MemoryError:
                 self._errors.append(
-                    tr("The browser has too little memory for {path}. Use `raftlab check`.", path=_name(path))
+                    tr(
+                        "The browser has too little memory for {path}. Use `raftlab check` in a terminal.",
+                        path=_name(path),
+                    )
                 )
         self._answers = sorted(join_nodes(answers), key=lambda it: (not it.broken, not it.notes, it.lines))
         if self._answers:
@@ -143,12 +146,12 @@ class Check(Page):
         steps = (
             (
                 tr("Download a recorder"),
-                tr("The recorder is one small file. Its first lines say how to add it to your code."),
+                tr("The recorder is one small file. Its first lines explain how you add the recorder to your code."),
                 tag("div.row", recorders),
             ),
             (
                 tr("Run one test"),
-                tr("Set `RAFTLAB` to a file name for the recording. Use a new file for each run."),
+                tr("The environment variable `RAFTLAB` names the file for the recording. Use a new file for each run."),
                 command("RAFTLAB=run1.jsonl go test -run ReElection"),  # not for people
             ),
             (
@@ -158,7 +161,8 @@ class Check(Page):
             ),
         )
         promise = tr(
-            "Your tests can pass although your code breaks a rule of Raft. raftlab shows which rule breaks, and when."
+            "Your tests can pass although your code breaks a rule of Raft. raftlab shows which rule your "
+            "code breaks, and when."
         )
         return tag(
             "div.check-start",
@@ -183,9 +187,9 @@ class Check(Page):
             )
             for it in self._answers
         )  # fmt: skip
-        return tag("h2", tr("A rule breaks in {broken} of {count} recordings.", broken=broken, count=count)), tag(
-            "div.scrolls", rows
-        )
+        return tag(
+            "h2", tr("Your code breaks a rule in {broken} of {count} recordings.", broken=broken, count=count)
+        ), tag("div.scrolls", rows)
 
 
 def _zoomed(stage: Stage, scene: Callable[[], Scene]) -> Element:

@@ -96,7 +96,7 @@ class Course(Page):
     def _export(self) -> None:
         records = BrowserProgress(self._browser).lessons
         self._browser.downloads["raftlab-progress.json"] = write_records(records).decode()
-        self._said = tr("You can import this file on another computer.")
+        self._said = tr("You can import the downloaded file on another computer.")
 
     def _import(self, paths: list[str]) -> None:
         for path in map(Path, paths):
@@ -108,13 +108,13 @@ class Course(Page):
                     "raftlab can't read any progress in {name}. Choose a file that you have exported.", name=path.name
                 )
                 return
-            self._said = tr("raftlab has added the progress from {name}.", name=path.name)
+            self._said = tr("raftlab has imported the progress from {name}.", name=path.name)
             if loses_answers(before, progress.lessons):
                 copy = "raftlab-progress.before-import.json"
                 self._browser.downloads.setdefault(copy, write_records(before).decode())
                 self._said = tr(
-                    "In an exam, a wrong first try or a hint has replaced a right answer. "
-                    "The old answers are in {copy}.",
+                    "The import has replaced a right exam answer, because only the first try without a hint"
+                    " gives a point. Your old answers are in {copy}.",
                     copy=copy,
                 )
 

@@ -114,7 +114,8 @@ class ScenarioPage(Page):
     def _ask_seed(self) -> None:
         self._hold()
         hint = tr(
-            "The seed decides all random times. The scenario was written for seed {seed}.", seed=self._run.scenario.seed
+            "The seed is a number that decides all random times. This scenario normally uses seed {seed}.",
+            seed=self._run.scenario.seed,
         )
         then = partial(self._change, "seed")
         self._acting.ask(Field(tr("Start again with another seed"), str(self._run.seed + 1), hint, str, then))
@@ -215,7 +216,7 @@ class ScenarioPage(Page):
         else:
             note, rule = "", button(tr("Break a rule"), self._ask_rule)
             if run.setup():
-                note = tr("With seed {seed}, the title can be wrong for this run.", seed=run.seed)
+                note = tr("With seed {seed}, the title might not describe this run.", seed=run.seed)
             elif any(it.scenario == self._name for it in VARIANTS.values()):
                 note = tr("Break a rule to see why Raft needs it.")
         again = button(tr("Start again"), lambda: self._begin(run.setup()))

@@ -49,7 +49,7 @@ class Scenarios(Page):
         lecture = tag(
             "div.card",
             tag("h2", tr("Do you teach Raft?")),
-            tag("p.muted", tr("A whole lecture is ready for your projector and clicker.")),
+            tag("p.muted", tr("raftlab has a whole lecture for your projector. A remote control works, too.")),
             tag(
                 "div.row",
                 tag("a.button.main", tr("Open the lecture"), href="#/present/lecture"),

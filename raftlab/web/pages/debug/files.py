@@ -35,8 +35,8 @@ _BYTES_A_MINUTE: Final = 100_000_000
 _MOST_NAMES: Final = 5
 _SYSTEMS: Final = tr("raftlab reads the log files of etcd, Consul, Nomad, Vault, TiKV, RabbitMQ, Kafka and Dragonboat.")
 _OWN_RAFT: Final = tr(
-    "Or describe your log lines in a YAML file, and drop it here together with your log files. The "
-    "guide `docs/patterns.md` explains how."
+    "You can also describe your log lines in a YAML file. Drop this file here together with your log files."
+    " The guide `docs/patterns.md` explains the YAML file."
 )
 
 
@@ -161,7 +161,9 @@ class Debug(Page):
         if drop is None or (self._run is None and self._notice.attributes.get("id") == "loading"):
             return None
         if drop.is_added:
-            said = tr("The new files are from the same cluster, so raftlab added them.")
+            said = tr(
+                "The new files are from the same cluster as the earlier files. So raftlab shows all files together."
+            )
             offer = tag("button", tr("Open only the new files"), on_click=lambda: self.take_files(drop.new))
         else:
             said = tr(
@@ -192,7 +194,9 @@ class Debug(Page):
                 TraceError(tr("The files must not change while raftlab opens them. Use copies of the files"))
             )
         except MemoryError:
-            self._notice = self._refused(TraceError(tr("The browser has too little memory. Use `raftlab debug`")))
+            self._notice = self._refused(
+                TraceError(tr("The browser has too little memory. Use `raftlab debug` in a terminal"))
+            )
 
     def _show(self, opened: Opened, title: str = "") -> None:
         from raftlab.web.pages.debug.run import RunView  # Importing here lets the page open faster.
@@ -223,7 +227,10 @@ class Debug(Page):
             headline(tr("Drop your log files here")),
             tag(
                 "p",
-                tr("Choose one file from each node. raftlab says what went wrong. The files stay on this computer."),
+                tr(
+                    "Choose one log file from each node. Then raftlab tells you what went wrong. The files "
+                    "stay on this computer."
+                ),
             ),
             tag("div.row", chooser("label.button.main", tr("Choose files"), self.take_files), example),
             tag("p", _SYSTEMS),
@@ -262,7 +269,7 @@ class Debug(Page):
             tr_count(
                 "This can take about {count} minute here.", "This can take about {count} minutes here.", max(1, minutes)
             ),
-            tag("p", tr("There is a lot to read. raftlab is faster in a terminal:")),
+            tag("p", tr("raftlab must read a lot of data. This command is faster in a terminal:")),
             command(shlex.join(["raftlab", "debug", *self._names.values()])),
             tag("div.row", choices, chooser("label.button", tr("Choose other files"), self.take_files)),
         )
@@ -275,7 +282,8 @@ class Debug(Page):
         choices = tag("div.row", chooser("label.button.main", tr("Choose other files"), self.take_files), go_on)
         if isinstance(error, UnknownFormatError):
             record = tag(
-                "p", tag("a", tr("Add a recorder to your code, and raftlab checks the rules."), href="#/check")
+                "p",
+                tag("a", tr("Add a recorder to your code. Then raftlab can check the rules of Raft."), href="#/check"),
             )
             own = tag(
                 "details", tag("summary", tr("The file is from my own Raft")), record, tag("p", marked(_OWN_RAFT))

@@ -182,7 +182,7 @@ def _name_of_the_leader(history: History, timeline: Timeline) -> str:
     name = start and timeline.event(start.position).node
     if not name or name == node or not name.endswith("+"):
         return ""
-    text = tr("{node} starts with a new ID. After that, the picture and the events call this node {name}.")
+    text = tr("{node} starts with a new ID. After that, its name in the picture and in the events is {name}.")
     return text.format(node=node, name=name)
 
 

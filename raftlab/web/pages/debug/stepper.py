@@ -41,9 +41,9 @@ _WENT_ON: Final = {
     1: tr("The search started again at the first event."),
     -1: tr("The search started again at the last event."),
 }
-_ENDS: Final = tr("This error ends the process, so the picture shows {node} as down.")
+_ENDS: Final = tr("This error stops {node}, so the picture shows that {node} is down.")
 _NOT_RUNNING: Final = tr(
-    "{node} wrote this line while it was stopping or trying to start. So the picture shows {node} as down."
+    "{node} wrote this line while it was stopping or trying to start. So the picture shows that {node} is down."
 )
 _TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")
 
@@ -219,7 +219,9 @@ class Stepper:
         """Find the search text in the raw log files. List the first matching lines, and show the first one in full."""
         if lines := [(file, line) for file in self._files for line in sorted(hunt.lines_in(file))]:
             places = ", ".join(self._place(*it) for it in lines[:_NAMED_LINES]) + " …" * (len(lines) > _NAMED_LINES)
-            self._said = tr("No event matches, but the log files have this text: {places}", places=places)
+            self._said = tr(
+                "No event matches. But your text is in these lines of the log files: {places}", places=places
+            )
             self._found_line = self._raw(*lines[0])
 
     def _find(self, way: int) -> None:
@@ -281,7 +283,7 @@ class Stepper:
                     "{node} means a node with the same name as {name}, but with another ID.", node=node, name=name
                 )
                 return tag("p.muted", screen_text(text))
-        text = tr("{node} is the node in {file}. raftlab didn't find the node's real name.")
+        text = tr("{node} is the node that wrote {file}. raftlab didn't find the node's real name.")
         return [tag("p.muted", screen_text(text.format(node=node, file=file))) for node, file in self.unnamed.items()]
 
     def _proof(self) -> Child:
@@ -349,7 +351,7 @@ class Stepper:
             and writer.status is Status.CRASHED
         ):
             down = (_ENDS if event.text.startswith("fatal: ") else _NOT_RUNNING).format(node=event.node)
-        remark = len(causes) == 1 and tr("The trace does not link this event to an earlier one.")
+        remark = len(causes) == 1 and tr("The trace names no earlier event as the cause of this event.")
         if remark and (steps := next(chains, None)):
             causes, remark = steps, self._asked in steps and tr("This event is a step of the diagnosis:")
         elif remark and ongoing and isinstance(asked, SourceNoted):
@@ -453,7 +455,7 @@ def _snapshot_note(shown: Picture) -> Child:
     """Return a note that explains the bar of a snapshot, if the picture has one."""
     for row in shown.rows:
         if row.snapshot and shown.columns and row.snapshot >= shown.columns[0]:
-            text = tr("The bar `{entries}` is a snapshot. It replaces these old entries of the log.")
+            text = tr("The bar `{entries}` is a snapshot. It replaces the old log entries with these numbers.")
             return tag("p.muted.snapshot-note", marked(text.format(entries=snapshot_text(row.snapshot))))
     return None
 
