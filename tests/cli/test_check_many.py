@@ -68,7 +68,7 @@ def test_only_bad_runs_are_kept_the_shortest_first_and_older_ones_stay() -> None
     ("words", "advice"),
     [
         ("-n 999999 -- true", "raftlab adapter"),
-        ("-- no-such", "no program"),
+        ("-- no-such", "can't find the program"),
         ("go test -run 3A", "`--`"),
         (".", ".jsonl"),
     ],
