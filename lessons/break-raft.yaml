@@ -1,7 +1,7 @@
 # The Break Raft room (docs/break-raft.md). Each rule has the name of its broken variant.
 words:
   - A **node** is one computer, such as n1. All nodes together are the **cluster**.
-  - A **client** sends **commands**, such as `x=1`. Each node keeps them in a list, its **log**. Each command there is an **entry**, and its place is its **index**.
+  - A **client** sends **commands**, such as `x=1`. Each node keeps them in a list, its **log**. A command in a log is an **entry**, and its place is its **index**.
   - The **leader** is the node that takes commands. It copies them to the other nodes, the **followers**. Its **heartbeat** is a message without entries.
   - A follower that hears no leader starts an **election**. As a **candidate**, it votes for itself, and asks each node for a **vote** (a box with `?`). With votes from a majority, it becomes the leader.
   - A **majority** is more than half of the nodes, such as 2 of 3 nodes.
@@ -10,11 +10,11 @@ words:
   - A log is **behind** if its last term is lower or, in a tie, it is shorter.
   - A **run** is one possible order of events. A **guarantee**, such as Election Safety, is a promise of Raft for every run.
   - A leader's crown is yellow. An old leader's crown is grey. The number beside a node's name is its term.
-  - An entry's box shows its term, by colour and number. A filled entry is committed. A dashed entry is not, as far as its node knows.
+  - An entry's box shows its term, by colour and number. A filled entry is committed. An entry is dashed until its node knows of the commit.
 
 symptoms:
   Election Safety: One term gets two leaders.
-  Leader Completeness: A committed entry is missing on a new leader.
+  Leader Completeness: A new leader doesn't have a committed entry.
   Log Matching: Two logs share an entry, but their earlier entries differ.
   State Machine Safety: Two nodes apply different commands at the same index.
   Linearizable Read: A client reads an old value.
@@ -32,10 +32,10 @@ harms:
 safe:
   - rules: [vote-without-comparing, append-without-comparing, truncate-without-conflict, commit-past-message, acknowledge-past-message, commit-old-term-by-counting]
     guarantees: [Election Safety]
-    why: Each of the 3 nodes still votes only once in a term. If you see two crowns, these leaders are in different terms.
+    why: Each of the 3 nodes still votes only once in a term. If you see two crowns, the two leaders have different terms.
   - rules: [vote-without-comparing, commit-old-term-by-counting]
     guarantees: [Log Matching]
-    why: A term still has only one leader, and a follower still checks the entry before each new entry.
+    why: A term still has only one leader. A follower still checks the previous entry before it stores a new entry.
   - rules: [read-at-once]
     guarantees: [Election Safety, Leader Completeness, Log Matching, State Machine Safety]
     why: This rule only decides when a leader answers a read. The rules for votes and logs are still on.
@@ -44,9 +44,9 @@ safe:
     why: PreVote only avoids needless elections. Raft is safe without it.
 
 groups:
-  - title: Switch off a rule of elections
+  - title: Switch off a rule for elections
     rules: [vote-twice, forget-vote-at-restart, count-vote-twice, stand-without-raising-term, lead-on-in-higher-term, vote-without-comparing]
-  - title: Switch off a rule of the log
+  - title: Switch off a rule for the log
     rules: [append-without-comparing, truncate-without-conflict, commit-past-message, acknowledge-past-message, commit-old-term-by-counting, acknowledge-before-fsync]
 
 rules:
@@ -72,35 +72,35 @@ rules:
     sentence: A node raises its term when it starts an election.
     protects: Election Safety
     also_breaks: [Log Matching, State Machine Safety, Linearizable Read]
-    why: A candidate votes for itself. Perhaps it has already voted in its old term. In a new term, it has not voted yet.
+    why: A candidate votes for itself. In its old term, this could be its second vote. In a new term, it has not voted yet.
   lead-on-in-higher-term:
     title: Step down
     sentence: A leader becomes a follower when it sees a higher term.
     protects: Election Safety
     also_breaks: [Linearizable Read]
-    why: A leader's votes count for only one term. Another node can win the higher term. So the old leader must step down.
+    why: The votes for a leader are valid for only one term. Another node can win the higher term. So the old leader must step down.
   vote-without-comparing:
     title: Compare logs before a vote
     sentence: A node doesn't vote for a candidate whose log is behind.
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
-    why: Each committed entry is on a majority of the nodes. A candidate needs a majority, too. Two majorities always have a common node. This node refuses a candidate that lacks the entry.
+    why: Each committed entry is on a majority of the nodes. A candidate needs a majority, too. Two majorities always have a common node. This node won't vote for a candidate without the entry.
   append-without-comparing:
     title: Check the entry before
-    sentence: A follower stores an entry only if it has the leader's previous one.
+    sentence: A follower stores an entry only if the previous entry matches.
     protects: Log Matching
-    why: A follower can still have an old leader's entries. So each message names the previous entry and its term. If the follower's log differs there, it refuses, and the leader sends that entry, too.
+    why: A follower can have an old leader's entries. So each message names the previous entry and its term. If this entry doesn't match, the follower refuses. Then the leader sends this entry, too.
   truncate-without-conflict:
     title: Delete only after a conflict
     sentence: A follower deletes entries only if the leader sends different ones.
     protects: Leader Completeness
-    why: A message with fewer entries can simply be late. Perhaps the leader has already committed the later entries. So the follower must keep them.
+    why: A message with fewer entries can simply be late. Perhaps the leader has already committed the follower's other entries. So the follower must keep them.
   commit-past-message:
     title: Commit only checked entries
     sentence: A follower commits only as far as its log matches the leader's log.
     protects: State Machine Safety
-    why: The leader sends only the index of its last committed entry. A follower can have another entry there. So the follower must compare the logs first.
-    on_note: In the bad run, the leader also sent an extra heartbeat. That alone does no harm. This search leaves it out.
+    why: The leader sends only the index of its last committed entry. A follower can have a different entry at this index. So the follower must compare the logs first.
+    on_note: In the bad run, the leader also sent an extra heartbeat. That alone does no harm. This search doesn't send that heartbeat.
   acknowledge-past-message:
     title: Confirm only checked entries
     sentence: A follower confirms entries only up to the end of the leader's message.
@@ -108,12 +108,12 @@ rules:
     why: A follower's later entries can differ from the leader's. If it confirms them, the leader counts copies that don't exist. Then the leader commits without a majority.
   commit-old-term-by-counting:
     title: Count only in your own term
-    sentence: A leader commits an older entry only together with one of its own term.
+    sentence: A leader commits an older entry only together with an entry of its term.
     protects: Leader Completeness
-    why: Voters first compare the terms of the last entries. So a node can win although it lacks an old entry that a majority has. This danger ends when a majority stores an entry of the leader's own term. This majority then refuses to vote for such a node.
+    why: Voters first compare the terms of the last entries. So a node can win without an old entry, even if a majority has this entry. This danger ends when a majority stores an entry of the leader's own term. This majority then refuses to vote for such a node.
   acknowledge-before-fsync:
     title: Save before you answer
-    sentence: A node confirms entries and sends votes only after they are on disk.
+    sentence: A node saves its entries and its vote on disk before it answers.
     protects: Leader Completeness
     also_breaks: [Election Safety]
     why: A leader commits an entry when a majority has confirmed it. But a crash deletes a copy that is only in memory. Then the nodes without the entry can be a majority.
@@ -123,7 +123,7 @@ rules:
     protects: Leader Completeness
     why: Perhaps the new leader has missed an older change. Then the two lists of voters can have majorities without a common node. After a commit in the new term, no leader can commit that older change.
     on_limits: [commands=1, depth=6]
-    on_note: This search adds one command, so one leader can commit and then change the voters. It tries only short runs.
+    on_note: This search adds one command, so that a leader can commit and then change the voters. It tries only short runs.
   read-at-once:
     title: Ask before a read
     sentence: A leader answers a read only if a majority still follows it.
@@ -133,7 +133,7 @@ rules:
     title: Ask before an election
     sentence: With PreVote, a node starts an election only if a majority would vote for it.
     protects: Liveness
-    why: A node that can't hear the leader starts elections. Its higher term makes a healthy leader step down. With PreVote, the node keeps its term until a majority says yes.
+    why: A node that can't hear the leader starts elections. The node's higher term makes a healthy leader step down. With PreVote, the node keeps its term until a majority says yes.
 
 famous:
   double-vote:
@@ -147,11 +147,11 @@ famous:
   stale-read:
     title: The stale read
     variant: read-at-once
-    about: A read changes nothing. So why can't the leader answer alone?
+    about: A read changes nothing. So why must the leader ask other nodes?
   membership-2015:
     title: The membership bug of 2015
     variant: change-before-own-commit
-    about: Even Diego Ongaro, one of Raft's two authors, missed this rule. He added it in 2015.
+    about: Even Diego Ongaro, one of Raft's two authors, missed this rule. He added the rule in 2015.
   partition-2020:
     title: The partial partition of 2020
     variant: no-pre-vote
@@ -186,14 +186,14 @@ experiments:
       cut n1: The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
     answer: n2 still knows its vote for n1, so n3 loses.
     finds: forget-vote-at-restart
-    hint: n2 votes twice. Does n2 also do this in experiment 2, without a restart?
+    hint: n2 votes twice. Does n2 also vote twice in experiment 2, without a restart?
   - title: A leader that is cut off
     question: A client asks the old leader n1 for `x`. What does n1 answer?
     moves: [elect n1, write n1, cut n1, elect n2, write n2, read n1]
     purposes:
       write n1: The next step gives `x` its first value.
       cut n1: The next step cuts off n1, so that n1 misses the next election.
-      elect n2: The next step gives n2 and n3 a leader that they can reach.
+      elect n2: The next step elects a new leader for n2 and n3.
       write n2: The next step changes `x` while n1 is cut off.
     answer: n1 can't ask a majority whether it is still the leader. So n1 doesn't answer. Raft allows two leaders if their terms differ.
     finds: read-at-once
@@ -203,12 +203,12 @@ experiments:
     moves: [elect n1, cut n1, elect n2, heal all, write n2]
     purposes:
       cut n1: The next step cuts off n1, so that n1 misses the next election.
-      elect n2: The next step gives n2 and n3 a leader that they can reach.
+      elect n2: The next step elects a new leader for n2 and n3.
       heal all: The next step lets the new leader reach n1.
       write n2: The next step makes n2 send a message to n1.
     answer: n1 sees the higher term, and becomes a follower.
     finds: lead-on-in-higher-term
-    hint: n1 has won only term 1. What is its role in term 2?
+    hint: n1 has won only term 1. What is n1's role in term 2?
   - title: An entry from an old leader
     question: n1 and leader n3 have different first entries. Does n1 notice this?
     # Only a leader that won with entry 1 in its log sends entry 2 alone. So the preparation needs a third election.
@@ -221,5 +221,5 @@ experiments:
       write n3: The next step makes n3 send a new entry 2 to n1.
     answer: n1 notices the difference, and refuses entry 2. So n3 sends entry 1, too. This entry replaces `x=1`, which was never committed.
     finds: append-without-comparing
-    hint: Compare entry 1 on n1 and on n3. Should n1 store entry 2 after it?
+    hint: Compare entry 1 on n1 and on n3. Should n1 accept entry 2?
     damage: n1 would apply `x=1` instead of `x=2`.

@@ -204,7 +204,7 @@ async def test_all_words_fit_in_a_small_terminal_and_the_experiment_waits() -> N
         await pilot.pause()
         assert "A node is one computer" in words_on(app)
         assert all(
-            it in words_on(app) for it in ("heartbeat", "for itself", "box with ?", "is grey", "dashed", "as far as")
+            it in words_on(app) for it in ("heartbeat", "for itself", "box with ?", "is grey", "dashed", "the commit.")
         )
         await pilot.press("escape")
         await pilot.pause()
@@ -280,7 +280,7 @@ def test_no_run_breaks_a_guarantee_that_the_room_calls_safe(variant: str) -> Non
 async def test_the_longest_verdict_and_its_keys_fit_in_a_small_terminal() -> None:
     async with showing(lambda: RoomScreen(at_the_end("vote-without-comparing", "1")), SMALL) as (app, pilot):
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("Your prediction", "missing on a new", "enter Next", "All rules"))
+        assert all(it in words_on(app) for it in ("Your prediction", "A new leader doesn't", "enter Next", "All rules"))
 
 
 def test_a_caption_says_that_the_votes_have_not_arrived_yet() -> None:

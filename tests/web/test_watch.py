@@ -290,7 +290,7 @@ def test_a_live_scene_does_not_ask_a_question_about_another_number_of_crashes():
     hall = Reader("#/present/lecture?scene=5")
     press(hall, "1 c")
     while "scene=5" in hall.now["address"]:
-        assert "A third one crashes" not in hall.view.text
+        assert "A third node crashes" not in hall.view.text
         press(hall, "pagedown")
 
 
