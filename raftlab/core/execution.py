@@ -78,7 +78,7 @@ def _add(machine: Machine, add: Add) -> Result:
     found = machine.get(add.key)
     number = 0 if found is None else as_integer(found.value)
     if number is None:
-        return Result("error", stored("{key} is not an integer", key=add.key))
+        return Result("error", stored("the value of {key} is not an integer", key=add.key))
     total = str(number + add.amount)
     return Result("ok", total, (Change(add.key, total, found.lease if found is not None else None),))
 

@@ -185,7 +185,9 @@ def wrong_key(text: str) -> str:
     """Return why the command `get KEY` doesn't accept this key, or "" if the key is valid."""
     if _key.fullmatch(text):
         return ""
-    return stored("{text!r} is not a key. Write one name with only letters, digits and `_./:#-`", text=text)
+    return stored(
+        "{text!r} is not a valid key. A key can have only letters, digits and the characters `_./:#-`", text=text
+    )
 
 
 def as_integer(text: str) -> int | None:
@@ -211,7 +213,7 @@ def _read_simple(text: str, words: list[str]) -> AnyOperation:
     if ";" in text:
         return _several(text)
     return _simple(text) or Malformed(
-        stored("{text!r}: write {verb} and one key, as in `{verb} x`", text=text, verb=words[0])
+        stored("{text!r} isn't valid. Write `{verb}` and one key, as in `{verb} x`", text=text, verb=words[0])
     )
 
 
@@ -226,14 +228,14 @@ def _several(text: str) -> AnyOperation:
 def _read_add(text: str, words: list[str]) -> AnyOperation:
     amount = as_integer(words[2]) if len(words) == 3 and _key.fullmatch(words[1]) else None
     if amount is None:
-        return Malformed(stored("{text!r}: write add, a key and an integer, as in `add x 1`", text=text))
+        return Malformed(stored("{text!r} isn't valid. Write `add`, a key and an integer, as in `add x 1`", text=text))
     return Add(words[1], amount)
 
 
 def _read_compact(text: str, words: list[str]) -> AnyOperation:
     revision = as_integer(words[1]) if len(words) == 2 else None
     if revision is None:
-        return Malformed(stored("{text!r}: write compact and a revision, as in `compact 5`", text=text))
+        return Malformed(stored("{text!r} isn't valid. Write `compact` and a revision, as in `compact 5`", text=text))
     return Compact(revision)
 
 
@@ -249,19 +251,21 @@ def _read_lease(text: str, words: list[str]) -> AnyOperation:
         if not 0 < ttl_us < _LONGEST_US:
             return Malformed(stored("{time!r} isn't a valid time for a lease: write a time such as 10s", time=parts[3]))
         return Grant(parts[2], ttl_us)
-    return Malformed(stored("{text!r}: write `lease grant L1 10s` or `lease revoke L1`", text=text))
+    return Malformed(stored("{text!r} isn't valid. Write `lease grant L1 10s` or `lease revoke L1`", text=text))
 
 
 def _read_transaction(text: str, words: list[str]) -> AnyOperation:
     head, *branches = _then.split(text[len(words[0]) :].strip(), 1)
     if not branches:
-        return Malformed(stored("{text!r}: write `if x==3 then x=4 else z=1`", text=text))
+        return Malformed(
+            stored("{text!r} isn't valid. Write a transaction such as `if x==3 then x=4 else z=1`", text=text)
+        )
     comparisons = []
     for part in _and.split(head):
         comparison = _comparison(part.strip())
         if comparison is None:
             return Malformed(
-                stored("{part!r} isn't a comparison: write x==3, rev(x)==7, x exists or x missing", part=part)
+                stored("{part!r} isn't a comparison: write `x==3`, `rev(x)==7`, `x exists` or `x missing`", part=part)
             )
         comparisons.append(comparison)
     then, *others = _else.split(branches[0], 1)

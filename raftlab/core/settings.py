@@ -140,7 +140,7 @@ def wrong_together(it: Parameters, values: Mapping[str, object]) -> str:
     for name, value in values.items():
         if name not in it.__struct_fields__:
             return stored(
-                "there is no parameter {name!r}; the parameters are {names}",
+                "there is no parameter {name!r}. The parameters are {names}",
                 name=name,
                 names=", ".join(it.__struct_fields__),
             )
@@ -160,7 +160,7 @@ def wrong_together(it: Parameters, values: Mapping[str, object]) -> str:
     if changed.election_timeout_min_us <= changed.heartbeat_interval_us:
         return stored("the heartbeat interval must be shorter than the election timeout")
     if changed.election_timeout_max_us < changed.election_timeout_min_us:
-        return stored("the longest election timeout must not be shorter than the shortest")
+        return stored("the longest election timeout must be at least as long as the shortest election timeout")
     return ""
 
 

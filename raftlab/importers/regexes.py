@@ -42,7 +42,7 @@ def patience(lines: Callable[[], int], file: str) -> Iterator[None]:
             raise TraceError(
                 tr(
                     "a regular expression takes too long here. Look for a repetition inside a repetition, such as "
-                    "(a+)+, and remove one of them"
+                    "(a+)+. Remove one of the two repetitions"
                 ),
                 file=file,
                 line=seen,

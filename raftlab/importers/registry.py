@@ -99,7 +99,8 @@ ALIASES: Final = {"etcd-zap": "etcd-log", "etcd-capnslog": "etcd-log"}
 
 KINDS: Final = tuple(each.KIND for each in _ALL)
 _KNOWN: Final = tr(
-    "raftlab knows {kinds}. For other formats, write a YAML file of patterns, and give its path to --import-kind",
+    "raftlab knows {kinds}. For another format, write a YAML file with patterns. Then add --import-kind with the path "
+    "of this file",
     kinds=", ".join(KINDS),
 )
 
@@ -178,7 +179,7 @@ def _accounted(imported: Imported, sources: Sequence[Source], unread: list[Unrea
             imported.cut_short = stored("raftlab has read only the end of each file")
         elif (count := report.skipped.get(INCOMPLETE, 0)) > 1:  # One incomplete line is normal for a running node.
             imported.cut_short = stored(
-                "{count} lines of {name} are incomplete, so events can be missing", count=count, name=source.name
+                "{count} lines of {name} are incomplete, so some events might be missing", count=count, name=source.name
             )
     imported.files.extend(
         FileReport(it.file, "unknown", 1, skipped={it.reason: 1}, copy_of=it.copy_of) for it in unread
@@ -195,8 +196,8 @@ def _read_all(chosen: list[tuple[Source, Importer | Part]], progress: Progress |
         if each is not first:
             raise TraceError(
                 tr(
-                    "this file has the format {kind}, but {name} has the format {first_kind}. Only these formats can "
-                    "be mixed: {kinds}",
+                    "this file has the format {kind}, but {name} has the format {first_kind}. You can mix only these "
+                    "formats: {kinds}",
                     kind=each.KIND,
                     name=first_source.name,
                     first_kind=first.KIND,
@@ -210,7 +211,10 @@ def _read_all(chosen: list[tuple[Source, Importer | Part]], progress: Progress |
 def _unknown_flag(source: Source) -> str:
     """If the file only has an error about an unknown flag, return a sentence about it. Otherwise return ""."""
     if found := re.match(rb"flag provided but not defined: -([\w-]{1,80})", source.head):
-        return stored("the node didn't start, because its version has no flag `--{flag}`", flag=found[1].decode())
+        return stored(
+            "the node didn't start, because its version of the program doesn't know the flag `--{flag}`",
+            flag=found[1].decode(),
+        )
     return ""
 
 
@@ -272,10 +276,9 @@ def _check_one_cluster(names: Names) -> None:
     )
     raise SeveralClustersError(
         tr(
-            "these files are from {count} clusters ({told}). Name the files of only one cluster. "
-            "If these nodes should be one cluster, they may have different data now. "
-            "In that case, stop the clients, and delete no data. "
-            "Then compare `--initial-cluster` and `--initial-cluster-token` on all nodes",
+            "these files are from {count} clusters ({told}). Give the files of only one cluster. Did you expect only "
+            "one cluster? Then the nodes might have different data now. In that case, stop the clients, and don't "
+            "delete any data. Then compare `--initial-cluster` and `--initial-cluster-token` on all nodes",
             count=len(clusters),
             told=told,
         ),

@@ -114,7 +114,9 @@ def _text(source: Source, report: FileReport, progress: Progress | None) -> str:
         size += len(line)
         if size > MOST_BYTES:
             raise TraceError(
-                tr("this log has more than {limit} MiB. Keep only the part that you need", limit=MOST_BYTES >> 20),
+                tr(
+                    "this log file is larger than {limit} MiB. Keep only the part that you need", limit=MOST_BYTES >> 20
+                ),
                 file=source.name,
                 line=count,
             )

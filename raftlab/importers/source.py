@@ -75,14 +75,17 @@ class Source:
         try:
             self.size = sum(segment.stat().st_size for segment in self.segments)
             if self.path.is_dir():
-                raise TraceError(tr("this is a folder. Name the log files in it, one for each node"), file=self.name)
+                raise TraceError(
+                    tr("this is a folder. Give the paths of the log files in it, one file for each node"),
+                    file=self.name,
+                )
             with open_unpacked(self.path) as file:
                 self.head = _beginning(file)
         except FileNotFoundError:
             raise TraceError(tr("there is no such file"), file=self.name) from None
         except (gzip.BadGzipFile, zlib.error, EOFError) as error:
             raise TraceError(
-                tr("this compressed file is damaged. Copy it again ({error})", error=shown(str(error))), file=self.name
+                tr("this compressed file is damaged ({error}). Copy it again", error=shown(str(error))), file=self.name
             ) from None
         except OSError as error:
             raise TraceError(
@@ -112,7 +115,7 @@ class Source:
                         progress(min(raw.tell(), self.size - 1), self.size)
             except _DAMAGES as error:
                 self.cut_short = stored(
-                    "the compressed file ends too early, after line {number}. Copy it again ({error})",
+                    "the compressed file ends too early, after line {number} ({error}). Copy it again",
                     number=number,
                     error=error,
                 )
@@ -127,7 +130,7 @@ def _pieces(file: BinaryIO) -> Iterator[bytes]:
     while piece := file.read1(HEAD_BYTES):  # type: ignore[attr-defined]
         zeros = zeros + len(piece) if not piece[0] and piece == bytes(len(piece)) else 0
         if zeros > _MOST_ZEROS:
-            text = tr("this file has more than 1 GB of zero bytes in a row. Remove them, or name another file")
+            text = tr("this file has more than 1 GB of zero bytes in a row. Remove these bytes, or choose another file")
             raise TraceError(text, file=getattr(file, "name", ""))
         yield piece
 
@@ -185,7 +188,7 @@ def _zstd() -> tuple[Callable[[], Any], type[Exception]]:
     with suppress(ImportError):
         zstd = import_module("compression.zstd")
         return zstd.ZstdDecompressor, zstd.ZstdError
-    raise TraceError(tr("this Python can't unpack zstd. Unpack the file with `unzstd` first"))
+    raise TraceError(tr("this version of Python can't unpack zstd files. Unpack the file with `unzstd` first"))
 
 
 class _Zstd(io.RawIOBase):
@@ -251,7 +254,7 @@ def _beginning(file: BinaryIO) -> bytes:
 
 _SEGMENT: Final = re.compile(r"[0-9a-f]{16}-[0-9a-f]{16}\.wal(\.gz|\.zst)?")
 _NO_LOG: Final = {
-    ".db": stored("etcd's database: it holds keys and values, not Raft's log"),
+    ".db": stored("etcd's database: it contains keys and values, not Raft's log"),
     ".tmp": stored("a temporary file of etcd"),
     ".broken": stored("a file that etcd has marked as broken"),
     ".snap": stored("a snapshot file: its index and term are also in the WAL"),
@@ -323,7 +326,9 @@ def _files(paths: Sequence[Path | str], copies: Copies) -> Iterator[tuple[Path, 
         for found in sorted({*files_in(path), *copied}):
             yield found, True
         if not copied and not any(path.iterdir()):
-            raise TraceError(tr("this folder is empty. Name log files, or a folder with log files"), file=str(name))
+            raise TraceError(
+                tr("this folder is empty. Choose log files, or a folder that contains log files"), file=str(name)
+            )
 
 
 def files_in(folder: Path) -> Iterator[Path]:

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 NOT_RAFT: Final = stored("not about raft")
 INCOMPLETE: Final = stored("the end of the line is missing")
 NO_TIME: Final = stored("a line without a readable time")
-UNKNOWN_FORM: Final = stored("about Raft, in an unknown form")
+UNKNOWN_FORM: Final = stored("a Raft line in a form that raftlab doesn't know")
 NAMES_ONLY: Final = stored("only names a node")
 NOTHING_NEW: Final = stored("repeats what other lines say")
 

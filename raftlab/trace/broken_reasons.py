@@ -31,7 +31,7 @@ def broken(past: Past, event: e.InvariantBroken) -> list[Reason]:
     Use the checker's proof. Without a proof, use the nodes that the checker's sentence names.
     """
     if event.proofs:
-        return [Reason(at, tr("this is part of the proof"), True) for at, _ in event.proofs if at != event.cause]
+        return [Reason(at, tr("this event is part of the proof"), True) for at, _ in event.proofs if at != event.cause]
     named = [name for name in past.timeline.header.nodes if re.search(rf"(?<!\w){re.escape(name)}(?!\w)", event.text)]
     terms = [int(number) for number in re.findall(r"\bterm (\d+)", event.text)]
     indices = [int(number) for number in re.findall(r"\bentry (\d+)", event.text)]
@@ -49,7 +49,8 @@ def _of_terms(past: Past, name: str, kinds: tuple[type[e.Event], ...], terms: li
     """Find the last four events of the node `name` that have one of these `kinds` and one of these `terms`."""
     meant = (position for position, it in past.back(*kinds, node=name) if getattr(it, "term", None) in terms)
     return [
-        Reason(position, tr("this is part of the problem"), True) for position, _ in zip(meant, range(4), strict=False)
+        Reason(position, tr("this event is part of the problem"), True)
+        for position, _ in zip(meant, range(4), strict=False)
     ]
 
 
@@ -59,7 +60,9 @@ def _of_entry(past: Past, name: str, index: int) -> list[Reason]:
     for kind in _STORING:
         position = past.last(kind, node=name, where=lambda it: _concerns(it, index))
         if position is not None:
-            found.append(Reason(position, tr("this is about entry {index} on {name}", index=index, name=name), True))
+            found.append(
+                Reason(position, tr("this event is about entry {index} on {name}", index=index, name=name), True)
+            )
     return found
 
 

@@ -120,8 +120,8 @@ def decode_header(line: bytes, file: str) -> TraceHeader:
     if header.raftlab_trace != VERSION:
         raise TraceError(
             tr(
-                "this trace has format {found}, but this raftlab reads format {version}. Use the version "
-                "of raftlab that wrote it",
+                "this trace has format {found}, but this version of raftlab reads format {version}. Use the version "
+                "that wrote the trace",
                 found=header.raftlab_trace,
                 version=VERSION,
             ),

@@ -257,7 +257,7 @@ def _check(tree: ast.AST, text: str) -> None:
     """Raise QueryError if the query uses forbidden syntax or can take too long."""
     numbers = (it.value for it in ast.walk(tree) if isinstance(it, ast.Constant) and isinstance(it.value, int))
     if any(it.bit_length() > _MOST_BITS for it in numbers):
-        raise QueryError(tr("this search has a number that is too large: use a smaller one"))
+        raise QueryError(tr("this search contains a number that is too large. Use a smaller number"))
     for found in ast.walk(tree):
         if not isinstance(found, _ALLOWED):
             raise QueryError(
@@ -271,7 +271,11 @@ def _check(tree: ast.AST, text: str) -> None:
         # Through a generator's `gi_frame`, the query could then reach all of Python.
         if isinstance(found, ast.GeneratorExp | ast.ListComp) and not _have_new_names(found.generators):
             raise QueryError(
-                tr("{text!r} is not a valid search: write one new name after `for`, as in `for n in nodes`", text=text)
+                tr(
+                    "{text!r} is not a valid search: after `for`, write one new name for the loop variable, as in "
+                    "`for n in nodes`",
+                    text=text,
+                )
             )
         if isinstance(found, ast.Attribute) and found.attr.startswith(("_", "gi_", "ag_")):
             raise QueryError(
@@ -305,7 +309,7 @@ def _check(tree: ast.AST, text: str) -> None:
                 )
             _check_arguments(found, text)
     if _work(tree, {}) > _MOST_WORK:
-        raise QueryError(tr("{text!r} could take too long. Put fewer loops inside other loops", text=text))
+        raise QueryError(tr("{text!r} could take too long. Use fewer `for` loops inside other loops", text=text))
 
 
 def _check_arguments(call: ast.Call, text: str) -> None:

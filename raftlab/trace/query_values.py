@@ -47,13 +47,17 @@ def check_values(tree: ast.AST) -> None:
     for field, part, value, must_equal in _comparisons(tree):
         if field in _WORDS and (must_equal or isinstance(value, str)) and value not in _WORDS[field]:
             words = ", ".join(f'"{it}"' for it in _WORDS[field])
-            problem = tr("`{part}` is never {value!r}. Use one of {words}", part=part, value=value, words=words)
+            problem = tr(
+                "`{part}` is never {value!r}. Use one of these values: {words}", part=part, value=value, words=words
+            )
         elif field == "kind" and isinstance(value, str) and value not in _KINDS.values():
             close = get_close_matches(value.lower(), _KINDS, 1)
             guess = tr("Did you mean `{name}`?", name=_KINDS[close[0]]) if close else ""
             problem = sentences(tr("there is no kind of event {value!r}.", value=value), guess)
         elif field in _TEXTS and not isinstance(value, str):
-            problem = tr('`{part}` is a text, not a number. Write "{value}" with the quotes', part=part, value=value)
+            problem = tr(
+                '`{part}` is a text, not a number. Write "{value}", including the quotes', part=part, value=value
+            )
         elif field in _NUMBERS and isinstance(value, str):
             problem = tr("`{part}` is a number. Compare it with a number without quotes", part=part)
         elif field in _FLAGS and isinstance(value, str):

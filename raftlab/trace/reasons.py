@@ -106,7 +106,7 @@ def _follower(past: Past, event: e.BecameFollower) -> list[Reason]:
     cause = None if event.cause is None else past.timeline.event(event.cause)
     if cause is None:
         found += _reason(_near(past, event, e.TermAdvanced, e.NodeRestarted), tr("at the same time"), ends=False)
-        return found + _reason(_near(past, event, e.SourceNoted), tr("the log file has this line at the same time"))
+        return found + _reason(_near(past, event, e.SourceNoted), tr("the node wrote this log line at the same time"))
     raised = past.last(e.TermAdvanced, node=event.node, since=(event.cause or 0) + 1)
     if isinstance(cause, e.MessageReceived) and raised is not None:
         found += _term_begun(past, event.term, str(event.node), cause.sender)
@@ -191,7 +191,7 @@ def _heard(past: Past, name: str) -> list[Reason]:
     learned = past.last(e.LeaderLearned, node=name, where=lambda it: it.leader is not None)
     if heard is None or (learned is not None and learned > heard):
         return _reason(learned, tr("{name} followed this leader", name=name))
-    return _reason(heard, tr("this was the last message from a leader to {name}", name=name))
+    return _reason(heard, tr("this was the last message that {name} got from a leader", name=name))
 
 
 def _commit(past: Past, event: e.CommitAdvanced) -> list[Reason]:

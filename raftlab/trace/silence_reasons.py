@@ -32,7 +32,11 @@ def heard_nobody(past: Past, name: str | None) -> list[Reason]:
     last_heard = [at for at in (heard, learned) if at is not None]
     since = max(last_heard, default=0)
     began = past.last(e.NodeRestarted, node=name, since=since) or since
-    last = [Reason(began, tr("after this, {name} heard no leader for a while", name=name), True)] if last_heard else []
+    last = (
+        [Reason(began, tr("after this, {name} heard from no leader for some time", name=name), True)]
+        if last_heard
+        else []
+    )
     away = [] if leader is None else _kept_away(past, leader, name, learned or 0, since)
     return [*last, *away, *_failed_election(past, name, began)]
 
@@ -101,12 +105,18 @@ def _between(past: Past, source: str, target: str | None, since: int) -> list[Re
         cut = _cut(Past(past.timeline, dropped), source, target)
     if cut is not None:
         found.append(
-            Reason(cut, tr("this stopped messages from {source} to {target}", source=source, target=target), True)
+            Reason(
+                cut,
+                tr("this change stopped the messages from {source} to {target}", source=source, target=target),
+                True,
+            )
         )
     if dropped is not None:
         found.append(
             Reason(
-                dropped, tr("as a result, {target} missed a message from {source}", target=target, source=source), True
+                dropped,
+                tr("as a result, {target} didn't get a message from {source}", target=target, source=source),
+                True,
             )
         )
     return found
@@ -135,7 +145,9 @@ def quorum_lost(past: Past, event: e.Event) -> list[Reason]:
     elected = past.last(e.BecameLeader, node=name) or 0
     found = [reason for other in others for reason in _silent_peer(past, name, other, elected)]
     if unseen := sorted({*voters} - {*nodes}):
-        words = tr("the voters also included {nodes}, which had no events so far", nodes=listed(unseen))
+        words = tr(
+            "the voters also included {nodes}, but the trace has no earlier events from {nodes}", nodes=listed(unseen)
+        )
         found.append(Reason(changed, words, True))
     return found
 

@@ -258,12 +258,12 @@ class FileStore:
         left = self._file.size - self._end
         ends_in_a_line = left > 0 and self._file.read(self._end, self._end + _FEW).strip(b"\n")
         if ends_in_a_line and not self._whole_length:
-            return stored("the trace was cut short: its end is missing")
+            return stored("the trace is incomplete: its end is missing")
         if self._file.damage and not ends_in_a_line:
-            return stored("the trace was cut short: {damage}", damage=self._file.damage)
+            return stored("the end of the trace is missing: {damage}", damage=self._file.damage)
         if ends_in_a_line or self._length < self._whole_length:
             return stored(
-                "the trace was cut short: {count} of {total} events are there",
+                "the trace is incomplete: it has only {count} of {total} events",
                 count=self._length,
                 total=self._whole_length,
             )

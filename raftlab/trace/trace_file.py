@@ -94,7 +94,7 @@ class TraceFile:
 
                 raise TraceError(
                     tr(
-                        "there is no room to unpack this file in {folder} ({error})",
+                        "there is not enough space to unpack this file in {folder} ({error})",
                         folder=tempfile.gettempdir(),
                         error=error.strerror,
                     ),
@@ -126,7 +126,9 @@ class TraceFile:
             TraceError: The file is gone, was replaced, got shorter, or is packed with gzip.
         """
         if self.packed:
-            raise TraceError(tr("raftlab can't follow a compressed trace. Unpack it first"), file=str(self.path))
+            raise TraceError(
+                tr("raftlab can't watch a compressed trace for new events. Unpack the file first"), file=str(self.path)
+            )
         ours = os.fstat(self._raw.fileno())
         try:
             there = self.path.stat()
@@ -153,7 +155,7 @@ def _open(path: Path) -> IO[bytes]:
     try:
         file = path.open("rb", buffering=0)
     except IsADirectoryError:
-        raise TraceError(tr("this is a folder. Name a trace file"), file=str(path)) from None
+        raise TraceError(tr("this is a folder. Choose a trace file"), file=str(path)) from None
     except FileNotFoundError:
         raise TraceError(tr("there is no such file"), file=str(path)) from None
     except OSError as error:

@@ -211,7 +211,7 @@ def test_a_class_shows_whose_tests_passed_also_after_its_folder_has_moved() -> N
                 ("a", 2, "candidate", 0, 0),
                 ("a", 2, "leader", 0, 0),
             ],
-            "b votes for a, but in the older term 1.",
+            "b votes for a, but this vote is for the older term 1.",
         ),
         ([("a", 1, "leader", 1, 1), ("a", 1, "leader", 1, 0)], "takes a snapshot here"),
     ],

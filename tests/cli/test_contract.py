@@ -291,7 +291,7 @@ def test_a_trace_cut_in_the_middle_says_so(trace: str, tmp_path: Path) -> None:
     short = tmp_path / "short.trace"
     short.write_bytes(Path(trace).read_bytes()[:100_000])
     result = raftlab("state", str(short), "--format", "json")
-    assert "cut short" in result.stderr
+    assert "the trace is incomplete" in result.stderr
     assert json.loads(result.stdout)["event"] > 100
 
 

@@ -102,8 +102,8 @@ def test_a_trace_that_was_cut_says_so(trace: Path, tmp_path: Path) -> None:
     packed.write_bytes(gzip.compress(b"".join(lines))[:-100])
     whole = len(lines) - 1
 
-    assert f"the trace was cut short: {whole - 10} of {whole} events are there" in raftlab("events", str(cut)).stderr
-    assert "the trace was cut short" in raftlab("events", str(packed)).stderr
+    assert f"the trace is incomplete: it has only {whole - 10} of {whole} events" in raftlab("events", str(cut)).stderr
+    assert "the trace is incomplete" in raftlab("events", str(packed)).stderr
     assert raftlab("events", str(trace)).stderr == ""
 
 
@@ -114,7 +114,7 @@ def test_an_import_of_a_trace_that_was_cut_says_so(trace: Path, tmp_path: Path) 
 
     said = raftlab("import", str(cut), "-o", str(tmp_path / "new.trace")).stderr
 
-    assert said == f"note: the trace was cut short: {len(lines) - 11} of {len(lines) - 1} events are there\n"
+    assert said == f"note: the trace is incomplete: it has only {len(lines) - 11} of {len(lines) - 1} events\n"
 
 
 def test_an_old_trace_without_a_number_of_events_is_whole(trace: Path, tmp_path: Path) -> None:
@@ -191,9 +191,9 @@ def test_no_command_waits_for_a_pipe(arguments: list[str], tmp_path: Path) -> No
         ("events deep", 2, "isn't a header"),
         ("run figure-8 -o ''", 2, "output file is empty"),
         ("run figure-8 --until 1ms -o >(cat)", 0, "raftlab_trace"),
-        ("import cut -o new.trace 2>/dev/null; raftlab state new.trace --event 1", 0, "cut short"),
-        ("export cut -o new.html 2>/dev/null; grep -o 'cut short' new.html", 0, "cut short"),
-        ("show cut --export new.png", 0, "cut short"),
+        ("import cut -o new.trace 2>/dev/null; raftlab state new.trace --event 1", 0, "trace is incomplete"),
+        ("export cut -o new.html 2>/dev/null; grep -o 'trace is incomplete' new.html", 0, "trace is incomplete"),
+        ("show cut --export new.png", 0, "trace is incomplete"),
         ("explore --off vote-twice -o new.svg --graph ./new.svg", 2, "can't share a file"),
         ("show cut --export new.png --storyboard new.png", 2, "two different files"),
         ("show cut --export new.png --storyboard ../${PWD##*/}/new.png", 2, "two different files"),

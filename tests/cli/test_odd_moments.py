@@ -68,7 +68,7 @@ def test_a_file_that_is_named_twice_is_no_copy_of_itself():
 
 def test_diagnose_mentions_raft_lines_that_it_cannot_read():
     Path("n1.log").write_text(LOG.read_text().replace("became leader at term", "became boss at term"))
-    assert "about Raft, in an unknown form" in output("diagnose n1.log")
+    assert "a Raft line in a form that raftlab doesn't know" in output("diagnose n1.log")
 
 
 @pytest.mark.parametrize("step", [{"credit": 10**30}, {"credit": 4}, {"tries": -1}, {"hints": -1}])

@@ -62,7 +62,7 @@ def operations_of(*events: Event) -> list[Operation]:
         ("del x", None, deleted(None, 0, 1, "c1")),
         ("add x 2", "5", added(2, "5", 0, 1, "c1")),
         ("add x 2", None, Operation("c1", "x", "add", 0, 1, "2")),
-        ("add x 2", "x is not an integer", Operation("c1", "x", "add", 0, 1, "2", succeeded=False)),
+        ("add x 2", "the value of x is not an integer", Operation("c1", "x", "add", 0, 1, "2", succeeded=False)),
         ("if x==3 then y=4", None, replace(transacted("if x==3 then y=4", 0, 1, None), client="c1")),
         ("x=1; get x", "1", replace(transacted("x=1; get x", 0, 1, "1"), client="c1")),
     ],
@@ -226,7 +226,7 @@ def test_a_deposed_leader_that_answers_reads_at_once_is_found() -> None:
     (verdict,) = check(lying.operations(), when=lying.when)
     assert verdict.outcome is Outcome.VIOLATED
     assert verdict.words.startswith(
-        "c2 read x = 1. The request ran from 2.500 s to 2.500 s. But another request ended before this read"
+        "c2 read x = 1. The request ran from 2.500 s to 2.500 s. But another request ended before this read began"
     )
     (stale,) = honest.serializable
     found = overwritten(stale, honest.operations())

@@ -228,11 +228,13 @@ def test_a_configuration_in_a_log_that_a_node_begins_with_counts_if_the_cluster_
 BOTH = [appends("n1", 1, 1, "a"), appends("n2", 1, 1, "a")]
 SAID: list[tuple[list[Event | list[Event]], str]] = [
     ([reaches("n1", 2), reaches("n1", 1)], "n1 goes back from term 2 to term 1"),
-    ([appends("n1", 1, 2), stands("n1", 2)[:2]], "n1 starts an election in term 2, but already has entry 1 of term 2"),
-    ([appends("n3", 1, 1), leads("n1", 1)], "n1 wins term 1, but a log already had an entry of this term"),
+    ([appends("n1", 1, 2), stands("n1", 2)[:2]], "n1 starts an election in term 2, "
+"but its log already has entry 1 of term 2"),
+    ([appends("n3", 1, 1), leads("n1", 1)], "n1 wins the election in term 1, "
+"but a node has already stored an entry of this term"),
     (
         [configures("n1", "n3", "n4", "n5", outgoing=("n1", "n2", "n3")), leads("n1", 1, "n2", "n3")],
-        "n1 leads term 1, but it has votes only from n1, n2 and n3. It needs a majority of n3, n4 and n5",
+        "n1 leads term 1, but it has votes only from n1, n2 and n3. It needs votes from a majority of n3, n4 and n5",
     ),
     (
         [leads("n1", 1), appends("n1", 1, 1), LogTruncated(0, "n1", None, None, 1)],
@@ -242,8 +244,7 @@ SAID: list[tuple[list[Event | list[Event]], str]] = [
     (
         [appends("n1", 1, 1, "a"), appends("n2", 1, 1, "b")],
         "n2 stores entry 1 of term 1. Another log has an entry with this index and term. "
-"But the two logs are not the same "
-        "up to this entry",
+        "But the two logs differ in this entry or in an earlier entry",
     ),
     (
         [IMPORTED, leads("n1", 2), appends("n1", 1, 2), commits("n1", 1), leads("n3", 3)],
@@ -251,7 +252,7 @@ SAID: list[tuple[list[Event | list[Event]], str]] = [
     ),
     (
         [appends("n1", 1, 1, "a"), appends("n2", 1, 2, "b"), applies("n1", 1), applies("n2", 1)],
-        "n2 applies `b` (term 2) as entry 1. But a node has already applied `a` (term 1) there",
+        "n2 applies `b` (term 2) as entry 1. But a node has already applied `a` (term 1) at this index",
     ),
     (
         [*BOTH, applies("n1", 1, put(2)), applies("n2", 1, put(2, "2"))],
@@ -264,13 +265,13 @@ SAID: list[tuple[list[Event | list[Event]], str]] = [
     ),
     (
         [*BOTH, applies("n1", 1, put(2)), SnapshotInstalled(0, "n3", None, None, 1, 1, machine=dump(3, "1"))],
-        "n3 installs a snapshot up to entry 1. "
-        "The check fails: the snapshot has revision 3, and the other nodes had revision 2 there",
+        "n3 installs a snapshot up to entry 1. This snapshot fails a check: "
+        "the snapshot has revision 3, but the other nodes had revision 2 at the same index",
     ),
     (
         [*BOTH, applies("n1", 1, put(2)), SnapshotInstalled(0, "n3", None, None, 1, 1, machine=dump(2, "5"))],
-        "n3 installs a snapshot up to entry 1. The check fails: "
-        "`x` is `5` in the snapshot, and `1` on the other nodes",
+        "n3 installs a snapshot up to entry 1. This snapshot fails a check: "
+        "`x` is `5` in the snapshot, but it is `1` on the other nodes",
     ),
     ([commits("n2", 2), commits("n2", 1)], "n2 lowers its commit index from 2 to 1"),
     (
@@ -280,12 +281,12 @@ SAID: list[tuple[list[Event | list[Event]], str]] = [
     (
         [leads("n1", 1), *BOTH, acknowledges("n3", 1), PeerForgotten(0, "n1", None, None, "n3"), acknowledges("n4", 1),
          commits("n1", 1)],
-        "n1 commits entry 1 in term 1. The entry needs a majority of n1, n2 and n3. "
-"Of these voters, only n1 has confirmed it",
+        "n1 commits entry 1 in term 1. The entry needs a majority of the voters (n1, n2 and n3). "
+"Of these voters, only n1 has confirmed the entry",
     ),
     (
         [appends("n1", 1, 1, "x=1"), applies("n1", 1, put(2)), applies("n1", 1, put(2))],
-        "n1 applies entry 1 again: it has already applied all entries up to 1",
+        "n1 applies entry 1 again, although it has already applied all entries up to 1",
     ),
 ]  # fmt: skip
 

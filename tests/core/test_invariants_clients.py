@@ -33,7 +33,7 @@ def test_linearizable_read_sees_what_a_write_was_told() -> None:
     assert broken(*WRITTEN, asks(), writes(2), reads(2)) == []
     assert broken(*WRITTEN, writes(2, "unknown"), asks(), reads(2)) == []
     found = check(*WRITTEN, writes(2), asks(), reads(2))[0]
-    assert found.text.startswith("n1 answers a read of `x` from an old state (revision 2). Before the read, a client")
+    assert found.text.startswith("n1 answers a read of `x` with old data (revision 2). Before the read began, a client")
 
 
 def test_linearizable_read_sees_what_another_read_has_seen() -> None:

@@ -46,7 +46,7 @@ def test_own_term() -> None:
     assert broken(*old, commits("n1", 1)) == ["Own Term"]
     found = check(*old, commits("n1", 1))[0]
     assert (
-        found.text == "n1 leads term 2 and commits entry 1 of term 1. That is safe only "
+        found.text == "n1 leads term 2 and commits entry 1 of term 1. This commit is safe only "
         "if n1 also commits an entry of its own term"
     )
     # With an entry of its own term, what stands before it is committed too.
@@ -62,8 +62,8 @@ def test_quorum_commit_wants_a_majority_of_logs() -> None:
     assert broken(IMPORTED, leads("n1", 1), stored("n1"), commits("n1", 1)) == []
     found = check(leads("n1", 1), stored("n1"), commits("n1", 1))[0]
     assert found.text == (
-        "n1 commits entry 1 in term 1. The entry needs a majority of n1, n2 and n3. "
-        "Of these voters, only n1 has saved it on disk"
+        "n1 commits entry 1 in term 1. The entry needs a majority of the voters (n1, n2 and n3). "
+        "Of these voters, only n1 has saved the entry on disk"
     )
 
 

@@ -120,7 +120,9 @@ def test_election_quorum() -> None:
     assert broken(stands("n1", 1), votes("n1", 1, "n2"), wins("n1", 1)) == []
     assert broken(stands("n1", 1), wins("n1", 1)) == ["Election Quorum"]
     found = check(stands("n1", 1), wins("n1", 1))[0]
-    assert found.text == "n1 leads term 1, but it has votes only from n1. It needs a majority of n1, n2 and n3"
+    assert (
+        found.text == "n1 leads term 1, but it has votes only from n1. It needs votes from a majority of n1, n2 and n3"
+    )
 
 
 def test_election_quorum_counts_each_voter_once() -> None:

@@ -157,7 +157,7 @@ def test_a_stale_read_in_words() -> None:
     verdict = only(wrote("1", 5, 9, "c0"), wrote("2", 12, 20), read("1", 40, 45), read("2", 50, 51))
 
     assert verdict.words == (
-        "c2 read x = 1. The request ran from 40 to 45. But another request ended before this read. "
+        "c2 read x = 1. The request ran from 40 to 45. But another request ended before this read began. "
         "The cluster confirmed x = 2 to c1. The request ran from 12 to 20. "
         "The read returned an older value. c0 wrote x = 1. The answer came at 9"
     )
@@ -169,16 +169,16 @@ def test_a_write_says_more_about_a_stale_read_than_a_later_read() -> None:
     verdict = only(wrote("1", 0, 1), wrote("2", 2, 3), read("2", 4, 5), read("1", 6, 7))
 
     assert (
-        "But another request ended before this read. The cluster confirmed x = 2 to c1. The request ran from 2 to 3"
-        in verdict.words
+        "But another request ended before this read began. The cluster confirmed x = 2 to c1. "
+        "The request ran from 2 to 3" in verdict.words
     )
 
 
 def test_a_value_of_nobody_in_words() -> None:
     assert only(wrote("1", 0, 1), read("7", 2, 3)).words.endswith("But no client wrote this value")
-    assert only(read("1", 2, 3), wrote("1", 6, 7)).words.endswith("But c1 sent this value later, at 6")
+    assert only(read("1", 2, 3), wrote("1", 6, 7)).words.endswith("But c1 sent this value only later, at 6")
     twice = wrote("1", 8, 9, "c8"), wrote("1", 6, 7, "c6")
-    assert only(read("1", 2, 3), *twice).words.endswith("But c6 sent this value later, at 6")
+    assert only(read("1", 2, 3), *twice).words.endswith("But c6 sent this value only later, at 6")
 
 
 def test_readers_that_disagree_in_words() -> None:
@@ -186,12 +186,12 @@ def test_readers_that_disagree_in_words() -> None:
     crossed = only(wrote("1", 0, 99), wrote("2", 0, 99, "c4"), read("1", 1, 2), read("2", 3, 4, "c3"), read("1", 5, 6))
 
     assert seen.words == (
-        "c2 read x = 1. The request ran from 8 to 9. But another request ended before this read. "
+        "c2 read x = 1. The request ran from 8 to 9. But another request ended before this read began. "
         "c4 wrote x = 2. The request ran from 5 to 6. "
         "The read returned an older value. c3 read x = 1. The answer came at 4"
     )
     assert crossed.words == (
-        "c2 read x = 1. The request ran from 5 to 6. But another request ended before this read. "
+        "c2 read x = 1. The request ran from 5 to 6. But another request ended before this read began. "
         "c3 read x = 2. The request ran from 3 to 4. "
         "The read returned an older value. c2 read x = 1. The answer came at 2"
     )
@@ -238,7 +238,7 @@ def test_what_a_client_did_in_words(operation: Operation, words: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("lost", "words"), [(0, "1"), (1, "1 or 2"), (3, "1, 2, 3 or 4"), (5, "one of 1, 2, 3, 4 and 2 others")]
+    ("lost", "words"), [(0, "1"), (1, "1 or 2"), (3, "1, 2, 3 or 4"), (5, "1, 2, 3, 4 or one of 2 other values")]
 )
 def test_many_possible_values_are_cut_short(lost: int, words: str) -> None:
     unanswered = [wrote(str(number + 2), 2, None) for number in range(lost)]
@@ -257,7 +257,7 @@ def test_a_search_that_gives_up_in_words() -> None:
     swaps = [swapped("5", str(number), None, 2, None) for number in range(9)]
 
     assert only(added(1, "1", 0, 1), *swaps, added(1, "2", 3, 4), steps=1).words == (
-        "x: no result after 1 step. The check stopped at the first answer. "
+        "x: the check has no result after 1 step. The check stopped at the first answer. "
         "c3 added 1 to x and got the answer 1. The request ran from 0 to 1"
     )
 
@@ -433,7 +433,7 @@ def test_an_old_value_read_after_a_newer_one_was_acknowledged_is_found(name: str
 
         assert verdict.outcome is VIOLATED
         assert verdict.offender == stale[2]
-        assert "before this read. The cluster confirmed x = new to c1" in verdict.words
+        assert "before this read began. The cluster confirmed x = new to c1" in verdict.words
 
 
 def test_a_budget_that_is_used_up_proves_nothing() -> None:

@@ -70,7 +70,7 @@ def test_a_key_carries_the_numbers_of_etcd() -> None:
         (["x=3"], "add x 4", Result("ok", "7", (Change("x", "7"),), 3)),
         ([], "add x -1", Result("ok", "-1", (Change("x", "-1"),), 2)),
         (["lease grant L 1s", "x=3 @L"], "add x 4", Result("ok", "7", (Change("x", "7", "L"),), 3)),
-        (["x=a"], "add x 4", Result("error", "x is not an integer", (), 2)),
+        (["x=a"], "add x 4", Result("error", "the value of x is not an integer", (), 2)),
         ([], "hello world", Result("ok", None, (), 1)),
         ([], "", Result("ok", None, (), 1)),
         (["x=3"], "if x==3 then x=4; y=5 else z=1", Result("ok", None, (Change("x", "4"), Change("y", "5")), 3)),
@@ -175,7 +175,7 @@ def test_6_3_an_error_is_an_answer_too() -> None:
 
     (again,) = machine.plan([entry("add x 1", "c1", 1)])
 
-    assert (again.outcome, again.answer) == ("repeated", "x is not an integer")
+    assert (again.outcome, again.answer) == ("repeated", "the value of x is not an integer")
 
 
 def test_6_3_a_client_that_does_not_number_its_requests_has_no_session() -> None:

@@ -55,7 +55,7 @@ class Model:
     def add(self, key: str, amount: int) -> tuple[str, str | None]:
         value, *_, lease = self.past[-1].get(key, ("0", None))
         if value == "text":
-            return "error", f"{key} is not an integer"
+            return "error", f"the value of {key} is not an integer"
         total = str(int(value) + amount)
         self.change((key, total, lease))
         return "ok", total

@@ -14,7 +14,11 @@ from raftlab.core.settings import Parameters, wrong_together
         ("heartbeat_interval_us", 150_000, "the heartbeat interval must be shorter than the election timeout"),
         ("election_timeout_min_us", 50_000, "the heartbeat interval must be shorter than the election timeout"),
         ("election_timeout_min_us", 300_000, ""),
-        ("election_timeout_min_us", 300_001, "the longest election timeout must not be shorter than the shortest"),
+        (
+            "election_timeout_min_us",
+            300_001,
+            "the longest election timeout must be at least as long as the shortest election timeout",
+        ),
         ("snapshot_count", 0, ""),
         ("snapshot_count", -1, "snapshot_count can't be negative"),
         ("snapshot_count", "many", "snapshot_count must be a value such as 0, not 'many'"),

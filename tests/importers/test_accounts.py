@@ -32,7 +32,7 @@ def test_every_line_is_an_event_or_counted(imported: Imported) -> None:
         with gzip.open(report.file) if report.file.endswith(".gz") else Path(report.file).open("rb") as file:
             assert report.lines == sum(1 for _ in file)
         assert report.lines == report.told + sum(report.skipped.values())
-        assert "about Raft, in an unknown form" not in report.skipped
+        assert "a Raft line in a form that raftlab doesn't know" not in report.skipped
     assert sum(report.events for report in imported.files) == sum(origin is not None for origin in imported.origins)
 
 

@@ -92,7 +92,7 @@ def test_files_of_two_kinds(tmp_path: Path) -> None:
         '{"ts":1.5,"event":{"name":"Ready","nid":"1","state":{"term":0,"vote":"0","commit":0},"role":"StateFollower"}}\n',
     )
 
-    with pytest.raises(TraceError, match="Only these formats can be mixed"):
+    with pytest.raises(TraceError, match="You can mix only these formats"):
         read([logs(COPY)[0], other])
 
 
@@ -164,7 +164,7 @@ def test_strange_lines_are_counted_and_the_rest_is_read(tmp_path: Path) -> None:
         "not a line of an etcd log": 4,
         "the end of the line is missing": 1,
         "a line without a readable time": 1,
-        "about Raft, in an unknown form": 2,
+        "a Raft line in a form that raftlab doesn't know": 2,
     }
 
 
@@ -246,7 +246,7 @@ def test_two_clusters_are_not_mixed(mixed: tuple[str, str]) -> None:
     folders = [COPY.parent / name for name in mixed]
 
     with pytest.raises(
-        TraceError, match=r"2 clusters \(cluster [0-9a-f]+: .*; cluster .*\)\. Name the files of only one cluster"
+        TraceError, match=r"2 clusters \(cluster [0-9a-f]+: .*; cluster .*\)\. Give the files of only one cluster"
     ):
         read([log for folder in folders for log in sorted(folder.glob("n?.log*"))])
 

@@ -98,7 +98,7 @@ def test_the_older_spellings_of_votes(tmp_path: Path) -> None:
     assert (refused.node, refused.reason) == (B, "log")  # type: ignore[attr-defined]
     assert [event.node for event in of(imported, VoteGranted)] == [A, C]
     assert len(of(imported, MessageReceived)) == 3
-    assert "about Raft, in an unknown form" not in imported.files[0].skipped
+    assert "a Raft line in a form that raftlab doesn't know" not in imported.files[0].skipped
 
 
 def test_fields_in_another_order_and_with_blanks(tmp_path: Path) -> None:

@@ -53,7 +53,7 @@ def test_naked_lines_of_several_nodes_are_told_as_far_as_they_name_theirs(tmp_pa
     assert [event.node for event in of(imported, NodeCrashed)] == ["two"]
     assert of(imported, SourceNoted) == []
     report = imported.files[0]
-    assert report.skipped["a line that doesn't show which of the file's nodes wrote it"] == 2
+    assert report.skipped["a line from an unknown node, in a file with several nodes"] == 2
     assert report.lines == report.told + sum(report.skipped.values())
 
 

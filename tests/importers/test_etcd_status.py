@@ -106,10 +106,10 @@ def test_silence_is_noted_when_it_begins_changes_and_ends(tmp_path: Path) -> Non
     )
 
     assert [(event.node, event.text) for event in of(imported, SourceNoted)] == [  # type: ignore[attr-defined]
-        ("n2", "it does not answer a poll: ConnectError"),
-        ("n2", "it does not answer a poll: ReadTimeout"),
-        ("n2", "it answers polls again"),
-        ("n2", "it does not answer a poll: ConnectError"),
+        ("n2", "this node does not answer a poll: ConnectError"),
+        ("n2", "this node does not answer a poll: ReadTimeout"),
+        ("n2", "this node answers polls again"),
+        ("n2", "this node does not answer a poll: ConnectError"),
     ]
     assert imported.files[0].skipped == {"another poll without an answer": 1}
     assert state_of(imported).nodes["n2"].status is UP  # that nobody answers is no proof of a crash

@@ -124,7 +124,7 @@ def test_bytes_after_the_end_are_not_lost_silently(tmp_path: Path) -> None:
 
     imported = read([path])
 
-    assert "12 later bytes aren't zero" in _said(imported)
+    assert "12 bytes after this offset aren't zero" in _said(imported)
     assert imported.files[0].skipped["bytes after the end"] == 1
     _accounted(imported)
 
@@ -214,7 +214,7 @@ def test_entries_that_are_left_out_are_said(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("record", "says"),
     [
-        ((7, b""), "its type 7 is unknown"),
+        ((7, b""), "it has the unknown type 7"),
         ((3, number(1, 1) + number(2, 0) + number(3, 0)), "the term or the commit index goes down"),
         ((1, number(1, 0xB)), "it belongs to b"),
         ((2, number(1, 0) + number(2, 3) + number(3, 5)), "overwrites entry 5, which is committed"),

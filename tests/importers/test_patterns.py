@@ -186,7 +186,7 @@ events:
             "events:\n  - match: 'a'\n    event: CommitAdvanced\n",
             r"needs index\. Add a group \(\?<index>",
         ),
-        ("events:\n  - match: 'a'\n", r"needs the key 'event', or the key 'skip'"),
+        ("events:\n  - match: 'a'\n", r"needs the key 'event'\. To skip its lines"),
         ("time: sometimes\nevents:\n  - match: 'a'\n    skip: b\n", r"shop.yaml:1:7: 'time' can't be 'sometimes'"),
         ("line: 'a'\nevents:\n  - match: 'a'\n    skip: b\n", r"needs a group \(\?<text>"),
         (
@@ -205,7 +205,7 @@ def test_mistakes_are_told_with_their_place(text: str, message: str, tmp_path: P
 
 
 def test_a_missing_file_of_patterns(tmp_path: Path) -> None:
-    with pytest.raises(TraceError, match=r"there is no such file\. Name a log format"):
+    with pytest.raises(TraceError, match=r"there is no such file\. Give the name of a log format"):
         read(paths(tmp_path), str(tmp_path / "none.yaml"))
 
 

@@ -462,5 +462,5 @@ def test_a_role_that_no_node_has_is_not_called_an_unknown_node(command: str, rea
 def test_a_read_needs_a_key_that_a_command_can_write(key: str) -> None:
     cluster = Simulation.begin(Scenario("read", nodes=("n1",)), lambda event: None).cluster
 
-    assert "is not a key" in refusal(cluster, Read(key))
+    assert "is not a valid key" in refusal(cluster, Read(key))
     assert not refusal(cluster, Read("/shop/a-1"))

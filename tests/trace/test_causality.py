@@ -151,7 +151,7 @@ def test_an_election_is_explained_by_the_crash_of_the_leader(crash: Timeline) ->
 
     assert chain[crashed] == f"as a result, {crash.event(crashed).node} sent no messages"
     assert crash.event(crashed).cause in chain, "who made it crash"
-    heard = next(at for at, words in chain.items() if "heard no leader" in words)
+    heard = next(at for at, words in chain.items() if "heard from no leader" in words)
     assert isinstance(crash.event(heard).message, AppendEntries)  # type: ignore[attr-defined]
     assert len(chain) < 8
 
@@ -257,7 +257,7 @@ def test_the_newest_sign_of_a_leader_explains_why_a_vote_was_refused() -> None:
     learned = e.LeaderLearned(0, "n2", None, None, "n1", 2)
 
     assert explain(refused(heartbeat, learned), 2)[0].words == "n2 followed this leader"
-    assert explain(refused(learned, heartbeat), 2)[0].words == "this was the last message from a leader to n2"
+    assert explain(refused(learned, heartbeat), 2)[0].words == "this was the last message that n2 got from a leader"
 
 
 def test_a_pre_vote_that_comes_late_is_no_part_of_the_majority() -> None:

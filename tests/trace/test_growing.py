@@ -265,7 +265,7 @@ def test_a_damaged_packed_trace_opens_as_far_as_it_goes_and_says_so(tmp_path: Pa
     path = tmp_path / "run.trace.gz"
     path.write_bytes(packed)
     timeline = opened(path)
-    assert timeline.cut_short == "the trace was cut short: the compressed file is damaged"
+    assert timeline.cut_short == "the end of the trace is missing: the compressed file is damaged"
     assert list(timeline) == EVENTS[: len(timeline)]
 
 
@@ -342,7 +342,7 @@ def test_a_trace_is_cut_short_only_with_fewer_events_than_its_header_says(
 ) -> None:
     path.write_bytes(encode_header(header_of(SCENARIO), promised) + encode_block(EVENTS[:3]))
 
-    assert opened(path).cut_short == ("the trace was cut short: 3 of 4 events are there" if is_cut else "")
+    assert opened(path).cut_short == ("the trace is incomplete: it has only 3 of 4 events" if is_cut else "")
 
 
 def test_a_flood_of_empty_lines_is_refused(tmp_path: Path) -> None:

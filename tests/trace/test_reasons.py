@@ -86,12 +86,12 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
         [LEADS, happens(e.NodeCrashed, "n2"), happens(e.LinkChanged, None, "n3", "n1", True), QUORUM],
         [
             (1, "only a leader has this timer"), (2, "as a result, n2 sent no messages"),
-            (3, "this stopped messages from n3 to n1"),
+            (3, "this change stopped the messages from n3 to n1"),
         ],
     ),
     "a check of the quorum, by the link to the peer": (
         [LEADS, happens(e.LinkChanged, None, "n1", "n3", True), QUORUM],
-        [(1, "only a leader has this timer"), (2, "this stopped messages from n1 to n3")],
+        [(1, "only a leader has this timer"), (2, "this change stopped the messages from n1 to n3")],
     ),
     "a check of the quorum, by peers that follow others": (
         [
@@ -144,7 +144,7 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
     ),
     "an election timeout, by the last heartbeat": (
         [FOLLOWS_N1, HEARS_N1, happens(e.MessageReceived, "n3", "n1", HEARTBEAT), TIMEOUT],
-        [(2, "after this, n2 heard no leader for a while")],
+        [(2, "after this, n2 heard from no leader for some time")],
     ),
     "an election timeout, by the heartbeat that has set its timer": (
         [
@@ -153,11 +153,11 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
             happens(e.TimerSet, "n2", "election", 9, cause=3, at_us=5),
             happens(e.TimerFired, "n2", "election", cause=4, at_us=9),
         ],
-        [(4, ""), (3, "after this, n2 heard no leader for a while")],
+        [(4, ""), (3, "after this, n2 heard from no leader for some time")],
     ),
     "an election timeout, by the leader that stepped down": (
         [FOLLOWS_N1, happens(e.BecameFollower, "n1", 3), TIMEOUT],
-        [(1, "after this, n2 heard no leader for a while"), (2, "as a result, n1 was no longer the leader")],
+        [(1, "after this, n2 heard from no leader for some time"), (2, "as a result, n1 was no longer the leader")],
     ),
     "an election timeout, by a message that got lost on a link that was cut then": (
         [
@@ -165,14 +165,15 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
             happens(e.LinkChanged, None, "n1", "n2", False), TIMEOUT,
         ],
         [
-            (1, "after this, n2 heard no leader for a while"), (2, "this stopped messages from n1 to n2"),
-            (3, "as a result, n2 missed a message from n1"),
+            (1, "after this, n2 heard from no leader for some time"),
+            (2, "this change stopped the messages from n1 to n2"),
+            (3, "as a result, n2 didn't get a message from n1"),
         ],
     ),
     "an election timeout, by what the source says about the leader": (
         [FOLLOWS_N1, *(happens(e.SourceNoted, "n2", f"lost n1, {number}") for number in range(4)), TIMEOUT],
         [
-            (1, "after this, n2 heard no leader for a while"),
+            (1, "after this, n2 heard from no leader for some time"),
             *((at, "this line mentions n1, and perhaps shows the cause") for at in (5, 4, 3)),
         ],
     ),
@@ -185,7 +186,7 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
             FOLLOWS_N1, happens(e.NodePaused, "n1"), happens(e.NodeResumed, "n1"), happens(e.NodeCrashed, "n1"),
             HEARS_N1, TIMEOUT,
         ],
-        [(5, "after this, n2 heard no leader for a while"), (4, "as a result, n1 sent no messages")],
+        [(5, "after this, n2 heard from no leader for some time"), (4, "as a result, n1 sent no messages")],
     ),
     "an election timeout, by the last change of the link": (
         [
@@ -193,8 +194,9 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
             happens(e.LinkChanged, None, "n1", "n2", True), TIMEOUT,
         ],
         [
-            (1, "after this, n2 heard no leader for a while"), (4, "this stopped messages from n1 to n2"),
-            (3, "as a result, n2 missed a message from n1"),
+            (1, "after this, n2 heard from no leader for some time"),
+            (4, "this change stopped the messages from n1 to n2"),
+            (3, "as a result, n2 didn't get a message from n1"),
         ],
     ),
     "an election timeout, by nothing that happened to other nodes": (
@@ -203,7 +205,7 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
             happens(e.MessageDropped, "n2", "n3", "lose"), happens(e.MessageDropped, "n3", "n1", "lose"),
             happens(e.NodeCrashed, "n3"), TIMEOUT,
         ],
-        [(1, "after this, n2 heard no leader for a while")],
+        [(1, "after this, n2 heard from no leader for some time")],
     ),
     "a check of the quorum, by a pause of the one peer that has not answered since": (
         [
@@ -228,7 +230,7 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
             LEADS, happens(e.LinkChanged, None, "n3", "n1", True), happens(e.MessageDropped, "n1", "n3", "cut"),
             FOLLOWS_N1, QUORUM,
         ],
-        [(1, "only a leader has this timer"), (2, "this stopped messages from n3 to n1")],
+        [(1, "only a leader has this timer"), (2, "this change stopped the messages from n3 to n1")],
     ),
     "the election timeout of a node that still leads": ([happens(e.BecameLeader, "n2", 1), TIMEOUT], []),
     "the election timeout of a node that never had a leader": (
@@ -240,7 +242,7 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
     ),
     "an imported candidate, as its timeout": (
         [FOLLOWS_N1, happens(e.NodeRemoved, "n1"), happens(e.BecameCandidate, "n2", 3)],
-        [(1, "after this, n2 heard no leader for a while"), (2, "as a result, n1 sent no messages")],
+        [(1, "after this, n2 heard from no leader for some time"), (2, "as a result, n1 sent no messages")],
     ),
     "a candidate, by its timeout alone": (
         [FOLLOWS_N1, TIMEOUT, happens(e.BecameCandidate, "n2", 3, cause=2)], [(2, "")],
@@ -293,7 +295,7 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
             happens(e.TermAdvanced, "n2", 1), happens(e.TermAdvanced, "n2", 2, at_us=5),
             happens(e.SourceNoted, "n2", "so long", at_us=5), happens(e.BecameFollower, "n2", 2, at_us=5),
         ],
-        [(2, "at the same time"), (3, "the log file has this line at the same time")],
+        [(2, "at the same time"), (3, "the node wrote this log line at the same time")],
     ),
     "a follower without a cause and without a neighbour": (
         [happens(e.TermAdvanced, "n2", 1), happens(e.BecameFollower, "n2", 2, at_us=5)], [],
@@ -352,7 +354,7 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
     ),
     "a refused vote, by the last heartbeat": (
         [HEARS_N1, happens(e.LeaderLearned, "n2", None), happens(e.VoteRefused, "n2", "n3", "lease", 2)],
-        [(1, "this was the last message from a leader to n2")],
+        [(1, "this was the last message that n2 got from a leader")],
     ),
     "a refused vote, by the newest entry": (
         [happens(e.EntryAppended, "n2", Entry(1, 2)), happens(e.VoteRefused, "n2", "n1", "log", 2)],
@@ -428,28 +430,28 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
     "a message to a node whose crash the source has not shown": ([happens(e.MessageDropped, "n2", "n1", "down")], []),
     "a broken invariant of a node that the sentence doesn't name": (
         [STORED, happens(e.LogTruncated, "n1", 1), happens(e.InvariantBroken, "n1", "Log Matching", "entry 1 differs")],
-        [(1, "this is about entry 1 on n1"), (2, "this is about entry 1 on n1")],
+        [(1, "this event is about entry 1 on n1"), (2, "this event is about entry 1 on n1")],
     ),
     "a term that was won many times": (
         [
             *(happens(e.BecameLeader, "n1", 2) for _ in range(6)),
             happens(e.InvariantBroken, None, "Election Safety", "n1 leads term 2 again and again"),
         ],
-        [(position, "this is part of the problem") for position in (6, 5, 4, 3)],
+        [(position, "this event is part of the problem") for position in (6, 5, 4, 3)],
     ),
     "two leaders in a term": (
         [
             LEADS, happens(e.BecameLeader, "n3", 1), happens(e.BecameLeader, "n3", 2),
             happens(e.InvariantBroken, "n3", "Election Safety", "n1 and n3 both lead term 2", cause=3),
         ],
-        [(3, ""), (1, "this is part of the problem")],
+        [(3, ""), (1, "this event is part of the problem")],
     ),
     "a vote that was given twice": (
         [
             *(happens(e.VoteGranted, "n2", name, 2) for name in ("n1", "n3")), happens(e.VoteGranted, "n1", "n1", 1),
             happens(e.InvariantBroken, "n2", "Vote Once", "n2 votes twice in term 2: for n1 and for n3", cause=2),
         ],
-        [(2, ""), (1, "this is part of the problem")],
+        [(2, ""), (1, "this event is part of the problem")],
     ),
     "an entry that is committed without a majority": (
         [
@@ -457,7 +459,7 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
             happens(e.CommitAdvanced, "n1", 3), happens(e.LogTruncated, "n1", 3), happens(e.EntryApplied, "n1", 2),
             happens(e.InvariantBroken, "n1", "Quorum Commit", "n1 commits entry 2 in term 2", cause=4),
         ],
-        [(4, ""), (1, "this is about entry 2 on n1"), (6, "this is about entry 2 on n1")],
+        [(4, ""), (1, "this event is about entry 2 on n1"), (6, "this event is about entry 2 on n1")],
     ),
 }  # fmt: skip
 WITH_REASONS = (

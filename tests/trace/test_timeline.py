@@ -108,7 +108,9 @@ def test_a_trace_cut_in_the_middle_opens_to_its_last_whole_line(path: Path, tmp_
 def test_a_trace_without_its_last_lines_says_how_many_there_were(path: Path, lost: int) -> None:
     path.write_bytes(b"".join(path.read_bytes().splitlines(keepends=True)[:-lost]))
 
-    assert opened(path).cut_short == f"the trace was cut short: {len(EVENTS) - lost} of {len(EVENTS)} events are there"
+    assert (
+        opened(path).cut_short == f"the trace is incomplete: it has only {len(EVENTS) - lost} of {len(EVENTS)} events"
+    )
 
 
 def test_a_packed_trace_cut_in_the_middle_opens_too(tmp_path: Path) -> None:

@@ -140,7 +140,7 @@ RESULTS = (
     Result("else"),
     Result("repeated", "7"),
     Result("nothing"),
-    Result("error", "x is not an integer"),
+    Result("error", "the value of x is not an integer"),
 )
 """One of each kind of outcome."""
 

@@ -64,7 +64,7 @@ def test_a_configuration_is_told_whole_in_a_sentence_and_in_a_word_in_a_slot() -
         (Result("else", None, (Change("z", "1"),)), ". The condition is false. `z` becomes `1`."),
         (Result("else"), ". The condition is false, so nothing changes."),
         (Result("repeated", "7"), ". This entry repeats an earlier request, so nothing changes."),
-        (Result("error", "x is not an integer"), ". The command fails: x is not an integer."),
+        (Result("error", "the value of x is not an integer"), ". The command fails: the value of x is not an integer."),
         (Result("ok", "7"), ". The answer is `7`."),
         (Result("nothing"), ". All keys keep their values."),
         (UNKNOWN, "."),

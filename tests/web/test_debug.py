@@ -415,7 +415,7 @@ def test_the_silence_before_an_election_begins_at_the_restart():
 
     reader.use("n1 leads the empty cluster")
 
-    assert "n1 restarts as a follower" in next(it for it in texts(reader, "cause") if "heard no leader" in it)
+    assert "n1 restarts as a follower" in next(it for it in texts(reader, "cause") if "heard from no leader" in it)
 
 
 def test_why_connects_late_heartbeats_with_the_diagnosis():

@@ -140,7 +140,7 @@ class Forest:
                 "Log Matching",
                 stored(
                     "{name} stores entry {index} of term {term}. Another log has an entry with this index and term. "
-                    "But the two logs are not the same up to this entry",
+                    "But the two logs differ in this entry or in an earlier entry",
                     name=name,
                     index=index,
                     term=term,

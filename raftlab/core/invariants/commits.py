@@ -24,14 +24,14 @@ if TYPE_CHECKING:
     from raftlab.core.invariants.mirror import Mirror, Mirrors
 
 _SAVED = (
-    stored("Of these voters, none has saved it on disk"),
-    stored("Of these voters, only {nodes} has saved it on disk"),
-    stored("Of these voters, only {nodes} have saved it on disk"),
+    stored("None of these voters has saved the entry on disk"),
+    stored("Of these voters, only {nodes} has saved the entry on disk"),
+    stored("Of these voters, only {nodes} have saved the entry on disk"),
 )
 _CONFIRMED = (
-    stored("Of these voters, none has confirmed it"),
-    stored("Of these voters, only {nodes} has confirmed it"),
-    stored("Of these voters, only {nodes} have confirmed it"),
+    stored("None of these voters has confirmed the entry"),
+    stored("Of these voters, only {nodes} has confirmed the entry"),
+    stored("Of these voters, only {nodes} have confirmed the entry"),
 )
 
 
@@ -146,8 +146,8 @@ class Commits:
             self._report(
                 "Own Term",
                 stored(
-                    "{name} leads term {term} and commits entry {index} of term {entry_term}. That is safe only if "
-                    "{name} also commits an entry of its own term",
+                    "{name} leads term {term} and commits entry {index} of term {entry_term}. This commit is safe "
+                    "only if {name} also commits an entry of its own term",
                     name=mirror.name,
                     term=mirror.term,
                     index=index,
@@ -179,7 +179,8 @@ class Commits:
             self._report(
                 name,
                 stored(
-                    "{name} commits entry {index} in term {term}. The entry needs a majority of {voters}. {finding}",
+                    "{name} commits entry {index} in term {term}. The entry needs a majority of the voters "
+                    "({voters}). {finding}",
                     name=mirror.name,
                     index=index,
                     term=mirror.term,

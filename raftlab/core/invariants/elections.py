@@ -73,7 +73,8 @@ class Elections:
                 self._report(
                     "Candidate Term",
                     stored(
-                        "{node} starts an election in term {term}, but already has entry {index} of term {entry_term}",
+                        "{node} starts an election in term {term}, but its log already has entry {index} of term "
+                        "{entry_term}",
                         node=event.node,
                         term=term,
                         index=held.index,
@@ -106,7 +107,7 @@ class Elections:
                 self._report(
                     "Candidate Term",
                     stored(
-                        "{name} wins term {term}, but a log already had an entry of this term",
+                        "{name} wins the election in term {term}, but a node has already stored an entry of this term",
                         name=mirror.name,
                         term=term,
                     ),
@@ -121,10 +122,11 @@ class Elections:
         backed = [voter for voter in mirror.granted if self._voted(voter, term) == name]
         if backed:
             text = stored(
-                "{name} leads term {term}, but it has votes only from {backed}. It needs a majority of {voters}"
+                "{name} leads term {term}, but it has votes only from {backed}. It needs votes from a majority of "
+                "{voters}"
             )
         else:
-            text = stored("{name} leads term {term}, but it has no votes. It needs a majority of {voters}")
+            text = stored("{name} leads term {term}, but it has no votes. It needs votes from a majority of {voters}")
         for half in halves:
             if not is_majority(backed, half):
                 self._report(

@@ -99,7 +99,7 @@ class Machines:
             self._report(
                 "State Machine Safety",
                 stored(
-                    "{name} installs a snapshot up to entry {index}. The check fails: {difference}",
+                    "{name} installs a snapshot up to entry {index}. This snapshot fails a check: {difference}",
                     name=mirror.name,
                     index=event.index,
                     difference=difference,
@@ -157,7 +157,7 @@ class Machines:
                 "State Machine Safety",
                 stored(
                     "{name} applies {entry} (term {term}) as entry {index}. But a node has already applied {first} "
-                    "(term {first_term}) there",
+                    "(term {first_term}) at this index",
                     name=mirror.name,
                     entry=_command(entry),
                     term=entry.term,
@@ -188,7 +188,7 @@ class Machines:
         self._report(
             "At Most Once",
             stored(
-                "{name} applies entry {index} again: it has already applied all entries up to {applied}",
+                "{name} applies entry {index} again, although it has already applied all entries up to {applied}",
                 name=mirror.name,
                 index=index,
                 applied=mirror.applied,
@@ -254,7 +254,8 @@ class _Store:
             return stored("raftlab can't read the snapshot")
         if revision != self.revision:
             return stored(
-                "the snapshot has revision {revision}, and the other nodes had revision {other_revision} there",
+                "the snapshot has revision {revision}, but the other nodes had revision {other_revision} at the same "
+                "index",
                 revision=revision,
                 other_revision=self.revision,
             )
@@ -269,10 +270,10 @@ class _Store:
                     )
                 if there is None:
                     return stored(
-                        "`{key}` is `{here}` in the snapshot, and missing on the other nodes", key=key, here=here
+                        "`{key}` is `{here}` in the snapshot, but it is missing on the other nodes", key=key, here=here
                     )
                 return stored(
-                    "`{key}` is `{here}` in the snapshot, and `{there}` on the other nodes",
+                    "`{key}` is `{here}` in the snapshot, but it is `{there}` on the other nodes",
                     key=key,
                     here=here,
                     there=there,

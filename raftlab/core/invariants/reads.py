@@ -52,9 +52,8 @@ class Reads:
             self._report(
                 "Linearizable Read",
                 stored(
-                    "{node} answers a read of `{key}` from an old state (revision {revision}). Before the read, a "
-                    "client "
-                    "already knew revision {known}",
+                    "{node} answers a read of `{key}` with old data (revision {revision}). Before the read began, a "
+                    "client had already seen revision {known}",
                     node=event.node,
                     key=event.key,
                     revision=event.revision,

@@ -49,7 +49,7 @@ def explain(
     fact, key = _timed(operation_words(offender), offender, when), offender.keys[0]
     if values:
         return _joined(fact, tr("But {key} could only be {values} at that time", key=key, values=_either(values)))
-    return _joined(fact, tr("But this answer is impossible in any order of the requests so far"))
+    return _joined(fact, tr("But no order of the requests so far can give this answer"))
 
 
 def operation_words(operation: Operation) -> str:
@@ -90,8 +90,8 @@ def gave_up(keys: Sequence[str], steps: int, explained: int, place: Operation, w
     """Return the sentence for a search that needed too many steps. The search stopped at the operation `place`."""
     result = sentences(
         tr_count(
-            "{keys}: no result after {count} step.",
-            "{keys}: no result after {count} steps.",
+            "{keys}: the check has no result after {count} step.",
+            "{keys}: the check has no result after {count} steps.",
             steps,
             keys=", ".join(keys),
         ),
@@ -117,7 +117,8 @@ def _never_written(
         return _joined(fact, tr("But no client wrote this value"))
     source = min(sources, key=_asked)
     return _joined(
-        fact, tr("But {client} sent this value later, at {invoke}", client=source.client, invoke=when(source.invoke))
+        fact,
+        tr("But {client} sent this value only later, at {invoke}", client=source.client, invoke=when(source.invoke)),
     )
 
 
@@ -152,7 +153,7 @@ def _gave_way(found: Contradiction, when: When) -> str:
         fact,
         tr("That value is newer"),
         earlier,
-        tr("The following request began after this answer"),
+        tr("After this answer, another request began"),
         _timed(operation_words(last), last, when),
     )
 
@@ -196,7 +197,7 @@ def _shown(value: object) -> str:
 def _either(values: Sequence[Value], most: int = 4) -> str:
     shown = [_shown(value) for value in values]
     if len(shown) > most + 1:  # Showing one more value is shorter than writing "and 1 other".
-        return tr("one of {shown} and {count} others", shown=", ".join(shown[:most]), count=len(shown) - most)
+        return tr("{shown} or one of {count} other values", shown=", ".join(shown[:most]), count=len(shown) - most)
     *others, last = shown
     return tr("{others} or {last}", others=", ".join(others), last=last) if others else last
 
@@ -219,7 +220,9 @@ def _answered(operation: Operation, when: When) -> str:
 
 
 def _but_before(read: Operation, earlier: str, when: When) -> str:
-    return _joined(_timed(operation_words(read), read, when), tr("But another request ended before this read"), earlier)
+    return _joined(
+        _timed(operation_words(read), read, when), tr("But another request ended before this read began"), earlier
+    )
 
 
 def _joined(*sentences: str) -> str:

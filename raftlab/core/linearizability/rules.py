@@ -139,7 +139,9 @@ def _transaction(operation: Operation, places: Mapping[str, int]) -> Rule:
     known = [it for it in asked.comparisons if it.subject != "revision"]
     succeeded, output = operation.succeeded, operation.output
     if succeeded is None and len(known) < len(asked.comparisons):
-        raise ValueError(tr("{text!r} compares revisions, but the result is unknown", text=operation.text))
+        raise ValueError(
+            tr("{text!r} compares revisions, but the result of the comparison is unknown", text=operation.text)
+        )
     may_fail = len(known) < len(asked.comparisons)
     alone = len(places) == 1
 

@@ -16,7 +16,7 @@ ELECTIONS: tuple[Rule, ...] = (
                 "same-timeout",
                 tr(
                     "All nodes use the same election timeout. So several nodes often start elections at the same "
-                    "time, and nobody wins."
+                    "time, and no candidate wins."
                 ),
                 "healthy-cluster",
                 ("Liveness",),
@@ -25,8 +25,8 @@ ELECTIONS: tuple[Rule, ...] = (
             Variant(
                 "timeout-below-round-trip",
                 tr(
-                    "The election timeout ends before the answer to a message can arrive. So a candidate starts a new "
-                    "election before the votes arrive."
+                    "The election timeout is shorter than the time that a message and its answer need. So a candidate "
+                    "starts a new election before the votes arrive."
                 ),
                 "wide-area",
                 ("Liveness",),
@@ -39,7 +39,7 @@ ELECTIONS: tuple[Rule, ...] = (
         "5.1",
         tr(
             "When a node receives a message with a higher term, it usually adopts this term and becomes a follower. "
-            "The rule `keep_to_leader` makes an exception for some vote requests and PreVotes."
+            "Some vote requests and PreVotes are exceptions: see the rule `keep_to_leader`."
         ),
         "Election Safety",
         (
@@ -56,10 +56,11 @@ ELECTIONS: tuple[Rule, ...] = (
         "reject_stale_term",
         "5.1",
         tr(
-            "A node refuses requests from an older term. Requests are messages such as AppendEntries, InstallSnapshot, "
-            "RequestVote and PreVote. The refusal contains the node's own term, which is higher. The node ignores the "
-            "other messages from an older term: answers, `TimeoutNow`, and forwarded commands and reads. In a real "
-            "etcd, forwarded commands and reads have no term, so the leader accepts them."
+            "A node refuses requests from an older term. Requests are messages such as AppendEntries, "
+            "InstallSnapshot, RequestVote and PreVote. The refusal contains the node's own term, which is higher. The "
+            "node ignores all other messages from an older term. These messages are answers, `TimeoutNow`, forwarded "
+            "commands and forwarded reads. In a real etcd, forwarded commands and reads have no term, so the leader "
+            "accepts them."
         ),
         "Election Safety",
     ),
@@ -69,8 +70,8 @@ ELECTIONS: tuple[Rule, ...] = (
         tr(
             "A node raises its term when it starts an election. It votes for itself and asks the other voters for "
             "their votes. Suppose that a membership change removes this node, and the node already uses the new "
-            "configuration. The node can start elections until it knows that the change is committed. But its own vote "
-            "doesn't count. The rule `leave_cluster` says more about removed nodes."
+            "configuration. This node can start elections until it knows that the change is committed. But in these "
+            "elections, its own vote doesn't count. The rule `leave_cluster` says more about removed nodes."
         ),
         "Candidate Term",
         (
@@ -90,8 +91,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "grant_vote",
         "5.2",
         tr(
-            "A node votes for a candidate only if the candidate's log is not behind the node's own log. The "
-            "node does not check which nodes are voters, because its own configuration might be out of date."
+            "A node votes for a candidate only if the candidate's log is not behind the node's own log. Before it "
+            "votes, the node does not check the list of voters. Its own list might be out of date."
         ),
         "Election Safety",
         (
@@ -166,8 +167,8 @@ ELECTIONS: tuple[Rule, ...] = (
             Variant(
                 "vote-by-commit-index",
                 tr(
-                    "A voter checks only that the candidate's log reaches the voter's commit index. But the voter "
-                    "doesn't always know about the latest commits."
+                    "Before it votes, a node checks only that the candidate's log reaches the node's own commit "
+                    "index. But this commit index can be out of date."
                 ),
                 "outdated-candidate",
                 ("Leader Completeness", "State Machine Safety"),
@@ -224,16 +225,17 @@ ELECTIONS: tuple[Rule, ...] = (
         "ask_first",
         "dissertation 9.6",
         tr(
-            "With PreVote, a node first asks whether the other voters would vote for it. If a majority says yes, the "
-            "node starts an election. In a leadership transfer, the next leader doesn't ask first."
+            "With PreVote, a node first asks the other voters whether they would vote for it. If a majority says yes, "
+            "the node starts an election. In a leadership transfer, the next leader starts its election without a "
+            "PreVote."
         ),
         "Liveness",
         (
             Variant(
                 "no-pre-vote",
                 tr(
-                    "A node starts an election without asking the other nodes first. The node's higher term can make a "
-                    "healthy leader step down."
+                    "A node starts an election without a PreVote. The node's higher term can make a healthy leader "
+                    "step down."
                 ),
                 "flapping-link",
                 ("Liveness",),
@@ -246,7 +248,7 @@ ELECTIONS: tuple[Rule, ...] = (
         "dissertation 9.6",
         tr(
             "A node says yes to a PreVote only if the candidate's log is not behind the node's own log. This yes is "
-            "not a vote, so a node can say yes to several candidates. In raftlab, a node can learn a higher term from "
+            "not a vote, so a node can say yes to several candidates. In raftlab, a node can adopt a higher term from "
             "a PreVote request. An etcd node doesn't adopt the term of a PreVote request."
         ),
         "Liveness",
@@ -261,14 +263,14 @@ ELECTIONS: tuple[Rule, ...] = (
         "keep_to_leader",
         "dissertation 4.2.3",
         tr(
-            "While a node is the leader or hears from a leader, it doesn't vote. It also doesn't adopt a candidate's "
-            "term. The only exception is an election for a leadership transfer. This rule is on if you use "
-            "`vote-heeds-leader`, CheckQuorum or `read-mode: lease`. With `pre-vote-heeds-leader` alone, the rule "
-            "applies only to PreVote requests. A read lease is safe only with this rule. Without the rule, a leader "
-            "could answer a read with an old value. With `read-mode: lease`, a restarted node doesn't vote until the "
-            "shortest election timeout has passed. The node waits because it might have answered a leader just before "
-            "the restart. That leader's read lease might still be valid. In a leadership transfer, even a restarted "
-            "node can vote immediately."
+            "A node doesn't vote while it is the leader, or while it gets messages from a leader. During this time, "
+            "it also doesn't adopt a candidate's term. The only exception is an election for a leadership transfer. "
+            "This rule is on if you use `vote-heeds-leader`, CheckQuorum or `read-mode: lease`. If you use only "
+            "`pre-vote-heeds-leader`, the rule applies only to PreVote requests. A read lease is safe only with this "
+            "rule. Without the rule, a leader could answer a read with an old value. With `read-mode: lease`, a "
+            "restarted node doesn't vote until the shortest election timeout has passed. The node waits because it "
+            "might have answered a leader just before the restart. That leader's read lease might still be valid. In "
+            "a leadership transfer, even a restarted node can vote immediately."
         ),
         "Liveness",
         (
@@ -288,17 +290,18 @@ ELECTIONS: tuple[Rule, ...] = (
         "check_quorum",
         "dissertation 6.2",
         tr(
-            "With CheckQuorum, a leader regularly checks which followers have answered. The time between two checks is "
-            "one election timeout. If no majority has answered in this time, the leader steps down. A new voter needs "
-            "time to answer. So at the next check, the leader assumes that the new voter has answered."
+            "With CheckQuorum, a leader regularly checks which followers have answered. The time between two checks "
+            "is one election timeout. If no majority has answered in this time, the leader steps down. A voter that "
+            "has just joined needs time to answer. So at the first check after it joins, the leader assumes that this "
+            "voter has answered."
         ),
         "Liveness",
         (
             Variant(
                 "no-check-quorum",
                 tr(
-                    "A leader doesn't step down when it gets no answers from a majority. While the followers get its "
-                    "messages, they do not elect another leader."
+                    "A leader doesn't step down when it gets no answers from a majority. If its messages reach the "
+                    "followers, they do not elect another leader."
                 ),
                 "star-partition",
                 ("Liveness",),
@@ -323,9 +326,9 @@ ELECTIONS: tuple[Rule, ...] = (
         "dissertation 3.10",
         tr(
             "In a leadership transfer, the leader waits until the next leader has all entries. Then the leader sends "
-            "`TimeoutNow`. This message asks the next leader to start an election. There is one exception: the leader "
-            "doesn't wait if it commits its own removal during the transfer. It sends `TimeoutNow` and steps down, "
-            "even if the next leader lacks some entries."
+            "`TimeoutNow`. This message asks the next leader to start an election. There is one exception: a leader "
+            "that commits its own removal during the transfer. This leader sends `TimeoutNow` immediately and steps "
+            "down, even if the next leader lacks some entries."
         ),
         "Liveness",
     ),
@@ -343,12 +346,13 @@ ELECTIONS: tuple[Rule, ...] = (
         "give_up_transfer",
         "dissertation 3.10",
         tr(
-            "If a leadership transfer takes longer than an election timeout, the leader cancels the transfer. Then the "
-            "leader accepts new commands again. If a membership change removes the next leader from the voters, the "
-            "leader cancels the transfer immediately. You can also cancel a transfer: ask for a transfer to the "
-            "current leader. Even after a transfer is canceled, a late `TimeoutNow` can start an election. Another "
-            "node could then become the leader while the old leader's read lease is valid. So after a transfer has "
-            "started, the leader uses no read lease for the rest of its term."
+            "If a leadership transfer takes longer than an election timeout, the leader cancels the transfer. Then "
+            "the leader accepts new commands again. If a membership change removes the next leader from the voters, "
+            "the leader cancels the transfer immediately. To cancel a transfer yourself, start another transfer and "
+            "name the current leader as the next leader. A `TimeoutNow` can arrive late and start an election, even "
+            "after the leader has canceled the transfer. Another node could then become the leader while the old "
+            "leader's read lease is valid. So after a transfer has started, the leader uses no read lease for the "
+            "rest of its term."
         ),
         "Liveness",
     ),

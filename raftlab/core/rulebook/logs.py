@@ -10,9 +10,9 @@ LOGS: tuple[Rule, ...] = (
         "send_heartbeat",
         "5.2",
         tr(
-            "In each heartbeat interval, a leader sends a message to every other node. Usually this message is a "
-            "heartbeat, which has no entries. If a follower lacks entries, the leader can send these entries "
-            "instead. In etcd, this regular message is always a heartbeat."
+            "A leader sends a message to every other node in each heartbeat interval. Usually this message is a "
+            "heartbeat, which has no entries. If a follower lacks entries, the leader can send these entries instead. "
+            "In etcd, this regular message is always a heartbeat."
         ),
         "Liveness",
     ),
@@ -22,9 +22,9 @@ LOGS: tuple[Rule, ...] = (
         tr(
             "A leader stores a client's command in its log and sends the command to the other nodes. A follower "
             "refuses a client's command. If the follower knows the leader, it sends the leader's name to the client. "
-            "With `forward-proposals`, as in etcd, the follower forwards the command to the leader instead. A node "
-            "that no longer leads ignores a forwarded command. In a real etcd, this node can forward the command to "
-            "the new leader."
+            "With `forward-proposals`, as in etcd, the follower forwards the command to the leader instead. If a "
+            "forwarded command reaches a node that is no longer the leader, this node ignores the command. In a real "
+            "etcd, this node can forward the command to the new leader."
         ),
         "Leader Append-Only",
     ),
@@ -42,10 +42,10 @@ LOGS: tuple[Rule, ...] = (
         "5.3",
         tr(
             "For each follower, a leader keeps `nextIndex`: the index of the next entry to send. The leader sends the "
-            "entries that start at this index. The message also has the index and term of the entry just before "
-            "`nextIndex`. With pipelining, the leader sends more entries before the answer arrives. It does not repeat "
-            "the entries that it has already sent. If `max-inflight-msgs` is above 0, pipelining starts when the "
-            "follower accepts an AppendEntries. Pipelining stops when the follower refuses new entries."
+            "entry at this index and later entries. The message also has the index and term of the entry just before "
+            "`nextIndex`. With pipelining, the leader sends more entries before the answer arrives. It does not "
+            "repeat the entries that it has already sent. If `max-inflight-msgs` is above 0, pipelining starts when "
+            "the follower accepts an AppendEntries. Pipelining stops when the follower refuses new entries."
         ),
         "Log Matching",
     ),
@@ -53,14 +53,16 @@ LOGS: tuple[Rule, ...] = (
         "check_consistency",
         "5.3",
         tr(
-            "Before a follower stores new entries, it checks the previous entry in its own log. If that entry is "
-            "missing or differs from the leader's entry, the follower refuses the new entries."
+            "Before a follower stores new entries, it checks the entry that comes just before them in its own log. If "
+            "that entry is missing or differs from the leader's entry, the follower refuses the new entries."
         ),
         "Log Matching",
         (
             Variant(
                 "append-without-comparing",
-                tr("A follower accepts the leader's entries without comparing the term of the entry before them."),
+                tr(
+                    "A follower accepts the leader's entries, but doesn't check the term of the entry just before them."
+                ),
                 "conflicting-entry",
                 ("Log Matching", "State Machine Safety"),
                 tr("paper 5.3"),
@@ -121,8 +123,8 @@ LOGS: tuple[Rule, ...] = (
         "acknowledge",
         "5.3",
         tr(
-            "A follower confirms entries only up to the last index in the leader's message. It doesn't "
-            "confirm later entries, because they might differ from the leader's entries."
+            "A follower confirms its log only up to the last index in the leader's message. It doesn't confirm later "
+            "entries, because they might differ from the leader's entries."
         ),
         "Quorum Commit",
         (
@@ -150,8 +152,8 @@ LOGS: tuple[Rule, ...] = (
             Variant(
                 "match-on-rejection",
                 tr(
-                    "When a follower refuses entries, the leader tries again from an earlier entry. The leader wrongly "
-                    "assumes that the two logs match before this earlier entry."
+                    "When a follower refuses entries, the leader sends entries again, starting at a lower index. The "
+                    "leader wrongly assumes that the two logs match before this index."
                 ),
                 "refusal-with-a-hint",
                 ("Quorum Commit", "Leader Completeness", "State Machine Safety"),
@@ -162,21 +164,25 @@ LOGS: tuple[Rule, ...] = (
     Rule(
         "back_off",
         "5.3",
-        tr("If a follower's log does not match, the leader tries again from an earlier entry."),
+        tr(
+            "If a follower's log does not match the leader's log, the leader sends entries again, starting at a lower "
+            "index."
+        ),
         "Liveness",
     ),
     Rule(
         "advance_commit",
         "5.3",
-        tr("When the leader knows that a majority has stored an entry of its own term, it commits this entry."),
+        tr("A leader commits an entry of its own term when it knows that a majority has stored this entry."),
         "Leader Completeness",
     ),
     Rule(
         "commit_own_term",
         "5.4.2",
         tr(
-            "For an entry of an older term, a majority is not enough. The leader must also commit an entry of its own "
-            "term. When the leader commits an entry of its own term, it also commits all earlier entries."
+            "A leader can't commit an entry of an older term just because a majority has stored it. The leader must "
+            "also commit an entry of its own term. When the leader commits an entry of its own term, it also commits "
+            "all earlier entries."
         ),
         "Own Term",
         (
@@ -196,8 +202,8 @@ LOGS: tuple[Rule, ...] = (
             "If `noop-on-election` is on, a new leader starts its term with an empty entry. etcd always does this. "
             "When this entry is committed, all earlier entries are committed, too. The leader then knows what is "
             "committed, so it can answer linearizable reads (section 8 of the paper). If `noop-on-election` is off, "
-            "the leader adds the empty entry only when necessary. The leader can need this entry for a read, for a "
-            "key's lease, or for an unfinished membership change."
+            "the leader adds the empty entry only when necessary. The entry can be necessary for a read, for a key's "
+            "lease, or for an unfinished membership change."
         ),
         "Liveness",
     ),
@@ -211,9 +217,9 @@ LOGS: tuple[Rule, ...] = (
         "execute",
         "dissertation 6.3",
         tr(
-            "A node keeps a session for each client that uses `retry`. The session remembers the last applied "
-            "request. So the node applies a repeated request only once. A real etcd has no sessions, so a repeated "
-            "request can take effect twice."
+            "A node keeps a session for each client that uses `retry`. The session remembers the client's last "
+            "request that the node has applied. So the node applies a repeated request only once. A real etcd has no "
+            "sessions, so a repeated request can take effect twice."
         ),
         "At Most Once",
         (
@@ -230,14 +236,14 @@ LOGS: tuple[Rule, ...] = (
         "persist",
         "dissertation 3.8",
         tr(
-            "A node sends a vote only after the vote is on disk. It confirms entries only after they are on "
+            "A node sends a vote only after the vote is on disk. The node confirms entries only after they are on "
             "disk. One fsync can save several entries."
         ),
         "Quorum Commit",
         (
             Variant(
                 "acknowledge-before-fsync",
-                tr("A node sends votes and confirms entries before it has saved them on disk."),
+                tr("A node sends votes and confirms entries before it has saved these votes and entries on disk."),
                 "acknowledge-before-fsync",
                 ("Quorum Commit", "Leader Completeness", "State Machine Safety"),
                 tr("dissertation 3.8, similar to etcd #14370"),
@@ -249,7 +255,7 @@ LOGS: tuple[Rule, ...] = (
         "dissertation 3.8",
         tr(
             "A node does not start if its disk has lost saved data. The node might have confirmed entries that are "
-            "now lost. Then the leader would wrongly believe that the node still has them."
+            "now lost. If the node started, the leader would wrongly believe that the node still has these entries."
         ),
         "Leader Completeness",
         (

@@ -10,9 +10,9 @@ MEMBERS: tuple[Rule, ...] = (
         "see_config",
         "6",
         tr(
-            "A node uses a new configuration as soon as it stores the entry with this configuration. If the node "
-            "deletes this entry, it goes back to the previous configuration. With `config-on: apply`, as in etcd, the "
-            "node waits until it has applied the entry."
+            "A node uses a new configuration as soon as it stores the entry that contains this configuration. If the "
+            "node deletes this entry, it goes back to the previous configuration. With `config-on: apply`, as in "
+            "etcd, the node uses the configuration only after applying the entry."
         ),
         "Election Safety",
         (
@@ -33,8 +33,8 @@ MEMBERS: tuple[Rule, ...] = (
         "change_members",
         "6",
         tr(
-            "A leader changes the membership with an entry in the log. The leader changes one voter at a time "
-            "or uses a joint configuration."
+            "To change the membership, a leader adds an entry to its log. The leader adds or removes one voter at a "
+            "time, or it uses a joint configuration."
         ),
         "Election Safety",
     ),
@@ -49,7 +49,10 @@ MEMBERS: tuple[Rule, ...] = (
         (
             Variant(
                 "quorum-of-the-union",
-                tr("A node counts the old and the new voters as one group. It needs only a majority of this group."),
+                tr(
+                    "In a joint configuration, a node treats the old voters and the new voters as one group. It needs "
+                    "only a majority of this group."
+                ),
                 "both-halves",
                 ("Joint Quorum", "Leader Completeness", "State Machine Safety"),
                 "CCF (NSDI 2025)",
@@ -60,8 +63,8 @@ MEMBERS: tuple[Rule, ...] = (
         "one_change_pending",
         "dissertation 4.1",
         tr(
-            "A leader starts a membership change only after the previous change is committed. In etcd, the previous "
-            "change must also be applied. A joint configuration must end before the next change starts."
+            "A leader starts a membership change only after the previous change is committed. In etcd, the leader "
+            "must also apply the previous change first. A joint configuration must end before the next change starts."
         ),
         "Election Safety",
         (
@@ -115,14 +118,15 @@ MEMBERS: tuple[Rule, ...] = (
         "catch_up",
         "dissertation 4.2.1",
         tr(
-            "If `catch-up-rounds` is above 0, a future voter starts as a learner and copies the log in rounds. At the "
-            "start of each round, the leader notes its last entry. The round ends when the learner has this entry. "
-            "When a round takes less than an election timeout, the learner is ready. When all future voters are ready, "
-            "the leader makes them voters, unless another rule forbids this change. If a learner is too slow or "
-            "doesn't answer, the leader cancels the change. The learner doesn't become a voter. If the leader crashes "
-            "or steps down during the rounds, you must ask for the membership change again. In etcd, a plain `member "
-            "add` adds a voter without these rounds. A real etcd refuses to promote a learner that is far behind the "
-            "leader. raftlab's preset `etcd` promotes such a learner anyway."
+            "If `catch-up-rounds` is above 0, a future voter starts as a learner. The learner copies the leader's log "
+            "in one or more rounds. At the start of each round, the leader remembers which entry is the last one in "
+            "its log. The round ends when the learner has this entry. When a round takes less than an election "
+            "timeout, the learner is ready. When all future voters are ready, the leader makes them voters, unless "
+            "another rule forbids this change. If a learner is too slow or doesn't answer, the leader cancels the "
+            "change. The learner doesn't become a voter. If the leader crashes or steps down during the rounds, you "
+            "must ask for the membership change again. In etcd, `member add` without `--learner` adds a voter "
+            "immediately, without these rounds. In a real etcd, a learner can't become a voter while its log is far "
+            "behind the leader's log. With raftlab's preset `etcd`, such a learner can become a voter."
         ),
         "Liveness",
     ),
@@ -130,8 +134,9 @@ MEMBERS: tuple[Rule, ...] = (
         "leave_joint",
         "6",
         tr(
-            "A leader can end a joint configuration only after this configuration is committed. To end it, the leader "
-            "adds an entry with only the new configuration. The leader doesn't do this during a leadership transfer."
+            "A leader can end a joint configuration only after this configuration is committed. To end the joint "
+            "configuration, the leader adds an entry without the list of old voters. The leader doesn't add this "
+            "entry during a leadership transfer."
         ),
         "Liveness",
     ),
@@ -139,13 +144,14 @@ MEMBERS: tuple[Rule, ...] = (
         "leave_cluster",
         "6",
         tr(
-            "A leader steps down after committing a configuration in which it is not a voter. While the node uses this "
-            "configuration, it starts no elections. But a restarted node can start elections until it learns again "
-            "that the configuration is committed. With `config-on: apply`, raftlab has one exception that etcd doesn't "
-            "have. Suppose that a removed node or a learner refuses to vote because the candidate's log is behind. If "
-            "this node has entries after its commit index, it can start an election itself. Without this exception, "
-            "the cluster might never get a leader. In etcd's Raft library, a removed leader steps down only if the "
-            "option `StepDownOnRemoval` is on. The etcd program stops a removed node instead."
+            "A leader steps down after committing a configuration in which it is not a voter. While the node uses "
+            "this configuration, it starts no elections. But after a restart, the node might not know that the "
+            "configuration is committed. Until it learns this again, it can start elections. With `config-on: apply`, "
+            "raftlab has one exception that etcd doesn't have. Suppose that a removed node or a learner refuses to "
+            "vote because the candidate's log is behind. If this node has entries above its commit index, it can "
+            "start an election itself. Without this exception, the cluster might never get a leader. In etcd's Raft "
+            "library, a removed leader steps down only if the option `StepDownOnRemoval` is on. In the etcd program, "
+            "a removed node shuts down instead."
         ),
         "Liveness",
     ),

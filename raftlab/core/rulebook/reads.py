@@ -10,10 +10,11 @@ READING: tuple[Rule, ...] = (
         "read_index",
         "dissertation 6.4",
         tr(
-            "When a read arrives, the leader notes its commit index. Then a majority must confirm that this node still "
-            "leads. The leader applies its log up to the noted index. Then it answers the read. If the leader steps "
-            "down before the majority confirms, it refuses the read. With a valid read lease, the leader doesn't have "
-            "to ask the other nodes. With `read-mode: log`, the leader adds the read to its log instead."
+            "When a read arrives, the leader remembers its current commit index. Then a majority must confirm that "
+            "this node is still the leader. The leader applies its log up to the index that it remembered. Then it "
+            "answers the read. If the leader steps down before a majority has answered, it refuses the read. With a "
+            "valid read lease, the leader doesn't have to ask the other nodes. With `read-mode: log`, the leader "
+            "skips these steps and adds the read to its log."
         ),
         "Linearizable Read",
         (
@@ -31,8 +32,8 @@ READING: tuple[Rule, ...] = (
         "dissertation 6.4",
         tr(
             "A new leader answers a linearizable read only after committing an entry of its own term. Before this "
-            "commit, its commit index might be too low. If a read arrives and the log has no entry of this term, the "
-            "leader adds an empty entry."
+            "commit, its commit index might be too low. Suppose that a read arrives, and the log has no entry of this "
+            "term. Then the leader adds an empty entry."
         ),
         "Linearizable Read",
         (
@@ -52,8 +53,8 @@ READING: tuple[Rule, ...] = (
         "confirm_lead",
         "dissertation 6.4",
         tr(
-            "To check that it still leads, a leader sends a message to all other nodes. If a majority answers "
-            "in the same term, the sender was still the leader when it sent the message."
+            "To check that it is still the leader, a node sends a message to all other nodes. Suppose that a majority "
+            "answers in the same term. Then the node was still the leader when it sent the message."
         ),
         "Linearizable Read",
     ),
@@ -61,19 +62,19 @@ READING: tuple[Rule, ...] = (
         "lease_us",
         "dissertation 6.4.1",
         tr(
-            "During a read lease, a leader answers a read without asking other nodes. The leader gets a lease when a "
-            "majority answers one of its messages. But the lease's time starts earlier, at the moment when the leader "
-            "sent this message. The lease lasts for the shortest election timeout, minus a safety margin. The margin "
-            "is needed because clocks run at different speeds. After a leadership transfer has started, the leader "
-            "uses no read lease for the rest of its term."
+            "While a leader has a read lease, it answers a read without asking other nodes. The leader gets a lease "
+            "when a majority answers one of its messages. But the leader measures the lease from the moment when it "
+            "sent this message. The lease lasts for the shortest election timeout, minus a safety margin. The leader "
+            "needs this margin because clocks run at different speeds. After a leadership transfer has started, the "
+            "leader uses no read lease for the rest of its term."
         ),
         "Linearizable Read",
         (
             Variant(
                 "lease-without-drift",
                 tr(
-                    "A read lease is as long as the shortest election timeout. If the leader's clock is slow, the "
-                    "lease ends too late."
+                    "A read lease lasts for the whole shortest election timeout, without a safety margin. If the "
+                    "leader's clock is slow, the lease ends too late."
                 ),
                 "lease-and-drift",
                 ("Linearizable Read",),
@@ -85,12 +86,12 @@ READING: tuple[Rule, ...] = (
         "follower_read",
         "dissertation 6.4",
         tr(
-            "A follower asks for the leader's commit index before it answers a linearizable read. The follower applies "
-            "its log up to this index, and then answers the read. A node that is no longer the leader ignores the "
-            "follower's question. The follower waits one election timeout for the leader's answer. After that time, it "
-            "asks again when the next heartbeat arrives. If the follower knows no leader when the read arrives, it "
-            "refuses the read. It also refuses if its term changes before the leader answers. With `read-mode: log`, "
-            "the follower treats the read like a command instead."
+            "A follower asks for the leader's commit index before it answers a linearizable read. The follower "
+            "applies its log up to this index, and then answers the read. If the leader has stepped down, it ignores "
+            "the follower's question. The follower waits for the answer for one election timeout. If no answer comes, "
+            "the follower asks again when the next heartbeat arrives. If the follower knows no leader when the read "
+            "arrives, it refuses the read. The follower also refuses the read if its term changes before the leader "
+            "answers. With `read-mode: log`, the follower treats the read like a command instead."
         ),
         "Linearizable Read",
     ),
@@ -98,8 +99,8 @@ READING: tuple[Rule, ...] = (
         "serializable_read",
         "etcd",
         tr(
-            "A node answers a serializable read immediately from its own state. The value can be old. A "
-            "client can even read a new value first, and then an older one."
+            "A node answers a serializable read immediately, with the value in its own state machine. The value can "
+            "be old. A client can even read a new value first, and then an older one."
         ),
         "Only Committed Values",  # not for people
     ),
@@ -108,8 +109,8 @@ READING: tuple[Rule, ...] = (
         "etcd",
         tr(
             "A client can ask a node to watch a key. When the node applies a change to this key, it tells the client. "
-            "The client gets the changes in the order of the log. If the node crashes, the client gets no more "
-            "changes. Unlike etcd, raftlab doesn't report changes that arrive in a snapshot."
+            "The client gets the changes in the order of the log. If the node crashes, the client hears about no "
+            "more changes. Unlike etcd, raftlab doesn't report changes that arrive in a snapshot."
         ),
         "Order",
     ),
@@ -117,8 +118,8 @@ READING: tuple[Rule, ...] = (
         "expire_leases",
         "etcd",
         tr(
-            "Keys can belong to a lease, which has a timer. Only the leader runs this timer. When the timer runs out, "
-            "the leader adds an entry that deletes the lease and its keys. The leader doesn't add this entry during a "
+            "Keys can belong to a lease, which has a timer. Only the leader runs this timer. When the timer ends, the "
+            "leader adds an entry that deletes the lease and its keys. The leader doesn't add this entry during a "
             "leadership transfer. A new leader restarts the timer of each lease. A new leader might find an "
             "uncommitted entry that creates or ends a lease. To commit this entry, the leader adds an empty entry of "
             "its own term."

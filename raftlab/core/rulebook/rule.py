@@ -45,18 +45,20 @@ PROPERTY_NAMES = (
 GUARANTEES = {
     "Election Safety": tr("A term has at most one leader."),
     "Leader Append-Only": tr("A leader never overwrites or deletes its entries, except when it takes a snapshot."),
-    "Log Matching": tr("If two logs have an entry with the same index and term, they match up to this entry."),
+    "Log Matching": tr(
+        "If two logs have an entry with the same index and term, the logs are identical up to this entry."
+    ),
     "Leader Completeness": tr("A leader has every entry that was committed in an older term."),
     "State Machine Safety": tr("Two nodes never apply different entries at the same index."),
     "Linearizable Read": tr(
-        "If a client has finished or seen a change, every later linearizable read sees this change."
+        "After a client has made or seen a change, every later linearizable read sees this change."
     ),
     "At Most Once": tr("With a session, a request takes effect only once, even if the client repeats it."),
 }
 """These are the five guarantees in Figure 3 of the Raft paper, and two guarantees for clients."""
 OTHER_PROPERTIES = {
     "Liveness": tr(
-        "The cluster keeps committing commands. But some faults stop even a cluster that follows all rules."
+        "The cluster keeps committing commands. But some faults can stop a cluster, even if it follows all rules."
     ),
     "Vote Once": tr("A node votes for at most one candidate in a term."),
     "Candidate Term": tr("A candidate's term is higher than the term of each entry in its log."),
@@ -64,7 +66,7 @@ OTHER_PROPERTIES = {
     "Joint Quorum": tr(
         "In a joint configuration, each decision needs a majority of the old voters and a majority of the new voters."
     ),
-    "Quorum Commit": tr("A leader commits an entry only if a majority has it."),
+    "Quorum Commit": tr("A leader commits an entry only if a majority has stored it."),
     "Own Term": tr("A leader commits an entry of an older term only together with an entry of its own term."),
     "Only Committed Values": tr("A client never reads a value that isn't committed."),
     "Order": tr("A client that watches a key gets the changes in the order of the log."),

@@ -28,9 +28,9 @@ SNAPSHOTS: tuple[Rule, ...] = (
         "install_snapshot",
         "7",
         tr(
-            "A follower installs a snapshot if the snapshot's last index is above the follower's commit index. If "
-            "the follower already has the snapshot's last entry with the same term, it keeps all later entries. "
-            "Otherwise it deletes its whole log."
+            "A follower installs a snapshot if the snapshot's last index is above the follower's commit index. The "
+            "follower checks whether its log has an entry with the snapshot's last index and term. If so, the "
+            "follower keeps all later entries. Otherwise it deletes its whole log."
         ),
         "Log Matching",
     ),

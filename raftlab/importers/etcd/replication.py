@@ -127,7 +127,9 @@ def timeout_now_received(builder: Builder, member: Member, fact: Fact) -> None:
     else:
         cause = builder.arrive(member, fact.args[0], m.TimeoutNow(member.term or 0), fact)
         member.emit(
-            e.SourceNoted, cause, text=stored("it gets a request to start an election, but can't become the leader")
+            e.SourceNoted,
+            cause,
+            text=stored("this node gets a request to start an election, but can't become the leader"),
         )
 
 

@@ -21,8 +21,8 @@ if TYPE_CHECKING:
     from raftlab.importers.etcd.cluster import Builder, Member
     from raftlab.importers.fact import Fact
 
-REPEATS: Final = stored("raft line that repeats earlier lines")
-NO_STATE: Final = stored("raft line that says nothing about the state")
+REPEATS: Final = stored("a Raft line that repeats earlier lines")
+NO_STATE: Final = stored("a Raft line that says nothing about the state")
 _CHANGES: Final = ("became_", "leader_", "new_raft", "process_")
 _EARLY_ERRORS: Final = ("error verifying flags", "error listing data dir", "flag provided")  # not for people
 """etcd can stop with these errors before it logs its start."""
@@ -207,7 +207,7 @@ def election_due(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 def quorum_not_active(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit a note that no majority has answered the leader. The leader steps down in its next line."""
-    text = stored("it steps down, because no majority has answered within an election timeout")
+    text = stored("this node steps down: no majority has answered in time")
     member.triggered(member.emit(e.SourceNoted, text=text, rule="check_quorum"), fact)
 
 

@@ -40,7 +40,7 @@ def read(sources: Sequence[Source], progress: Progress | None = None) -> Importe
 
     if len(sources) > 1:
         raise TraceError(
-            tr("you gave several files, but a test script of etcd describes all nodes. Open one script at a time"),
+            tr("you gave several files, but one etcd test script describes a whole cluster. Open one script at a time"),
             file=sources[1].name,
         )
     file = sources[0].name

@@ -99,7 +99,7 @@ def check_samples(format_: Format) -> None:
             message = tr("this sample doesn't give the expected event. Correct the pattern or the sample")
             if events := listed(f"{{{text}}}" for text in texts if text):
                 message = tr(
-                    "this sample gives {events}, but not the expected event. Correct the pattern or the sample",
+                    "this sample gives {events}. The expected event is missing. Correct the pattern or the sample",
                     events=events,
                 )
             raise TraceError(message, file=format_.file, line=sample.line)

@@ -107,7 +107,7 @@ def read_format(path: Path | str) -> Format:
     try:
         text = read_text_file(path, TraceError)
     except FileNotFoundError:
-        message = tr("there is no such file. Name a log format, or a YAML file with patterns")
+        message = tr("there is no such file. Give the name of a log format, or the path of a YAML file with patterns")
         raise TraceError(message, file=file) from None
     except OSError as error:
         raise TraceError(tr("this file can't be read: {error}", error=error.strerror or error), file=file) from None
@@ -186,7 +186,9 @@ def _rule(reader: Reader, parts: dict[str, str], shared: set[str]) -> Rule:
             keys["skip"].wrong(tr("use 'event' or 'skip', not both"))
         return Rule(match, (), keys["skip"].text() or stored("skipped by the patterns"), unless)
     if "event" not in keys:
-        reader.wrong(tr("this pattern needs the key 'event', or the key 'skip' with a reason"))
+        reader.wrong(
+            tr("this pattern needs the key 'event'. To skip its lines instead, add the key 'skip' with a reason")
+        )
     written = [keys, *(item.fields(("event",), _STEP_KEYS) for item in _items(keys.get("then")))]
     steps = tuple(_step(each, parts, shared.union(match.groupindex)) for each in written if "event" in each)
     texts = " ".join(text for step in steps for text in (*step.given.values(), step.steps_down))
@@ -203,7 +205,9 @@ def _step(keys: dict[str, Reader], parts: dict[str, str], groups: set[str]) -> S
     if message is not None and "message" not in event.__struct_fields__:
         keys["message"].wrong(tr("{name} has no message: remove the key 'message'", name=event.__name__))
     elif message is None and event is MessageSent:
-        keys["event"].wrong(tr("MessageSent needs the key 'message' with the kind of message"))
+        keys["event"].wrong(
+            tr("MessageSent needs the key 'message'. This key says which kind of message the node sends")
+        )
     fields = Fields(event, message)
     given, find_all = (keys[key].pairs() if key in keys else {} for key in ("with", "find_all"))
     for name, value in (given | find_all).items():
@@ -213,7 +217,9 @@ def _step(keys: dict[str, Reader], parts: dict[str, str], groups: set[str]) -> S
         for group in sorted(set(re.findall(r"\{(\w+)\}", value.text())) - groups):
             value.wrong(tr("the pattern has no group {group!r}: add (?<{group}>...) to it", group=group))
     if missing := sorted(fields.needed.difference(groups, given, find_all)):
-        problem = tr("{event} needs {fields}. Add a group (?<{field}>...), or use 'with'")
+        problem = tr(
+            "{event} needs {fields}. Add a group (?<{field}>...) to the pattern, or set the value under the key 'with'"
+        )
         keys["event"].wrong(problem.format(event=event.__name__, fields=", ".join(missing), field=missing[0]))
     return Step(
         event,

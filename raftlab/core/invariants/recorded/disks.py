@@ -39,13 +39,15 @@ class Disks:
         elif state.log is not old.log:
             text = _unsaved_log(state)
         else:
-            text = stored("{node} changes its state, but doesn't save it.", node=node)
+            text = stored("{node} changes its state, but doesn't save the change.", node=node)
         self._found.add(
             "Saved Before Seen",
             text,
             Proof(old, "unsaved", stored("Before this change, all data of {node} is on disk.", node=node)),
             Proof(
-                state, "unsaved", stored("Other nodes can see this state of {node}, but it isn't on disk.", node=node)
+                state,
+                "unsaved",
+                stored("Other nodes can see this state of {node}, but the state isn't on disk.", node=node),
             ),
         )
 
@@ -72,7 +74,7 @@ class Disks:
                 Proof(
                     state,
                     "commit",
-                    stored("{node} counts its own copy, but this copy is not on disk.", node=state.node),
+                    stored("{node} counts its own copy of the entry, but this copy is not on disk.", node=state.node),
                 ),
                 needs=(Claim.NUMBERED, Claim.EVERY_CHANGE, Claim.VOTERS),
                 index=entry.index,
@@ -174,7 +176,7 @@ def _unsaved_log(state: State) -> str:
         )
     if added:
         return stored("{node} stores entry {index}, but doesn't save it to disk.", node=node, index=added[0].index)
-    return stored("{node} changes its log, but doesn't save it.", node=node)
+    return stored("{node} changes its log, but doesn't save the change.", node=node)
 
 
 def _saved(state: State) -> tuple[object, ...]:

@@ -73,10 +73,10 @@ class Elections:
                 Proof(
                     state,
                     "vote",
-                    stored("{node} votes for itself, too. The term is still {term}.", node=node, term=term)
+                    stored("{node} also votes for itself in the same term {term}.", node=node, term=term)
                     if vote == node
                     else stored(
-                        "{node} votes for {vote}, too. The term is still {term}.", node=node, vote=vote, term=term
+                        "{node} also votes for {vote} in the same term {term}.", node=node, vote=vote, term=term
                     ),
                 ),
                 needs=needs,
@@ -93,7 +93,7 @@ class Elections:
                     state,
                     "term",
                     stored(
-                        "{node} is a candidate, but its entry {index} is from term {last_term}.",
+                        "{node} is a candidate, but it already has entry {index} from term {last_term}.",
                         node=node,
                         index=index,
                         last_term=state.log.last_term,
@@ -129,8 +129,8 @@ class Elections:
                     state,
                     "vote",
                     stored(
-                        "The log of {node} ends with entry {last_index} from term {last_term}. "
-                        "A higher last term wins, even against a longer log.",
+                        "The log of {node} ends with entry {last_index} from term {last_term}. The log with the lower "
+                        "last term is behind, even if it is longer.",
                         node=state.node,
                         last_index=mine.last_index,
                         last_term=mine.last_term,
@@ -138,7 +138,7 @@ class Elections:
                     if mine.last_term > theirs.last_term
                     else stored(
                         "The log of {node} ends with entry {last_index} from term {last_term}. If the last terms are "
-                        "equal, the longer log wins.",
+                        "equal, the shorter log is behind.",
                         node=state.node,
                         last_index=mine.last_index,
                         last_term=mine.last_term,
@@ -165,7 +165,10 @@ class Elections:
         for other in sorted(self._nodes - voters):
             if term not in self.leaders and (state := self.votes.get((term, other))) and state.vote == node:
                 text = stored(
-                    "{node} votes for {vote}, but in the older term {term}.", node=other, vote=node, term=term
+                    "{node} votes for {vote}, but this vote is for the older term {term}.",
+                    node=other,
+                    vote=node,
+                    term=term,
                 )
                 return Proof(state, "vote", text)
         return None
@@ -192,7 +195,7 @@ class Elections:
             self._found.add(
                 "Election Quorum",
                 stored(
-                    "{node} leads term {term} with only {votes} of {size} votes.",
+                    "{node} leads term {term}, but has only {votes} of {size} votes.",
                     node=node,
                     term=term,
                     votes=votes,
@@ -203,7 +206,7 @@ class Elections:
                     state,
                     "role",
                     stored(
-                        "{node} is the leader, but it needs {needed} votes in term {term}.",
+                        "{node} acts as the leader, but a leader needs {needed} votes in term {term}.",
                         node=node,
                         needed=self.size // 2 + 1,
                         term=term,

@@ -61,7 +61,7 @@ class Logs:
                 )
                 if first.node == state.node:
                     text = stored(
-                        "{node} replaces entry {index}, but still has its old entry {kept}.",
+                        "{node} replaces entry {index}, but doesn't delete its old entry {kept}.",
                         node=state.node,
                         index=entry.index - 1,
                         kept=entry.index,
@@ -73,7 +73,7 @@ class Logs:
                         first,
                         "log",
                         stored(
-                            "{node} stores entry {index} after an entry from term {before}.",
+                            "{node} stores entry {index}. The entry before it is from term {before}.",
                             node=first.node,
                             index=entry.index,
                             before=other_before,
@@ -83,7 +83,7 @@ class Logs:
                         state,
                         "log",
                         stored(
-                            "{node} stores entry {index} after an entry from term {before}.",
+                            "{node} stores entry {index}. The entry before it is from term {before}.",
                             node=state.node,
                             index=entry.index,
                             before=before,
@@ -189,7 +189,7 @@ class Logs:
             self._found.add(
                 "Leader Completeness",
                 stored(
-                    "{node} leads term {term} without the committed entry {index}.",
+                    "{node} leads term {term}, but doesn't have the committed entry {index}.",
                     node=state.node,
                     term=state.term,
                     index=entry.index,
@@ -255,13 +255,17 @@ class Logs:
         if entry.term < state.term and size > 1 and not self._found.has("Own Term"):
             self._found.add(
                 "Own Term",
-                stored("Leader {node} commits entry {index} from an older term too early.", node=node, index=index),
+                stored(
+                    "Leader {node} commits entry {index} too early: the entry is from an older term.",
+                    node=node,
+                    index=index,
+                ),
                 _stores(state, entry),
                 Proof(
                     state,
                     "commit",
                     stored(
-                        "{node} commits this entry without an entry from its own term {term}.",
+                        "{node} commits this entry before it commits an entry from its own term {term}.",
                         node=node,
                         term=state.term,
                     ),

@@ -89,7 +89,7 @@ class FileFacts:
         if "" in by_node and len(by_node) > 1:
             several = len(by_node) > 2
             unowned = len(by_node.pop(""))
-            among_several = stored("a line that doesn't show which of the file's nodes wrote it")
+            among_several = stored("a line from an unknown node, in a file with several nodes")
             self.report.skip(among_several if several else NO_OWNER, unowned)
         # If the file has only one node, writers without lines about Raft can also give us exact times.
         silent = set(self.fine) - {each.key for each in said} if len(by_node) == 1 else set()

@@ -84,7 +84,10 @@ def read(sources: Sequence[Source], progress: Progress | None = None) -> Importe
     return trace.imported(
         reports,
         KNOWS,
-        tr('this file has no Raft events. A line with an event has "event":{"name":"BecomeLeader","nid":"1",...}'),
+        tr(
+            "this file has no Raft events. raftlab expects lines that contain "
+            '"event":{"name":"BecomeLeader","nid":"1",...}'
+        ),
     )
 
 

@@ -30,7 +30,9 @@ def poll_error(builder: Builder, member: Member, fact: Fact) -> str | None:
     if not member.introduced and before is None:
         known = UNKNOWN if member.id == member.name else member.id
         builder.trace.emit(e.NodeObserved, member.name, id=known)
-    builder.trace.emit(e.SourceNoted, member.name, text=stored("it does not answer a poll: {error}", error=poll.error))
+    builder.trace.emit(
+        e.SourceNoted, member.name, text=stored("this node does not answer a poll: {error}", error=poll.error)
+    )
     return None
 
 
@@ -40,7 +42,7 @@ def poll(builder: Builder, member: Member, fact: Fact) -> str | None:
     observer = _observer(builder)
     logged = member.id in observer.logged
     if observer.silent.pop(member.id, None) is not None:
-        builder.trace.emit(e.SourceNoted, member.name, text=stored("it answers polls again"))
+        builder.trace.emit(e.SourceNoted, member.name, text=stored("this node answers polls again"))
     if logged and not member.up:
         return LATE
     member.introduce()

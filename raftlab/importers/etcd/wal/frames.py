@@ -87,13 +87,14 @@ class Frames:
         place = {"file": self._name, "number": self._number, "offset": self._offset}
         if looks_torn and not self.unread:
             text = stored(
-                "{file}: record {number}, at offset {offset}, is incomplete: "
-                "etcd didn't finish it (normal after a crash)",
+                "{file}: record {number}, at offset {offset}, is incomplete: etcd didn't finish writing it. This is "
+                "normal after a crash",
                 **place,
             )
             return Trouble(stored("incomplete last record"), text)
         text = stored(
-            "{file}: record {number}, at offset {offset}, is damaged ({why}). raftlab ignores it and all later records",
+            "{file}: record {number}, at offset {offset}, is damaged ({why}). raftlab ignores this record and all "
+            "later records",
             why=why,
             **place,
         )
@@ -125,7 +126,7 @@ class Frames:
         yield from self._frames(file)
         if rest := sum(len(chunk) - chunk.count(0) for chunk in _chunks(file, 2 * _SEGMENT_BYTES)):
             text = stored(
-                "{name}: the records end at offset {offset}, but {rest} later bytes aren't zero",
+                "{name}: the records end at offset {offset}, but {rest} bytes after this offset aren't zero",
                 name=self._name,
                 offset=self._offset,
                 rest=rest,

@@ -34,8 +34,8 @@ def wals_of(streams: Sequence[Stream], reports: Sequence[FileReport]) -> list[li
             if first is not stream.facts:
                 raise TraceError(
                     tr(
-                        "this file and {file} are both WALs of {node}. Name only one of them. "
-                        "If they are parts of one WAL, put them in one folder",
+                        "this file and {file} are both WALs of {node}. Give only one of the two files. If they are "
+                        "parts of one WAL, put them in one folder",
                         file=reports[first[0].source].file,
                         node=stream.node,
                     ),

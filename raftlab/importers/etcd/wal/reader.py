@@ -44,7 +44,7 @@ def gather(
         many = stored("the WAL's first {count} segments were deleted, so the oldest records are unknown", count=purged)
         reading.notes.append(many if purged > 1 else one)
     frames = Frames(source.segments)
-    why = stored("no record says which node wrote the WAL")
+    why = stored("the WAL doesn't say which node wrote it")
     try:
         for record in frames.records(progress):
             reading.take(record)

@@ -97,7 +97,7 @@ class Reading:
             case Record(kind=frames.SNAPSHOT):
                 self._snapshot(record)
             case _:
-                raise ValueError(stored("its type {kind} is unknown", kind=record.kind))
+                raise ValueError(stored("it has the unknown type {kind}", kind=record.kind))
         self._report.lines += 1
 
     def _trouble(self, trouble: Trouble) -> None:
