@@ -67,7 +67,7 @@ def check_readable(path: Path | str, error: type[Located]) -> None:
     with suppress(OSError, ValueError):
         if path.exists() and not path.is_file() and not path.is_dir():
             raise error(
-                tr("this is a pipe or a device, not a file. Save its output in a file"),
+                tr("this is a pipe or a device, not a file. Save its output in a file, and use that file"),
                 file=str(path),
             )
 
@@ -82,7 +82,7 @@ def check_unpacked(unpacked: int, packed: int, file: str, lines: int = 0) -> Non
     if lines > max(_MANY_LINES, packed):
         text = tr(
             "this compressed file has more lines than bytes. That is unusual for a log. "
-            "If you trust the file, unpack it"
+            "If you trust the file, unpack it yourself"
         )
         raise TraceError(text, file=file)
     if unpacked > _MANY_UNPACKED and unpacked > _MOST_TIMES * packed:
@@ -118,7 +118,7 @@ def read_text_file(path: Path | str, error: type[Located]) -> str:
     if len(data) > MOST_TEXT_BYTES:
         raise error(
             tr(
-                "this file is too large: it can have at most {megabytes} MB",
+                "this file is too large: the limit is {megabytes} MB",
                 megabytes=MOST_TEXT_BYTES >> 20,
             ),
             file=str(path),

@@ -163,7 +163,7 @@ def test_what_never_ends_is_not_read(tmp_path: Path) -> None:
     for endless in (pipe, "/dev/zero"):
         with pytest.raises(TraceError, match="a pipe or a device, not a file"):
             check_readable(endless, TraceError)
-    with pytest.raises(ScenarioError, match="too large: it can have at most 16 MB"):
+    with pytest.raises(ScenarioError, match="too large: the limit is 16 MB"):
         read_text_file(long, ScenarioError)
     check_readable(tmp_path / "gone", TraceError)
     check_readable(tmp_path, TraceError)

@@ -60,7 +60,7 @@ def changed(config: Config, changes: tuple[Change, ...], transition: str) -> Con
             raise ValueError(tr("there is no joint configuration to leave"))
         return ordered(Config(config.voters, (), (*config.learners, *config.learners_next)))
     if config.outgoing:
-        raise ValueError(tr("the cluster is already in a joint configuration. Leave this configuration first"))
+        raise ValueError(tr("the cluster is already in a joint configuration. End this joint configuration first"))
     if transition == "auto" and len(changes) == 1:
         simple = _applied(config, (), changes)
         if len(set(simple.voters) ^ set(config.voters)) > 1:

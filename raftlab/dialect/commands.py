@@ -219,7 +219,7 @@ def _stabilize(world: World, block: Block) -> None:
     if all(_settle(world, names) for _ in range(_MOST_ROUNDS)):
         raise Unsupported(
             tr(
-                "the nodes still have work after {most_rounds} rounds, so raftlab stops. "
+                "the nodes are still busy after {most_rounds} rounds, so raftlab stops. "
                 "Use `process-ready` and `deliver-msgs` instead of `stabilize`",
                 most_rounds=_MOST_ROUNDS,
             )

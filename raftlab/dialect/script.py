@@ -241,4 +241,4 @@ def _argument(scanner: _Scanner) -> Argument:
         depth += (character == "(") - (character == ")")
         value += character
     scanner.at = opened - 1
-    raise scanner.mistake(tr("the list after `{key}` isn't closed: add `)` after the last value", key=key))
+    raise scanner.mistake(tr("the list after `{key}` has no `)`. Add `)` after the last value", key=key))

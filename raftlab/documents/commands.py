@@ -49,7 +49,7 @@ class Wording(Struct, frozen=True):
         """Return the command in a list, or an empty list if a needed key is missing."""
         if not self.words:
             if not reader.is_null:
-                reader.wrong(tr("{path!r} can't have a value: write only the word and a colon", path=reader.path))
+                reader.wrong(tr("{path!r} can't have a value: write nothing after the colon", path=reader.path))
             return [self.command()]
         if len(self.words) == 1 or (self.alone and not reader.is_mapping):
             given: Mapping[str, Reader] = {next(iter(self.words)): reader}

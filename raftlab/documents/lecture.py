@@ -77,7 +77,7 @@ def read_lecture(text: str, file: str) -> Lecture:
 def _scene(item: Reader) -> LectureScene:
     fields = item.fields(("title", "beats"), _OPTIONAL)
     if ("scenario" in fields) == ("trace" in fields):
-        item.wrong(tr("a scene needs either a scenario or a trace"))
+        item.wrong(tr("a scene needs the key `scenario` or the key `trace`, but not both"))
     if "beats_without" in fields and "without" not in fields:
         item.wrong(tr("`beats_without` needs the key `without`. Add this key, and name the rule to turn off"))
     words = {

@@ -83,7 +83,13 @@ def _read_wan(fields: dict[str, Reader], nodes: tuple[str, ...], base: LinkModel
                 else tr("{name!r} is not a pair of regions: there is only one region", name=name)
             )
         elif pair in found:
-            at.wrong(tr("the links between {one} and {other} are here twice: keep one", one=pair[0], other=pair[1]))
+            at.wrong(
+                tr(
+                    "the links between {one} and {other} are defined twice. Keep only one definition",
+                    one=pair[0],
+                    other=pair[1],
+                )
+            )
         else:
             found[pair] = read_model(value, LINK, base)
     missing = ["-".join(pair) for pair in pairs if pair not in found]
@@ -91,7 +97,7 @@ def _read_wan(fields: dict[str, Reader], nodes: tuple[str, ...], base: LinkModel
         at = fields.get("wan", fields["regions"])
         at.wrong(
             tr(
-                "`wan` has no links for {pairs}: add them, such as {pair}: {{latency: 40ms}}",
+                "`wan` has no links for {pairs}: add them. For example, write {pair}: {{latency: 40ms}}",
                 pairs=", ".join(missing),
                 pair=missing[0],
             )

@@ -137,7 +137,7 @@ def _learners(reader: Reader, nodes: tuple[str, ...]) -> tuple[str, ...]:
     for item in reader.items():
         known_node(item, nodes)
     if len(set(names)) != len(names):
-        reader.wrong(tr("a learner is here twice: name it only once"))
+        reader.wrong(tr("this list names a learner twice. Name each learner only once"))
     if set(nodes) <= set(names):
         reader.wrong(tr("all nodes are learners, so nobody can vote: remove at least one node from this list"))
     return names
@@ -165,7 +165,7 @@ def _off(reader: Reader) -> tuple[str, ...]:
         if wrong:
             item.wrong(wrong)
     if len(set(names)) != len(names):
-        reader.wrong(tr("a variant is here twice: name it only once"))
+        reader.wrong(tr("this list names a variant twice. Name each variant only once"))
     return names
 
 
@@ -183,7 +183,7 @@ def _workload(reader: Reader, number: int, nodes: tuple[str, ...]) -> Workload:
         )
     given: dict[str, Any] = {"every_us": 1_000_000, "client": f"c{number}", **settings.read_words(fields, WORKLOAD)}
     if "reads" in fields and "text" not in fields:
-        fields["reads"].wrong(tr("this client reads, so it needs a key. Name the key with `text`, as in `text: x`"))
+        fields["reads"].wrong(tr("this client needs a key to read. Name the key with `text`, such as `text: x`"))
     elif "reads" in fields and wrong_key(given["text"].replace("{n}", "1")):
         fields["text"].wrong(shown(wrong_key(given["text"])))
     return Workload(**given)
@@ -265,7 +265,7 @@ def _entry(index: int, reader: Reader) -> Entry:
         return Entry(index, reader.integer(1))
     parts = reader.items()
     if len(parts) not in (2, 3):
-        reader.wrong(tr("write an entry as a term, as [term, text] or as [term, kind, text]"))
+        reader.wrong(tr("write an entry in one of three forms: only its term, [term, text] or [term, kind, text]"))
         return Entry(index, 1)
     kind = parts[1].choice(("normal", "noop", "config")) if len(parts) == 3 else "normal"
     text = parts[-1].text()

@@ -148,7 +148,7 @@ class Reader:
             if key.tag == "tag:yaml.org,2002:bool" and name not in words:
                 at.wrong(
                     tr(
-                        "YAML reads the key {name!r} as true or false: put it in quotes or choose another word",
+                        "YAML reads the key {name!r} as true or false. Put this key in quotes, or choose another word",
                         name=name,
                     )
                 )
@@ -157,7 +157,7 @@ class Reader:
             elif name in found:
                 at.wrong(
                     tr(
-                        "the key {name!r} is here twice (first in line {line}): keep it only once",
+                        "the key {name!r} is already in line {line}. Keep this key only once",
                         name=name,
                         line=found[name].line,
                     )

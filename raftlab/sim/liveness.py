@@ -65,9 +65,7 @@ class LateWrites:
     def words(self) -> str:
         """Return the result as a sentence without its full stop."""
         if not self.asked:
-            return tr(
-                "no client sent a command in the last third of the run, so raftlab can't tell if the cluster works"
-            )
+            return tr("no client sent a command in the last third of the run, so raftlab can't check the cluster")
         if not self.done:
             return tr_count(
                 "clients sent {count} command in the last third of the run. The cluster confirmed none",

@@ -161,5 +161,7 @@ def _open(path: Path) -> IO[bytes]:
     except OSError as error:
         raise TraceError(tr("the file can't be read: {strerror}", strerror=error.strerror), file=str(path)) from None
     if not file.seekable():
-        raise TraceError(tr("this is a pipe or a device, not a file. Save its output in a file"), file=str(path))
+        raise TraceError(
+            tr("this is a pipe or a device, not a file. Save its output in a file, and use that file"), file=str(path)
+        )
     return file

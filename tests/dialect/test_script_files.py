@@ -95,7 +95,7 @@ def test_output_may_be_empty_or_end_with_the_file() -> None:
     ("text", "message"),
     [
         ("\ngo\nbody\n", r"^s\.txt:2: the line '----' is missing below the command 'go'"),
-        ("go v=(1,2\n----\n", r"^s\.txt:1:6: the list after `v` isn't closed: add `\)` after the last value"),
+        ("go v=(1,2\n----\n", r"^s\.txt:1:6: the list after `v` has no `\)`\. Add `\)` after the last value"),
         ("go =3\n----\n", r"^s\.txt:1:4: write an argument as a word, key=value or"),
     ],
 )

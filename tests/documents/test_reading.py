@@ -163,7 +163,7 @@ WRONG = [
     ("script: [{at: 1s, partition: [[n1], [n1, n2]]}]", "1:30: a node is in two groups: keep it in only one group"),
     ("histories: {n1: {log: [2, 1]}}", "1:23: the terms in a log can't decrease: sort the entries by term"),
     ("histories: {n1: {term: 1, log: [2]}}", "1:24: n1 has an entry from term 2, so its own term can't be 1: write 2"),
-    ("histories: {n1: {log: [[1]]}}", "1:24: write an entry as a term, as [term, text] or as [term, kind, text]"),
+    ("histories: {n1: {log: [[1]]}}", "1:24: write an entry in one of three forms: only its term"),
     ("nodes: 4\nneeds-odd: true", "1:8: this scenario needs an odd number of voters, not 4"),
     ("nodes: 5\nlearners: [n5]\nneeds-odd: true", "1:8: this scenario needs an odd number of voters, not 4"),
     ("learners: [n5]\nneeds-odd: true", "2:12: this scenario needs an odd number of voters, not 4"),
@@ -202,13 +202,13 @@ WRONG = [
      "every node needs a region: add n2 to a region"),
     ("nodes: 3\nregions: {a: [n1, n2], b: [n9, n3]}\nwan: {a-b: {latency: 1ms}}", "2:28: there is no node 'n9'"),
     ("nodes: 2\nregions: {a: [n1], b: [n2]}\nwan: {a-c: {latency: 1ms}}", "3:7: 'a-c' is not a pair of regions:"),
-    ("nodes: 2\nregions: {a: [n1], b: [n2]}\nwan: {a-b: {}, b-a: {}}", "3:16: the links between a and b are here"),
+    ("nodes: 2\nregions: {a: [n1], b: [n2]}\nwan: {a-b: {}, b-a: {}}", "3:16: the links between a and b are defined"),
     ("nodes: 2\nregions: {a: [n1], b: [n2]}",
-     "2:10: `wan` has no links for a-b: add them, such as a-b: {latency: 40ms}"),
+     "2:10: `wan` has no links for a-b: add them. For example, write a-b: {latency: 40ms}"),
     ("wan: {a-b: {latency: 1ms}}", "1:1: `wan` needs regions: list the nodes of each region under `regions`"),
     ("learners: [n9]", "1:12: there is no node 'n9'"),
     ("nodes: 2\nlearners: [n1, n2]", "2:11: all nodes are learners, so nobody can vote: remove at least one node"),
-    ("learners: [n1, n1]", "1:11: a learner is here twice: name it only once"),
+    ("learners: [n1, n1]", "1:11: this list names a learner twice. Name each learner only once"),
     ("script: [{at: 1s, members: []}]", "1:28: a cluster needs voters: name at least one"),
     ("script: [{at: 1s, members: {voters: [], learners: [n1]}}]", "1:37: a cluster needs voters: name at least one"),
     ("script: [{at: 1s, members: {voters: [n1], learners: [n1]}}]", "'n1' is here twice. Name each node once"),
@@ -220,7 +220,7 @@ WRONG = [
     ("script: [{at: 2s, members: [n1, n7]}, {at: 1s, crash: n7}]", "1:39: there is no node 'n7'"),
     ("script: [{at: 1s, set: {heartbeat-interval: 200ms}}]", "1:10: the heartbeat-interval (200ms) must be shorter"),
     ("script: [{at: 1s, set: {election-timeout: 1s}}, {at: 2s, set: {heartbeat-interval: 1s}}]", "1:49: the"),
-    ("script: [{at: 1s, heal: n1}]", "1:25: 'script[0].heal' can't have a value: write only the word and a colon"),
+    ("script: [{at: 1s, heal: n1}]", "1:25: 'script[0].heal' can't have a value: write nothing after the colon"),
     ("script: [{at: 1s, transfer: n9}]", "there is no node 'n9'"),
     ("script: [{at: 1s, link: {from: n1, to: n1}}]", "1:40: a link can't lead from n1 to itself: name two different"),
     ("script: [{at: 1s, crash: {node: n1, lose: -1}}]", "'script[0].crash.lose' must be at least 0, not -1"),
@@ -231,7 +231,7 @@ WRONG = [
     ("script: [{at: 1s, read: my key}]", "1:25: 'my key' is not a key"),
     ("script: [{at: 1s, read: {key: 'x; x=5'}}]", "1:31: 'x; x=5' is not a key"),
     ("workload: {every: 1s, reads: linearizable, text: x*}", "1:50: 'x*' is not a key"),
-    ("workload: {every: 1s, reads: linearizable}", "1:30: this client reads, so it needs a key"),
+    ("workload: {every: 1s, reads: linearizable}", "1:30: this client needs a key to read"),
     ("workload: {every: 0s}", "1:19: 'workload.every' must be longer than '0s'"),
     ("workload: {every: 1s, node: leader}", "1:29: there is no node 'leader'"),
     ("workload: {every: 1s, reads: always}", "1:30: 'workload.reads' can't be 'always'"),
@@ -273,7 +273,7 @@ def test_a_near_miss_of_a_variant_is_named(monkeypatch: pytest.MonkeyPatch) -> N
 
     with pytest.raises(ScenarioError, match=r"'vote-twise'\. Did you mean 'vote-twice'"):
         read("off: [vote-twise]")
-    with pytest.raises(ScenarioError, match="1:6: a variant is here twice"):
+    with pytest.raises(ScenarioError, match="1:6: this list names a variant twice"):
         read("off: [vote-twice, vote-twice]")
 
 

@@ -109,7 +109,7 @@ SHOWN: dict[str, tuple[str, Callable[[Run], object]]] = {
     "leader-crash": ("No committed entry is lost.", keeps_all),
     "lagging-follower": ("gets all these entries in one message.", lambda run: catches_up_at_once(run, "n5")),
     "etcd-defaults": (
-        "After 1 to 2 s without a heartbeat, a follower asks if it could win an election.",
+        "After 1 to 2 s without a heartbeat, a follower asks whether it could win an election.",
         lambda run: 1 <= silence_s(run, "n3") <= 2,
     ),
     "snapshot-in-chunks": (
@@ -173,8 +173,8 @@ TOLD: dict[str, Callable[[Run], str]] = {
     "snapshot-in-chunks": lambda run: f"deleted entries 1 to {deleted(run, 4.5)}",
     "snapshot-install": lambda run: f"deleted entries 1 to {deleted(run, 4.5)}",
     "transfer-aborted": lambda run: f"refused {len(run.all(e.ClientAnswered, outcome='transferring'))} commands",
-    "wan-regions": lambda run: f"takes {round(run.all(e.ClientAnswered)[0].at_us / 1000) - 1000} ms",
-    "wide-area": lambda run: f"after {election_ms(run, 'n5', 2)} ms",
+    "wan-regions": lambda run: f"after {round(run.all(e.ClientAnswered)[0].at_us / 1000) - 1000} ms",
+    "wide-area": lambda run: f"needed {election_ms(run, 'n5', 2)} ms",
 }
 
 

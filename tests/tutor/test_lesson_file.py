@@ -142,7 +142,7 @@ def test_all_mistakes_are_told_at_once_in_order() -> None:
         ("- a list", "the file must have keys and values (key: value), not a list"),
         ("minutes: 1\nclusters: {}\nsteps: []", "a lesson needs at least one cluster"),
         ("minutes: 1\nclusters: {a: {nodes: 3}}\nsteps: []", "a lesson needs at least one step"),
-        ("minutes: 1\nminutes: 2\n", "the key 'minutes' is here twice"),
+        ("minutes: 1\nminutes: 2\n", "the key 'minutes' is already in line"),
         ("minutes: 1\nclusters: {a: {nodes: 3}}\nsteps: [1]", "begin a step with its kind and its id"),
         ("minutes: 1\nclusters: {a: {nodes: 3}}\nsteps: [{read: a, ask: b}]", "begin a step with its kind"),
     ],
