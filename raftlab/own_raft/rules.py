@@ -81,7 +81,7 @@ RULES: Final = {
         _COUNTING,
         tr(
             "A vote can arrive late. Count the vote only if this node is still a candidate, and its term has not "
-            "changed. Count each voter only once."
+            "changed since the request. Count each voter only once."
         ),
     ),
     "Election Safety": Rule(
@@ -183,7 +183,10 @@ RULES: Final = {
         tr("A node commits only entries that are in its log."),
         _DIFFERENT,
         _FOLLOWER_COMMIT,
-        tr("Compare `leaderCommit` with the index of the last new entry. Use the lower number as the commit index."),
+        tr(
+            "Compare `leaderCommit` with the index of the last new entry. Use the lower number, but never "
+            "decrease the commit index."
+        ),
     ),
     "Monotonic Commit": Rule(
         "5.3",

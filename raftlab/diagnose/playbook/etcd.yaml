@@ -513,7 +513,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "If {node} isn't in the list, run `etcdctl member add` first."
   already-running:
     - {text: Find the other process., command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process until you know whether it is a working node.}
-    - text: "{?address}{?not_back}If that process isn't a working node, stop it, or give {node} another port. Then start {node}."
+    - text: "{?address}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."
       reason: If you change the port that other nodes connect to, also run `etcdctl member update`.
   version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: "Upgrade only one minor version at a time. To return to an older minor version, it isn't enough to replace the program."}]
   no-access:

@@ -723,7 +723,7 @@ paused:
     - "{node} was paused for {took}, so {new_leader} replaced it as the leader."
     - "{node} was paused for {took}. {quiet} logged no election. Perhaps <quiet:this node was|these nodes were> paused, too."
     - "{node} was paused for {took}."
-  effect: "From {time} to {end}, {node} sent no heartbeats. The files show no restart and no slow disk."
+  effect: "From {time} to {end}, {node} sent no heartbeats. raftlab found no sign of a restart or a slow disk."
   steps:
     first_begins: "{node} is paused. Its next heartbeat is {took} late."
     <<: *takeover
@@ -877,9 +877,9 @@ cut:
   when: [until_resumed]
   headline: ["The network was cut between {near} and {far}.", "The network blocked messages in the direction of each arrow: {links}."]
   effect:
-    - "This lasted from {time} to {back.time}. {new_leader} became the leader after {until_leader}."
+    - "This lasted from {time} to {back.time}. {new_leader} became the leader {until_leader} after the network failed."
     - "This lasted from {time} to {back.time}."
-    - "This lasts from {time} until the trace ends. {new_leader} became the leader after {until_leader}."
+    - "This lasts from {time} until the trace ends. {new_leader} became the leader {until_leader} after the network failed."
     - "This lasts from {time} until the trace ends."
   steps: {first: "The network is cut.", new_leader: *leads, back: "Messages pass again."}
 one-way-network:
