@@ -113,11 +113,11 @@ class Show:
         for beat in self.beats:
             if beat.kind == "entry.old":
                 beat.facts["is_simple"] = True
-                text = tr("{node} can't commit entry {index} yet: it is from before the election.")
+                text = tr("Entry {index} is older than the election, so {node} must wait.")
                 reason = tr("When a majority has a new entry, {node} commits both entries. Lesson 7 shows why.")
                 beat.sentence, beat.reason = text.format(**beat.facts), reason.format(**beat.facts)
             elif beat.kind == "entry.commit" and beat.facts.get("with_older"):
-                beat.reason = tr("A majority has a new entry. So this entry and all entries before it are safe.")
+                beat.reason = tr("A majority has a new entry. So the new entry and all entries before it are safe.")
 
     def show_all_nodes(self, number: int) -> None:
         """Dim no node in the last picture of this beat."""

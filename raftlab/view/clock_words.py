@@ -17,9 +17,9 @@ def clock_sentences(header: TraceHeader) -> list[str]:
     found = []
     for node, offset in header.clocks.items():
         if offset > 0:
-            sentence = tr("{node}'s clock is {time} ahead of the others. raftlab corrects the times of {node}.")
+            sentence = tr("{node}'s clock is {time} ahead of the other clocks. raftlab corrects the times of {node}.")
         else:
-            sentence = tr("{node}'s clock is {time} behind the others. raftlab corrects the times of {node}.")
+            sentence = tr("{node}'s clock is {time} behind the other clocks. raftlab corrects the times of {node}.")
         found.append(sentence.format(node=node, time=span(abs(offset))))
     for node, jump_us in header.clock_jumps.items():
         if jump_us > 0:
@@ -29,15 +29,15 @@ def clock_sentences(header: TraceHeader) -> list[str]:
         found.append(sentence.format(node=node, time=span(round(abs(jump_us), -6))))
     for node, gap_us in header.unclear_gaps.items():
         sentence = tr(
-            "{node}'s log file has a gap of about {time}. raftlab can't tell if {node} logged nothing in this time, or "
-            "if its clock jumped."
+            "{node}'s log file has a gap of about {time}. "
+            "raftlab can't tell whether {node} logged nothing in this time, or whether its clock jumped."
         )
         found.append(sentence.format(node=node, time=span(round(gap_us, -6))))
     if header.times_contradict:
         found.append(
             tr(
                 "The times in these files contradict each other, perhaps because a clock jumped. "
-                "So raftlab can't tell how long anything took, and the order of the events can be wrong."
+                "So raftlab can't tell how long anything took. The order of the events could also be wrong."
             )
         )
     return found

@@ -106,17 +106,14 @@ def clock_text(texts: tuple[str, ...], node: str, rate_ppm: int) -> str:
 
 
 _DISKS = (
-    tr("{node}'s disk now needs {write} to write an entry, and an fsync takes {fsync} to {most}"),
-    tr("{node}'s disk now needs {write} to write an entry, and an fsync takes {fsync}"),
+    tr("{node}'s disk now writes an entry in {write}. An fsync takes between {fsync} and {most}"),
+    tr("{node}'s disk now writes an entry in {write}. An fsync takes {fsync}"),
     tr("{node}'s disk now has no delay"),
 )
 _DISK_COMMANDS = (
-    tr(
-        "change the speed of a disk: {node}'s disk now needs {write} to write an entry, and an fsync takes {fsync} to "
-        "{most}"
-    ),
-    tr("change the speed of a disk: {node}'s disk now needs {write} to write an entry, and an fsync takes {fsync}"),
-    tr("change the speed of a disk: {node}'s disk now has no delay"),
+    tr("let {node}'s disk write an entry in {write} and do an fsync in {fsync} to {most}"),
+    tr("let {node}'s disk write an entry in {write} and do an fsync in {fsync}"),
+    tr("let {node}'s disk work without any delay"),
 )
 
 
@@ -233,8 +230,8 @@ def _propose(command: c.Propose) -> str:
     if command.retry_us is None:
         yours, theirs = tr("send {text} to {node}"), tr("let client {client} send {text} to {node}")
     else:
-        yours = tr("send {text} to {node}, with a retry if no answer comes in {retry}")
-        theirs = tr("let client {client} send {text} to {node}, with a retry if no answer comes in {retry}")
+        yours = tr("send {text} to {node}, and try again after {retry} without an answer")
+        theirs = tr("let client {client} send {text} to {node}, and try again after {retry} without an answer")
     words, retry = yours if command.client == "you" else theirs, format_span(command.retry_us or 0)
     return words.format(client=command.client, text=code(command.text), node=_asked(command), retry=retry)
 

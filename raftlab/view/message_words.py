@@ -216,7 +216,7 @@ def _snapshot_answer(message: m.InstallSnapshotReply) -> str:
 
 def _read_answer(message: m.ReadIndexReply) -> str:
     if message.read_index is UNKNOWN:
-        return tr("I can't tell you which entry to apply, so ask again")
+        return tr("I can't give you a commit index now, so ask again")
     return tr("apply your log up to entry {read_index}, then answer the read", read_index=message.read_index)
 
 
@@ -286,6 +286,6 @@ _PARTS: dict[type[m.Message], Callable[[Any], str | tuple[str, str]]] = {
     m.ReadIndex: lambda message: ("ReadIndex", tr("tell me your commit index: I want to answer a read")),
     m.ReadIndexReply: _read_answer,
     m.Proposal: lambda message: (tr("a client's request"), entry_words(message.entries[0]) if message.entries else ""),
-    m.OtherMessage: lambda message: (message.name or tr("a message"), tr("raftlab does not know this message")),
+    m.OtherMessage: lambda message: (message.name or tr("a message"), tr("raftlab does not know this type of message")),
 }
 """Each function returns the name of a message, its content, or both. For an answer, it returns only the content."""

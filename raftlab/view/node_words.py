@@ -82,7 +82,7 @@ def _add_log(found: Facts, node: Node) -> None:
     if log.snapshot_index or node.snapshot is not None:
         upto = log.snapshot_index if node.snapshot is None else node.snapshot.index
         kept = (
-            tr("entries kept from {snapshot_index} on", snapshot_index=log.snapshot_index + 1)
+            tr("the log starts at entry {snapshot_index}", snapshot_index=log.snapshot_index + 1)
             if upto > log.snapshot_index
             else ""
         )
@@ -124,7 +124,7 @@ def _add_members(found: Facts, node: Node) -> None:
         found[tr("hands over to")] = node.transfer_to
     if node.catch_up is not None:
         found[tr_as("field", "catching up")] = ", ".join(
-            tr("{name} round {number} up to {upto}", name=name, number=number, upto=upto)
+            tr("{name}: round {number}, up to entry {upto}", name=name, number=number, upto=upto)
             if number
             else tr("{name} is ready", name=name)
             for name, (number, upto, _) in node.catch_up.rounds.items()

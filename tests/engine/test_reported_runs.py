@@ -246,7 +246,7 @@ def test_a_leader_that_removes_itself_during_a_transfer_still_hands_over(name: s
 def test_a_restarted_node_says_why_it_ignores_a_candidate() -> None:
     said = describe(run("lease-after-restart").all(e.VoteRefused, 1, node="n2")[0])
 
-    assert said.endswith("it has just restarted, and it can't know if a leader still has a read lease.")
+    assert said.endswith("has just restarted, so it can't know whether a leader still has a read lease.")
 
 
 def test_a_read_through_the_log_says_that_a_key_is_missing() -> None:
@@ -280,18 +280,18 @@ def test_an_installed_snapshot_names_its_voters() -> None:
     [
         (
             "snapshot-deletes-log",
-            "n1 also deletes entries 3 to 5: its log and the snapshot have different terms for entry 2.",
+            "n1 also deletes entries 3 to 5, because entry 2 has different terms in the log and in the snapshot.",
         ),
         ("transfer-forwarded", "n1 is transferring its leadership, so it ignores a command that n2 has forwarded."),
         ("removed-leader-asked", "n1 is not the leader, so it ignores a command that n2 has forwarded."),
-        ("removed-leader-asked", "n1 is not the leader, so it ignores a question from n2 about a read."),
+        ("removed-leader-asked", "n1 is not the leader, so it ignores n2's request for the commit index."),
         ("forwarded-old-term", "n1 ignores a command that n2 has forwarded: the message has an old term."),
-        ("forwarded-old-term", "n1 ignores a question from n2 about a read: the message has an old term."),
+        ("forwarded-old-term", "n1 ignores n2's request for the commit index: the request has an old term."),
         ("forwarded-old-term", "`read-mode` is now `read-index`."),
         ("forwarded-old-term", "this command needs a running leader, but leader n3 is paused."),
         ("transfer-ends-lease", "n1 has started a leadership transfer in this term, so it uses no read lease."),
         ("transfer-to-old-voter", "n3 is an old voter, and isn't in the new list of voters"),
-        ("old-copy-of-request", "its result is no longer stored"),
+        ("old-copy-of-request", "no longer has the result"),
         ("single-before-write", "Send a command, wait until it is committed, and try again."),
     ],
 )
@@ -304,10 +304,10 @@ def test_an_event_explains_a_surprise(name: str, sentence: str) -> None:
     [
         (
             "back-off-by-term",
-            "n3 reports that its entry at this index is from term 3. In its log, this term begins at entry 7.",
+            "n3 reports that its own entry at this index is from term 3. In n3's log, term 3 begins at entry 7.",
         ),
         ("back-off-by-term", "n2 reports that its first missing entry is entry 10."),
-        ("back-off-by-term", "The next entry that n1 plans to send to n3 is entry 7."),
+        ("back-off-by-term", "n1 plans to send entry 7 to n3 next."),
         ("back-off-by-term", "n1 now expects an answer from n3 about entries 7 to 10."),
         ("kv-watches", "n1 answers your request 4: the command has deleted 1 key."),
     ],

@@ -77,13 +77,13 @@ def test_only_the_broken_rule_in_its_full_limits_breaks_a_guarantee(variant: str
     ("variant", "guarantee", "sentence"),
     [
         ("commit-old-term-by-counting", "Leader Completeness", "The entry is from term 1, but n1 leads term 3."),
-        ("count-vote-twice", "Election Safety", "n1 gets the vote of n2 once more."),
+        ("count-vote-twice", "Election Safety", "n1 gets another copy of n2's vote."),
         ("append-compacted-again", "Log Matching", "n3 gets a late message from n1."),
         ("count-vote-twice", "Election Safety", "Here n1 makes a mistake, because all nodes follow a wrong rule."),
-        ("count-vote-twice", "Election Safety", "But a majority is 3 of 4 votes."),
+        ("count-vote-twice", "Election Safety", "But a majority needs 3 of 4 votes."),
         ("read-before-own-commit", "Linearizable Read", "n3 lacks entry 1"),
         ("lease-without-drift", "Linearizable Read", "with old data: `x=8`."),
-        ("lease-without-drift", "Linearizable Read", "n1 still trusts its lease"),
+        ("lease-without-drift", "Linearizable Read", "n1's lease lasts too long, but n1 trusts it"),
         (
             "commit-past-message",
             "State Machine Safety",
@@ -144,7 +144,7 @@ def test_a_vote_on_its_way_is_not_mistaken_for_a_lost_message() -> None:
     timeline = breaks("several-at-once").timeline
     assert timeline is not None
 
-    assert tell(timeline).beats[0].reason == "n2 votes for n1. The vote is on its way. n1's message to n3 is lost."
+    assert tell(timeline).beats[0].reason == "n2 votes for n1. The vote hasn't arrived yet. n1's message to n3 is lost."
 
 
 def test_a_variant_about_time_is_not_blamed_in_a_search() -> None:
@@ -294,7 +294,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
     ("arguments", "code", "text"),
     [
         ("--off vote-twice", 1, "Here n2 makes a mistake, because all nodes follow a wrong rule."),
-        ("--off acknowledge-past-message", 1, "n1 confirms entry 1, which isn't in the message."),
+        ("--off acknowledge-past-message", 1, "n1 confirms entry 1, although the message doesn't have this entry."),
         ("--off acknowledge-past-message", 1, "But n2 believes that the entry is also on n1."),
         ("--off read-before-own-commit", 1, "n3 lacks entry 1, but accepts n2 as the leader."),
         ("--off vote-twice --limit step=message", 1, "The run has 6 steps."),
@@ -318,7 +318,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--reach len(leaders)>=2", 0, "different terms"),
         ("--off read-at-once", 1, "a node answers a read with old data."),
         ("--limit terms=1 --limit commands=0 --limit reads=1 --reach n1.last_index==1", 0, "stores an empty entry 1"),
-        ("--off quorum-of-the-union", 1, "The list is entry 2. Now only this list is valid."),
+        ("--off quorum-of-the-union", 1, "Entry 2 contains this list. Now only this list is valid."),
         ("--limit terms=1 --limit commands=0 --reach n1.last_index==1", 0, "an empty entry only if"),
         ("--off vote-twice --property state-machine-safety --limit commands=2", 1, "Entry 1 is only on n3."),
         ("--off vote-twice --property log-matching", 0, "search without `--property`"),

@@ -208,7 +208,7 @@ def test_a_file_that_ends_an_hour_after_the_others_gets_a_warning(tmp_path: Path
     text = diagnosis(with_wrong_times(tmp_path, slice(198, None), "T19:", "T20:"))
 
     assert text.startswith("raftlab can't trust the times")
-    assert "raftlab can't tell if n2 logged nothing in this time, or if its clock jumped." in text
+    assert "raftlab can't tell whether n2 logged nothing in this time, or whether its clock jumped." in text
 
 
 @pytest.mark.parametrize(("last_of_b_us", "gaps"), [(5 * HOUR_US, {"a": HOUR_US}), (HOUR_US + 1_001, {})])

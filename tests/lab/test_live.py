@@ -299,8 +299,8 @@ def test_the_story_explains_two_leaders_and_the_return_of_the_old_one() -> None:
     after = [it.sentence for it in Show(timeline, start=repair).beats]
 
     assert "Each node waits a random time" in during
-    assert "n3 still leads the older term 2. This is safe" in during
-    assert after[1] == "n3 hears that n2 leads term 3, and follows it."
+    assert "n3 is still the leader of the older term 2. This is safe" in during
+    assert after[1] == "n3 hears that n2 leads term 3. n3 now follows n2."
 
 
 def test_the_guide_lists_what_happened_and_suggests_one_step_after_the_other() -> None:

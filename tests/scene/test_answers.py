@@ -27,7 +27,7 @@ script:
     [
         ("if x==3 then y=1", "check failed", "the condition is false", "the condition is false"),
         ("lease revoke L", "error", "the command has failed", "with an error: there is no lease L"),
-        ("get x", "no such key", "there is no `x`", "`x` does not exist"),
+        ("get x", "no such key", "`x` doesn't exist", "`x` does not exist"),
         ("x=1", "done", "`OK`", ": done"),
     ],
 )

@@ -134,20 +134,20 @@ CLAIMS: dict[str, Callable[..., object]] = {
     r"(.*) not vote for": lambda m, who: not names(who) & m.votes(to_ms=2000),
     r"has (.* of .*) votes": lambda m, count: m.counts(count, m.votes()),
     r"(.*) votes are a majority": lambda m, count: m.counts(count, m.votes()) and m.is_majority(m.votes()),
-    r"needs (\d of .*)": lambda m, count: m.counts(count),
+    r"needs (?:votes from )?(\d of .*)": lambda m, count: m.counts(count),
     r"(.*) (?:must confirm it|are a majority now)": lambda m, count: m.counts(count),
     r"(.*) are enough to commit": lambda m, count: m.counts(count),
     r"With its own vote|counts itself": lambda m: m.node.name in m.voters(),
     r"It is the only voter": lambda m: m.voters() == {m.node.name},
-    r"isn't a voter": lambda m: m.node.name not in m.voters(),
+    r"isn't a voter(?!, so the size)": lambda m: m.node.name not in m.voters(),
     r"(.*) (?:is a voter|are voters) now": lambda m, who: names(who) <= m.voters(),
-    r"(?:have|has) no vote, so": lambda m: not m.node or not names(m.beat.sentence) & m.voters(),
+    r"so the size of a majority": lambda m: not m.node or not names(m.beat.sentence) & m.voters(),
     r"(.*) is still a voter": lambda m, who: not m.node or who in m.voters(),
     r"(.*) joins? as": lambda m, who: names(who) <= set(m.node.config.learners),
     r"(n\d) (?:leads\.|leads, and (?:all|both)|becomes the leader)": lambda m, who: m.nodes[who].role is LEADER,
     r"^(n\d.*) confirms? ": lambda m, who: names(who) <= m.confirmed(),
     r"(\d of .*) have confirmed": lambda m, count: m.counts(count, m.confirmed()),
-    r"new voters have it|both lists of voters has confirmed|so it is safe": lambda m: m.is_majority(m.confirmed()),
+    r"new voters have the entry|so it is safe": lambda m: m.is_majority(m.confirmed()),
     r"That isn't enough": lambda m: not m.is_majority(m.confirmed()),
     r"on its own disk": lambda m: m.node.name in m.confirmed(),
     r"n\d commits": lambda m: m.node.commit_index >= m.index,
@@ -155,17 +155,17 @@ CLAIMS: dict[str, Callable[..., object]] = {
     r"only (.*) can answer": lambda m, who: names(who) <= m.can_answer() - m.hanging(),
     r"can't commit": lambda m: not m.is_majority(m.can_answer() - m.hanging()),
     r"(\d of .*) still runs?": lambda m, count: not m.node or m.counts(count, m.running),
-    r"no new entry can be committed": lambda m: not m.node or not m.is_majority(m.running),
-    r"(.*) reach each other\.": lambda m, who: (
+    r"no leader can commit new entries": lambda m: not m.node or not m.is_majority(m.running),
+    r"(.*) can reach each other\.": lambda m, who: (
         not any(m.cluster.is_cut(a, b) for a in names(who) for b in names(who) - {a}) and " " in who
     ),
-    r"(.*) (?:does not|do not|doesn't) run": lambda m, who: not names(who.split(",")[-1]) & m.running,
+    r"(.*) (?:is not|are not|isn't) running": lambda m, who: not names(who.split(",")[-1]) & m.running,
     r"(?:voters|nodes) have the same log": lambda m: len({m.nodes[it].log.last_index for it in m.voters()}) == 1,
     r"(n\d) writes `(.*)` to its disk": lambda m, who, text: any(
         it.text == text and it.index > m.node.durable_index for it in m.node.log
     ),
-    r"Its timer has run out|timeout has ended first": lambda m: m.events("TimerFired", node=m.node.name),
-    r"no majority has answered": lambda m: (
+    r"timer has run out|timeout was the first to end": lambda m: m.events("TimerFired", node=m.node.name),
+    r"No majority has answered": lambda m: (
         not m.is_majority(
             {
                 m.node.name,
@@ -184,13 +184,13 @@ CLAIMS: dict[str, Callable[..., object]] = {
     r"Entry . is on (.*)": lambda m, count: m.counts(
         count, {it for it in m.nodes if m.nodes[it].log.term_at(m.index) == m.node.log.term_at(m.index)}
     ),
-    r"No voter runs": lambda m: not m.node or not m.voters() & m.running,
+    r"No voter is running": lambda m: not m.node or not m.voters() & m.running,
     r"of the new voters still run": lambda m: not m.node or m.is_majority(m.running),
     r"[Nn]o part of the network": lambda m: not m.node or not m.is_majority(m.can_answer() & m.running),
-    r"no new entry can be|can't commit it": lambda m: not m.commits_soon(),
+    r"no leader can commit new|can't commit it": lambda m: not m.commits_soon(),
     r"no other node has confirmed": lambda m: m.confirmed() <= {m.node.name},
     r"(n\d) is cut off": lambda m, who: all(m.cluster.is_cut(who, it) for it in m.running - {who}),
-    r"(?:is in term|term stays|sees term|leader of term) (\d+)": lambda m, term: m.node.current_term == int(term),
+    r"(?:is in term|stays in term|sees term|leader of term) (\d+)": lambda m, term: m.node.current_term == int(term),
     r"removes (.*) from": lambda m, who: not names(who) & m.voters(),
     r"There is no leader\.": lambda m: all(m.nodes[it].role is not LEADER for it in m.running),
     r"gets no answers from (.*)": lambda m, who: not names(who) & m.can_answer(),

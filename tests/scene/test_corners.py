@@ -38,8 +38,8 @@ APART = "partition: [[n1, n2], [n3]]"
         (5, "", "100 partition: [[n1], [n2], [n3, n4, n5]]", "and from each other", "from the others."),
         (3, "", "100 set: {max-inflight-msgs: 2, back-off: by-term}", "`max-inflight-msgs` is 2", "by_term"),
         (3, "", "100 set: {separate-heartbeats: true}", "`separate-heartbeats`", "separate_heartbeats"),
-        (3, "", "100 propose: x=1|300 propose: x=2|315 crash: n2|315 crash: n3", "stay valid", "sends `x=2`. n"),
-        (3, "", "300 propose: x=2|315 crash: n2|315 crash: n3", "stay valid", "confirms `x=2`"),
+        (3, "", "100 propose: x=1|300 propose: x=2|315 crash: n2|315 crash: n3", "confirmed the entry earlier", "sends `x=2`. n"),
+        (3, "", "300 propose: x=2|315 crash: n2|315 crash: n3", "confirmed the entry earlier", "confirms `x=2`"),
         (3, "batch-delay: 40ms", "100 propose: x=1", "n1 commits `x=1`", "and sends it"),
         (
             5, "membership: single", "50 propose: x=1|100 members: [n1, n2, n3, n4]|140 members: [n1, n2, n3]|"
@@ -48,7 +48,7 @@ APART = "partition: [[n1, n2], [n3]]"
         (2, "", ALL_LOST, "It gets no answers from n2", "n1 leads, and"),
         (
             2, "preset: etcd", "100 propose: x=1|300 members: [n2]|315 link: {from: n1, to: n2, cut: true}|"
-            "500 remove: n1", "still count", "is still a voter",
+            "500 remove: n1", "still have n1", "is still a voter",
         ),
         (2, "membership: single", "50 propose: x=1|99 members: [n2]|100 partition: [[n2]]", "1 voters", "of 1 nodes"),
         (3, "", f"{ALL_LOST}|100 crash: n3|110 propose: x=1", "can't commit it", "n1 commits"),
@@ -68,14 +68,14 @@ APART = "partition: [[n1, n2], [n3]]"
             "n1 answers", "has applied all",
         ),
         (3, "", LOSS, "n2 can't reach n1", "still works"),
-        (3, "", LOSS, "n2 reaches n1 again", "All nodes reach"),
+        (3, "", LOSS, "n2 reaches n1 again", "All nodes can reach"),
         (3, "", "100 propose: x=1|118 crash: n2|118 crash: n3", "n1 commits", "nothing can"),
         (3, "read-mode: log, max-request-bytes: 4", "100 read: x", "refuses the read", "can't prove"),
         (3, "", "100 crash: n1|110 restart: n1|120 read: {key: x, node: n2}", "A client asks", "asks leader n1"),
         (1, "read-mode: log", "100 read: x", "stores the read", "sends it"),
         (
             3, "", f"100 propose: x=1|200 {APART}|201 propose: x=|250 read: "
-            "{key: x, node: n3, consistency: serializable}", "can be old", "deleted",
+            "{key: x, node: n3, consistency: serializable}", "could be old", "no longer exists",
         ),
         (
             5, "", "100 partition: [[n1, n2], [n3, n4, n5]]|110 propose: x=1|150 pause: n2|150 crash: n1|151 heal:|"
@@ -102,7 +102,7 @@ APART = "partition: [[n1, n2], [n3]]"
         ),
         (
             5, "", "90 link: {from: n5, to: n1, loss: 100%}|100 link: {from: n1, to: n2, cut: true, both: true}|"
-            "100 link: {from: n3, to: n4, cut: true, both: true}", "only 3 others", "reaches all",
+            "100 link: {from: n3, to: n4, cut: true, both: true}", "only 3 other nodes", "reaches all",
         ),
         (
             4, "", "100 crash: n1|100 crash: n4|110 timer: {node: n2, after: 1ms}|110 timer: {node: n3, after: 1ms}|"

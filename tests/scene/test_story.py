@@ -58,8 +58,8 @@ def test_a_split_vote_has_no_winner_until_the_next_term() -> None:
         "elect.two", "elect.pair", "elect.split", "elect.start", "elect.start", "elect.votes", "elect.win", "stays",
     ]  # fmt: skip
     assert [beat.reason.partition(". ")[0] for beat in beats[3:5]] == [
-        "Its random timeout has ended first",
-        "Its timer has run out",
+        "Its random timeout was the first to end",
+        "Its election timer has run out",
     ]
 
 
@@ -100,7 +100,7 @@ def test_a_new_leader_commits_an_entry_of_its_term_before_it_answers_a_read() ->
 def test_a_follower_can_name_a_leader_that_has_crashed() -> None:
     sentences = [beat.sentence for beat in show("redirects").beats]
 
-    assert "n3 says that n1 leads, but n1 doesn't run." in sentences
+    assert "n3 says that n1 leads, but n1 isn't running." in sentences
 
 
 @pytest.mark.parametrize("name", scenario_names())
@@ -164,7 +164,7 @@ def test_an_old_leader_steps_down_before_it_leaves_a_client_without_an_answer() 
             "The side with n1 has 1 of 3 voters. That is not a majority.",
         ),
         ("vote-arrives-twice", "The network works again.", ""),
-        ("symmetric-partition", "All nodes reach each other again.", ""),
+        ("symmetric-partition", "All nodes can reach each other again.", ""),
     ],
 )
 def test_a_partition_is_told_as_it_is_when_it_begins_and_ends(name: str, sentence: str, reason: str) -> None:
@@ -210,9 +210,9 @@ def test_an_author_is_told_when_a_line_is_not_true() -> None:
 @pytest.mark.parametrize(
     ("name", "sentence", "reason"),
     [
-        ("follower-read", "n3 asks leader n1 for its commit index.", "A follower can't know by itself"),
+        ("follower-read", "n3 asks leader n1 for its commit index.", "A follower can't know which entries"),
         ("acknowledge-before-fsync", "n1, n2 and n3 crash.", "n1, n2 and n3 lose their newest entries. These entries"),
-        ("learner-promotion", "n4 crashes.", "It has no vote, so the majority stays the same."),
+        ("learner-promotion", "n4 crashes.", "It isn't a voter, so the size of a majority stays the same."),
         ("config-before-commit", "n3 crashes.", "2 of 3 voters still run."),
         ("refusal-with-a-hint", "Leader n2 crashes. n3 restarts.", "2 of 3 nodes run now."),
         ("change-before-own-commit", "s4 reaches s1 and s5 again.", ""),
@@ -233,7 +233,7 @@ def test_the_first_commit_is_told_in_three_beats_or_in_one() -> None:
 
 def test_a_rule_of_raft_is_given_as_a_reason_only_once() -> None:
     reasons = [beat.reason for beat in Show(show("one-way-partition").timeline, "elections").beats]
-    rule = "Timeouts are random. When the first timeout ends, a new election starts."
+    rule = "Each node waits a random time. The node that finishes first starts a new election."
 
     assert reasons.count(rule) == 1
 
@@ -244,7 +244,7 @@ def test_a_joint_change_shows_that_one_majority_is_not_enough() -> None:
     assert first.reason == "3 of 3 old voters and 1 of 3 new voters have confirmed it. That isn't enough."
     assert (last.sentence, last.reason) == (
         'n5 confirms "old+new", too.',
-        "Now a majority in both lists of voters has confirmed the entry.",
+        "Now a majority of the old voters and a majority of the new voters have the entry.",
     )
 
 
@@ -318,7 +318,7 @@ def test_an_author_can_leave_out_beats() -> None:
     timeline = show("healthy-cluster").timeline
 
     assert "entry.commit" not in [beat.kind for beat in Show(timeline, lines=(StoryLine(skip="entry."),)).beats]
-    with pytest.raises(ScenarioError, match=r"no beat 'log\.drop' to skip"):
+    with pytest.raises(ScenarioError, match=r"no beat 'log\.drop', so raftlab can't skip it"):
         Show(timeline, lines=(StoryLine(skip="log.drop"),))
 
 
@@ -338,7 +338,7 @@ def test_only_a_client_without_an_answer_cannot_know_what_has_happened() -> None
     )
 
     assert refused.reason == "The client still has no result."
-    assert unheard.reason == "Alice got no answer and can't know if `add x 1` is done."
+    assert unheard.reason == "Alice got no answer and can't know whether `add x 1` has worked."
 
 
 def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
@@ -355,7 +355,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         (
             "joint-crash",
             "n4 and n5 crash.",
-            "1 of 3 new voters still runs. Without a majority, no new entry can be committed.",
+            "1 of 3 new voters still runs. Without a majority, no leader can commit new entries.",
         ),
         (
             "joint-crash",
@@ -371,13 +371,13 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         (
             "crash-after-removal",
             "n2 crashes.",
-            "1 of 2 voters still runs. Without a majority, no new entry can be committed.",
+            "1 of 2 voters still runs. Without a majority, no leader can commit new entries.",
         ),
         ("joint-growth", "A second entry lists only the new voters.", "3 of 5 voters are a majority now."),
         (
             "joint-votes",
             "n2 asks the others for their votes.",
-            "We have started this election by hand. n2 needs 2 of 3 new and 2 of 3 old votes.",
+            "We have forced this election. n2 needs votes from 2 of 3 new and 2 of 3 old voters.",
         ),
         (
             "joint-votes",
@@ -387,7 +387,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         (
             "late-candidate-term-1",
             "n5 asks the others for their votes.",
-            "Its timer has run out. n5 needs 3 of 5 votes.",
+            "Its election timer has run out. n5 needs votes from 3 of 5 voters.",
         ),
         (
             "leader-crashes-during-read",
@@ -399,7 +399,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         (
             "old-entry-on-every-node",
             "Entry 1 is on 3 of 3 nodes. It is still not committed.",
-            "Entry 1 is from term 1. n2 first needs a majority for an entry of its own term.",
+            "Entry 1 is from term 1. First, a majority must store an entry of n2's own term.",
         ),
         (
             "learner-answers",
@@ -410,11 +410,11 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         ("links", "Some links work again.", ""),
         ("links", "Messages between n1 and n3 take 0.5 ms now.", ""),
         ("links", "All messages between n1 and n2 are lost now.", ""),
-        ("learner-answers", "n1, n2 and n3 crash.", "No voter runs any more."),
+        ("learner-answers", "n1, n2 and n3 crash.", "No voter is running now."),
         (
             "pre-vote-after-pre-vote",
-            "n3 keeps asking if it could win. Its term stays 2.",
-            "This is PreVote: the term rises only if a majority says yes.",
+            "n3 asks again whether it could win. It stays in term 2.",
+            "This is PreVote: a node starts a new term only if a majority says yes.",
         ),
         (
             "read-without-leader",
@@ -470,8 +470,8 @@ def test_nobody_sends_an_entry_before_leading() -> None:
         (3, 1000, "", "n1 leads, and all 3 nodes have the same log."),
         (3, 505, "", "n1 leads. n2 and n3 do not have the leader's log yet."),
         (3, 505, "{at: 400ms, partition: [[n1, n2], [n3]]}", "n1 leads. It gets no answers from n3."),
-        (3, 505, "{at: 400ms, crash: n3}", "n1 leads. n3 does not run."),
-        (3, 505, "{at: 400ms, pause: n3}", "n1 leads. n3 does not run."),
+        (3, 505, "{at: 400ms, crash: n3}", "n1 leads. n3 is not running."),
+        (3, 505, "{at: 400ms, pause: n3}", "n1 leads. n3 is not running."),
         (
             3,
             800,
@@ -511,7 +511,7 @@ script:
         ("one-way-partition", "elect.many", ["In 2 s, the nodes elect 3 more leaders."]),
         ("flapping-link", "link", ["Now 90% of the messages from n1 and n2 to n3 get lost."]),
         ("transfer-aborted", "log.catchup", ["n3 gets its 18 missing entries."]),
-        ("figure-7", "log.refuse", ["Node a refuses the message of leader1."]),
+        ("figure-7", "log.refuse", ["Node a refuses a message from leader1."]),
         ("promoted-learner", "conf.learn", []),
         ("one-change-at-a-time", "conf.learn", []),
         ("both-halves", "conf.learn", []),
@@ -525,7 +525,7 @@ def test_a_sentence_tells_what_is_new_since_the_last_one(name: str, kind: str, s
 def test_nodes_with_an_older_list_of_voters_can_still_be_a_majority() -> None:
     crash = next(beat for beat in show("one-change-at-a-time").beats if beat.sentence == "Leader n1 crashes.")
 
-    assert crash.reason == "n2 and n3 use another list of voters: n1, n2 and n3. 2 of 3 nodes are a majority."
+    assert crash.reason == "n2 and n3 use a different list of voters: n1, n2 and n3. 2 of 3 nodes are a majority."
 
 
 @pytest.mark.parametrize(
@@ -595,7 +595,7 @@ def test_a_candidate_asks_for_votes_only_after_its_disk_works_again() -> None:
 def test_a_finished_membership_change_still_counts_after_the_last_voter_crashes() -> None:
     story = told_with("", "1s, members: [n1]", "1100ms, crash: n1")
 
-    assert [beat.reason for beat in story.beats if beat.kind == "fault"] == ["No voter runs any more."]
+    assert [beat.reason for beat in story.beats if beat.kind == "fault"] == ["No voter is running now."]
 
 
 def test_a_story_says_why_a_removed_node_starts_an_election() -> None:
@@ -670,4 +670,4 @@ def test_an_election_that_a_command_starts_is_not_blamed_on_the_timer(
     start = next(beat for beat in Show(lane.timeline).beats if beat.kind == "elect.start")
 
     assert start.facts["node"] == "n2"
-    assert start.reason.startswith("We have started this election by hand.") == is_forced
+    assert start.reason.startswith("We have forced this election.") == is_forced

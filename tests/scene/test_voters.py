@@ -41,8 +41,8 @@ def test_the_story_follows_the_list_of_each_node(actions: str, expected: str) ->
         ("stories/lost-change", "n1 tries to change the voters", "n5 can't vote"),
         ("stories/late-change", "n1 tries to change the voters", "n1 removes"),
         ("stories/undone-change", "n1 deletes entry 2 with its list of voters", "n1 removes"),
-        ("stories/crashed-node-asked", "n3 doesn't run", "knows no leader"),
-        ("stories/only-voter-reads", "n1 answers", "asks the others if"),
+        ("stories/crashed-node-asked", "n3 isn't running", "knows no leader"),
+        ("stories/only-voter-reads", "n1 answers", "asks the others whether"),
         ("stories/catch-up-given-up", "n1 cancels", "n4 is a voter"),
         ("stories/joint-on-apply", "From now on, a commit needs", "must confirm it"),
         ("stories/crash-with-learners", "2 of 3 voters still run", "nodes still run"),
@@ -92,7 +92,7 @@ def test_candidates_can_need_different_numbers_of_votes(monkeypatch: pytest.Monk
 
     beat = next(it for it in story.__wrapped__("split-vote").beats if it.kind == "elect.two")
 
-    assert beat.reason == "They are candidates in term 1. Their lists of voters differ."
+    assert beat.reason == "They are candidates in term 1, but they use different lists of voters."
 
 
 def test_a_later_round_with_an_empty_log_names_no_entry() -> None:

@@ -277,13 +277,13 @@ def test_two_leaders_of_one_term_are_both_named() -> None:
     show.solve()
     show.rest()
 
-    assert show.players[0].scene().sentence == "n1 and n3 lead the same term."
+    assert show.players[0].scene().sentence == "n1 and n3 are leaders in the same term."
 
 
 @pytest.mark.parametrize(
     ("lesson", "step", "end"),
     [
-        ("disks", "one-entry-two-commands", "n1 and n3 lead the same term."),
+        ("disks", "one-entry-two-commands", "n1 and n3 are leaders in the same term."),
         ("final-exam", "mailbox", "n1 leads. 4 nodes do not have the leader's log yet."),
     ],
 )

@@ -122,7 +122,7 @@ def test_the_answer_comes_directly_after_the_last_thing_that_happens() -> None:
 def test_a_hall_hears_which_disks_become_slow() -> None:
     show = next(it for it in parts_of("cost") if it.name == "slow-disks").open().show
 
-    assert show.beats[1].sentence == "An fsync takes at least 20 ms on n3, n4 and n5 now."
+    assert show.beats[1].sentence == "On n3, n4 and n5, an fsync now takes at least 20 ms."
 
 
 def test_a_chinese_slide_names_no_keys():

@@ -165,7 +165,7 @@ def test_entries_from_before_an_action_get_their_commit_and_repeated_ones_are_ex
 def test_logs_that_stay_different_get_their_reason_and_the_key_that_helps() -> None:
     it = at_first("two-leaders", "own")
     press(it, "x", "pagedown", "pagedown")
-    assert scene_of(it).reason == "n4 has no entry 2 yet. Its next entry will replace the extra entries of n1 and n2."
+    assert scene_of(it).reason == "When n4 gets an entry 2, this entry will replace the extra entries on n1 and n2."
 
     press(it, "pagedown")
     assert "Press w" in it.view().message
@@ -248,7 +248,7 @@ def test_after_a_broken_rule_no_run_ends_as_if_all_is_well() -> None:
     it.player.go(len(it.player.show.beats))
     press(it, "w")
 
-    assert it.player.show.beats[-1].sentence == "This run has broken State Machine Safety."
+    assert it.player.show.beats[-1].sentence == "This run has broken the rule State Machine Safety."
     assert (
         it.player.show.beats[-1].reason == "Raft promises: Two nodes never apply different entries at the same index."
     )

@@ -604,7 +604,7 @@ def test_a_majority_must_be_on_one_side_of_the_cut() -> None:
 
     scene = it.view().scene
     assert scene is not None
-    assert scene.reason == "n3, n4 and n5 reach each other. They are a majority."
+    assert scene.reason == "n3, n4 and n5 can reach each other. They are a majority."
 
 
 def test_a_new_entry_in_figure_8_also_commits_the_older_one() -> None:

@@ -286,8 +286,8 @@ async def test_the_longest_verdict_and_its_keys_fit_in_a_small_terminal() -> Non
 def test_a_caption_says_that_the_votes_have_not_arrived_yet() -> None:
     beats = [after_experiment("vote-twice", key).game.run.player.show.beats for key in "12"]
 
-    assert beats[0][1].reason == "n2 votes for n1. n3 votes for n1. The votes are on their way."
-    assert "The vote is on its way." in beats[1][2].reason
+    assert beats[0][1].reason == "n2 votes for n1. n3 votes for n1. The votes haven't arrived yet."
+    assert "The vote hasn't arrived yet." in beats[1][2].reason
     assert beats[0][-1].reason == "n2 refuses to vote for n3. n3's message to n1 is lost."
 
 
@@ -356,7 +356,7 @@ def test_figure_8_explains_the_heartbeat_the_mistake_and_the_last_vote() -> None
 
     story = " ".join(f"{beat.sentence} {beat.reason}" for beat in player.show.beats)
 
-    assert "n1's heartbeat checks the log, too. n3 refuses n1's message" in story
+    assert "n1's heartbeat also checks the log. n3 refuses n1's message" in story
     assert "n1 makes a mistake, because all nodes follow a wrong rule. The wrong rule: A leader commits" in story
     assert "term 4. n3 votes for n2. n2's last entry has a higher term than n3's." in story
     assert story.count("last entry has a higher term") == 1

@@ -29,8 +29,8 @@ def test_ahead_and_behind() -> None:
     header = TraceHeader(1, clocks={"n1": 3_600_000_000, "n2": -5_000_000})
 
     assert clock_sentences(header) == [
-        "n1's clock is 1 h ahead of the others. raftlab corrects the times of n1.",
-        "n2's clock is 5 s behind the others. raftlab corrects the times of n2.",
+        "n1's clock is 1 h ahead of the other clocks. raftlab corrects the times of n1.",
+        "n2's clock is 5 s behind the other clocks. raftlab corrects the times of n2.",
     ]
     assert clock_note(header) == "corrected clocks: n1 +1 h, n2 −5 s"
     assert clock_note(TraceHeader(1)) == ""

@@ -105,4 +105,4 @@ def test_importance() -> None:
 def test_a_leader_answers_its_waiting_clients_while_it_still_leads() -> None:
     answer = e.ClientAnswered(40, "n1", None, "check_quorum", "you", 3, "unknown")
 
-    assert describe(answer) == "n1 is stepping down, so it can't say if your request 3 will take effect."
+    assert describe(answer) == "n1 is stepping down, so it can't say whether your request 3 will take effect."

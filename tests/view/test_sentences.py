@@ -101,7 +101,7 @@ def test_a_voter_that_hears_its_leader_keeps_to_it() -> None:
     assert rule is not None
     assert rule.id == "keep_to_leader"
     assert section(refused) == "dissertation §4.2.3"
-    assert describe(refused).endswith(": it sees no need for a new leader yet.")
+    assert describe(refused).endswith(": n1 sees no need for a new leader yet.")
 
 
 def test_an_answer_to_a_prevote_follows_its_own_rule() -> None:
@@ -120,14 +120,17 @@ def test_sections_of_other_books() -> None:
 
 def test_a_round_of_catching_up() -> None:
     assert at(e.CatchUpRound, "n4", 0, 9).startswith("n4 has caught up with n1")
-    assert at(e.CatchUpRound, "n4", 2, 9) == "n1 starts catch-up round 2: n4 must have all entries up to entry 9."
-    assert at(e.CatchUpEnded, "slow", "n4") == "n1 gives up the membership change: n4 copies the log too slowly."
+    assert (
+        at(e.CatchUpRound, "n4", 2, 9)
+        == "n1 starts round 2 of copying its log to n4. n4 must get all entries up to entry 9."
+    )
+    assert at(e.CatchUpEnded, "slow", "n4") == "n1 cancels the membership change: n4 copies the log too slowly."
 
 
 def test_a_snapshot_says_what_stays_in_the_log() -> None:
     config = Config(("n1",))
     assert at(e.SnapshotTaken, 12, 3, config, 8, 2) == (
-        "n1 takes a snapshot up to entry 12 and keeps entry 9 and all later entries."
+        "n1 takes a snapshot up to entry 12. Its log keeps entry 9 and all later entries."
     )
     assert at(e.SnapshotTaken, 12, 3) == "n1 takes a snapshot up to entry 12."
     whole, piece, last = (
@@ -151,7 +154,7 @@ def test_a_read_goes_from_the_follower_to_its_leader_and_back() -> None:
         "n2 must apply its log up to entry 7 before it answers."
     )
     assert at(e.ReadConfirmed, context, 7, node="n2", rule="follower_read") == (
-        "n2 can answer read request 3 of client c1 as soon as it has applied entry 7."
+        "When n2 has applied entry 7, it can answer read request 3 of client c1."
     )
     assert at(e.ReadAnswered, context, "x", None, "c1", 3, "linearizable", 5, node="n2") == (
         "n2 answers read request 3 of client c1: `x` does not exist (revision 5)."
@@ -163,7 +166,7 @@ def test_what_a_crash_takes_along() -> None:
     assert at(e.NodeCrashed) == "n1 crashes."
     assert at(e.NodeCrashed, 3) == "n1 crashes and loses unsaved data: its entries after entry 3."
     assert at(e.NodeCrashed, UNKNOWN, 2) == "n1 crashes and loses unsaved data: its latest term or vote."
-    assert "even saved ones" in at(e.NodeCrashed, 3, torn=True)
+    assert "even entries that were already on disk" in at(e.NodeCrashed, 3, torn=True)
 
 
 def test_disks_and_clocks() -> None:
@@ -171,10 +174,10 @@ def test_disks_and_clocks() -> None:
     assert describe(held) == "n1 can't answer n2 yet: n1 waits for its disk."
     assert (
         at(e.FsyncDone, 4, 3, "n1")
-        == "n1 finishes an fsync. Now it has term 3, its vote for itself and its log up to entry 4 on disk."
+        == "n1 finishes an fsync. It has now saved term 3, its vote for itself and its log up to entry 4."
     )
     assert at(e.DiskChanged, None, 3_000_040) == "The disk of n1 hangs for 3.0 s."
-    assert at(e.DiskChanged, DiskModel(10, 1_000)).endswith("needs 10 us to write an entry, and an fsync takes 1 ms.")
+    assert at(e.DiskChanged, DiskModel(10, 1_000)).endswith("writes an entry in 10 us. An fsync takes 1 ms.")
     assert at(e.ClockChanged, 980_000) == "The clock of n1 now runs 2% too slow."
 
 
@@ -191,7 +194,7 @@ def test_a_lease_counts_on_its_leaders_clock() -> None:
         (c.Propose("x=1"), "send `x=1` to the leader"),
         (
             c.Propose("x=1", "n2", "alice", 500_000),
-            "let client alice send `x=1` to n2, with a retry if no answer comes in 500 ms",
+            "let client alice send `x=1` to n2, and try again after 500 ms without an answer",
         ),
         (c.Watch("job/*", "n2", "bob"), "let client bob watch all keys that start with `job/` at n2"),
         (c.SetParameters({"pre_vote": True}), "turn on PreVote"),
@@ -215,11 +218,11 @@ def test_a_command_is_told_as_it_was_given(command: c.AnyCommand, said: str) -> 
         ),
         (
             e.AppendRefused(40, "n2", None, None, "n1", 3),
-            "n2 refuses a message from n1: entry 3 is missing or different on n2.",
+            "n2 refuses a message from n1: entry 3 is missing or different in n2's log.",
         ),
         (
             e.AppendRefused(40, "n2", None, None, "n1"),
-            "n2 refuses a message from n1: an earlier entry is missing or different on n2.",
+            "n2 refuses a message from n1: an earlier entry is missing or different in n2's log.",
         ),
         (
             e.MessageSent(40, "n2", None, None, "n1", m.AppendEntriesReply(3, False, 0, 1)),
@@ -283,5 +286,5 @@ def test_only_a_leader_commits(rule: str | None, said: str) -> None:
 
 def test_a_run_of_modified_raft_says_so_when_it_begins() -> None:
     assert at(e.ClusterCreated, ("n1", "n2"), 0, ("commit_any_term",), node=None).endswith(
-        "The nodes run modified Raft: commit_any_term."
+        "The nodes run Raft with changed rules: commit_any_term."
     )

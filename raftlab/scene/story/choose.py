@@ -127,7 +127,7 @@ def tell(
     # The usual last sentence could hide that a rule is broken. We keep it only if it names rival leaders.
     for position in () if _rivals(cluster) else timeline.postings("InvariantBroken"):
         if position <= end and isinstance(broken := timeline.event(position), e.InvariantBroken):
-            text = tr("This run has broken {invariant}.", invariant=shown(broken.invariant))
+            text = tr("This run has broken the rule {invariant}.", invariant=shown(broken.invariant))
             meaning = GUARANTEES.get(broken.invariant)
             facts = {"text": text, "because": tr("Raft promises: {meaning}", meaning=meaning) if meaning else ""}
     found.append(Beat("stays", end, timeline.time_of(end), facts, 99))
@@ -157,7 +157,7 @@ def _why_logs_differ(cluster: Cluster) -> str:
         return text.format(leader=leader.name, nodes=list_or_count(others))
     if leader is None or not longer:
         return ""
-    text = tr("{leader} has no entry {index} yet. Its next entry will replace the extra entries of {nodes}.")
+    text = tr("When {leader} gets an entry {index}, this entry will replace the extra entries on {nodes}.")
     return text.format(leader=leader.name, index=leader.log.last_index + 1, nodes=list_or_count(longer))
 
 
@@ -205,8 +205,8 @@ def _explain_terms(beats: list[Beat], timeline: Timeline) -> list[Beat]:
         leaders = timeline.state(win.position).leaders()
         if old := next((it for it in leaders if it.current_term < win.facts["term"]), None):
             text = tr(
-                "{old} still leads the older term {term}. This is safe: {old} has no majority, so it can't commit "
-                "new entries."
+                "{old} is still the leader of the older term {term}. "
+                "This is safe: without a majority, {old} can't commit new entries."
             )
             win.reason = sentences(win.reason, text.format(old=old.name, term=old.current_term))
         elif number == 0:
@@ -431,7 +431,7 @@ def status(cluster: Cluster) -> str:
     if leader is None:
         return tr("There is no leader.")
     if rivals := _rivals(cluster):
-        return tr("{nodes} lead the same term.", nodes=list_or_count(rivals))
+        return tr("{nodes} are leaders in the same term.", nodes=list_or_count(rivals))
     if not runs(cluster, leader.name):
         return tr("Leader {leader} is paused.", leader=leader.name)
     voters = voters_of(configuration(cluster))
@@ -453,8 +453,8 @@ def status(cluster: Cluster) -> str:
         return tr("{leader} leads. {node} is paused and still thinks that it leads.", leader=leader.name, node=down[0])
     if down:
         return tr_count(
-            "{leader} leads. {nodes} does not run.",
-            "{leader} leads. {nodes} do not run.",
+            "{leader} leads. {nodes} is not running.",
+            "{leader} leads. {nodes} are not running.",
             len(down),
             leader=leader.name,
             nodes=list_or_count(down),

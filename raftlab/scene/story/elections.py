@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from raftlab.scene.story.walk import Walk
 
 _NEVER: Final = 1 << 62
-_BY_HAND: Final = tr("We have started this election by hand.")
+_BY_HAND: Final = tr("We have forced this election.")
 _SPLIT: Final = {
     "": tr("Each candidate has {yes} of the {need} votes that it needs."),
     "old": tr("Each candidate has votes from {yes} of {n} old voters. That is too few."),
@@ -96,7 +96,7 @@ class Elections:
         """Record a new election or PreVote round, and why the node started it."""
         name, walk = str(event.node), self.walk
         is_live = walk.timeline.header.source == LIVE_ETCD  # Perhaps a user of `etcd up` doesn't know about timers.
-        cause = tr("Its timer has run out.")
+        cause = tr("Its election timer has run out.")
         waited = tr("Each node waits a random time for a leader, and {node} has waited long enough.", node=name)
         trigger = None if event.cause is None else walk.timeline.event(event.cause)
         is_asked = isinstance(trigger, e.MessageReceived) and isinstance(trigger.message, TimeoutNow)
@@ -243,7 +243,7 @@ class Elections:
         if event.target:
             self.walk.note("transfer", node=event.node, target=event.target)
         else:
-            because = tr("{node} has stopped the transfer.", node=event.node)
+            because = tr("{node} has stopped the leadership transfer.", node=event.node)
             if event.cause is not None and isinstance(self.walk.timeline.event(event.cause), e.TimerFired):
                 because = tr("{node} has waited too long for a new leader.", node=event.node)
             self.walk.note("transfer.end", node=event.node, because=because)
@@ -288,9 +288,9 @@ class Elections:
                 is_first = split and election.term == split + 1 and election is terms[election.term][0]
                 if is_first and election.cause != _BY_HAND:
                     election.cause = (
-                        tr("Its random timeout has ended first.")
+                        tr("Its random timeout was the first to end.")
                         if self._is_random
-                        else tr("Its timeout has ended first.")
+                        else tr("Its timeout was the first to end.")
                     )
                 tries[election.node] = self._alone(election, rivals)
                 if election.won:
@@ -346,7 +346,7 @@ class Elections:
         needs, *others = {need_words(it.config) for it in group}
         because = tr("They are candidates in term {term}. Each needs {needs} votes.", term=first.term, needs=needs)
         if others:
-            because = tr("They are candidates in term {term}. Their lists of voters differ.", term=first.term)
+            because = tr("They are candidates in term {term}, but they use different lists of voters.", term=first.term)
         self._note(
             "elect.two",
             start,
@@ -375,7 +375,7 @@ class Elections:
         if len({weakest(it.config, it.yes) for it in group}) == 1:
             wait = tr("After a timeout, the candidates can ask again in a new term.")
             if self._is_random:
-                wait = tr("Timeouts are random. When the first timeout ends, a new election starts.")
+                wait = tr("Each node waits a random time. The node that finishes first starts a new election.")
             yes, n, title = weakest(first.config, first.yes)
             text = _SPLIT[title].format(yes=yes, n=n, need=majority(n))
             self._note("elect.split", end + 1, first, text=text, candidates=counted, wait=wait)
@@ -386,8 +386,10 @@ class Elections:
         """Add the beats of one candidate's election. Don't call this for a split vote. Return the first beat."""
         text, needs = tr("{node} asks the others for their votes.", node=election.node), need_words(election.config)
         if any(it.position < election.position for it in rivals):
-            text = tr("{node} asks the others for their votes, too.", node=election.node)
-        because = sentences(election.cause, tr("{node} needs {needs} votes.", node=election.node, needs=needs))
+            text = tr("{node} also asks the others for their votes.", node=election.node)
+        because = sentences(
+            election.cause, tr("{node} needs votes from {needs} voters.", node=election.node, needs=needs)
+        )
         start = self._note("elect.start", election.position, election, text=text, because=because)
         # If a rival won, its beats already show who voted for it. So we skip the refusals of these nodes.
         won = max((rival.won for rival in rivals), default=0)
@@ -487,7 +489,7 @@ def _why_refused(reason: str, who: list[str], election: Election) -> str:
             count,
             nodes=nodes,
         ),
-        "restarted": tr("Perhaps the old leader still runs."),
+        "restarted": tr("Perhaps the old leader is still running."),
         "learner": tr_count(
             "The log of {nodes} says that it isn't a voter yet.",
             "The logs of {nodes} say that they aren't voters yet.",

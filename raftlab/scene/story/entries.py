@@ -198,7 +198,7 @@ class Entries:
         near = reached(walk.cluster, leader.name)
         gone = [name for name in others if name not in near]
         if is_own and gone and walk.timeline.header.source != OWN_RAFT:
-            because = tr("{node} has lost contact with {nodes}, but earlier confirmations stay valid.")
+            because = tr("{node} can't reach {nodes} now. But {nodes} confirmed the entry earlier.")
             because = because.format(node=leader.name, nodes=list_or_count(gone))
             if not walk.has("entry.commit"):
                 walk.note("entry.commit", **facts, because=because, situation=walk.situation)
@@ -230,7 +230,7 @@ class Entries:
         elif self._told_in != walk.situation and is_own:
             because = can_commit
             if config.outgoing:
-                because = tr("A majority of the old voters and a majority of the new voters have it.")
+                because = tr("A majority of the old voters and a majority of the new voters have the entry.")
             # A recording does not always say who has confirmed an entry.
             confirm = tr_count("{nodes} confirms it.", "{nodes} confirm it.", len(others), nodes=list_or_count(others))
             sends = tr("{leader} sends {entries}.", leader=leader.name, entries=entry_name(entry))
@@ -243,13 +243,13 @@ class Entries:
             count = self._more.facts["count"] + 1
             self._more.facts.update(
                 count=count,
-                text=tr("{count} more entries are committed in the same way.", count=count),
+                text=tr("The leader commits {count} more entries in the same way.", count=count),
                 index=entry.index,
             )
             self._more.position, self._more.at_us = walk.position, walk.now_us
         else:
             self._more = walk.note(
-                "entry.more", count=1, text=tr("One more entry is committed in the same way."), **facts
+                "entry.more", count=1, text=tr("The leader commits one more entry in the same way."), **facts
             )
 
     def apply(self, event: e.EntryApplied | e.EntriesApplied) -> None:
@@ -295,7 +295,7 @@ class Entries:
                     "entry.copy", stored_at, node=leader.name, to=event.peer, nodes=[event.peer],
                     what=entry_name(entry), index=index, term=leader.current_term,
                 )  # fmt: skip
-            first = tr("{leader} first needs a majority for an entry of its own term.", leader=leader.name)
+            first = tr("First, a majority must store an entry of {leader}'s own term.", leader=leader.name)
             because = sentences(tr("Entry {index} is from term {term}.", index=index, term=entry.term), first)
             if self._can_be_replaced(entry, config):
                 because = tr(
@@ -356,7 +356,9 @@ class Entries:
             return
         was = tr_count("No leader has committed it.", "No leader has committed them.", len(lost)) if lost else ""
         if any(walk.commits.has(entry.index, entry.term) for entry in lost):
-            was = tr_count("But a leader had committed it.", "But at least one of them was committed.", len(lost))
+            was = tr_count(
+                "But a leader had committed it.", "But a leader had committed at least one of them.", len(lost)
+            )
         leader = walk.cluster.nodes[name].leader or getattr(walk.cluster.leader(), "name", tr("the new leader"))
         because = sentences(was, tr("{leader} leads, and its log is different.", leader=leader))
         if has_stopped_leading(walk.cluster, leader):

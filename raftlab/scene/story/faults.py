@@ -170,13 +170,13 @@ class Faults:
                     "{nodes} is still a voter.", "{nodes} are still voters.", len(needed), nodes=list_or_count(needed)
                 )
                 if any(name not in voters_of(config_of(cluster, name)) for name in needed):
-                    because = tr("Other nodes still count {nodes} among the voters.", nodes=list_or_count(needed))
+                    because = tr("Other nodes still have {nodes} in their list of voters.", nodes=list_or_count(needed))
             elif not set(who) & set(voters_of(self._config)) and set(who) & _voters_in_change(cluster):
                 because = tr("The membership change isn't finished yet.")
             elif kind is e.NodeRemoved or not set(who) & set(voters_of(self._config)):
                 about_them = tr_count(
-                    "It has no vote, so the majority stays the same.",
-                    "They have no vote, so the majority stays the same.",
+                    "It isn't a voter, so the size of a majority stays the same.",
+                    "They aren't voters, so the size of a majority stays the same.",
                     len(who),
                 )
             else:
@@ -200,7 +200,7 @@ class Faults:
         parts = sides(cluster)
         if not any(loses_all(link) for ways in cluster.links.values() for link in ways.values()):
             all_run = all(runs(cluster, name) for name in cluster.nodes)
-            return tr("All nodes reach each other again.") if all_run else tr("The network works again."), ""
+            return tr("All nodes can reach each other again.") if all_run else tr("The network works again."), ""
         if not any(event.cut for event in links):
             return _repaired(cluster, links), ""
         others = parts[-1]
@@ -278,8 +278,8 @@ class Faults:
         most, n = max(map(len, near.values()), default=0), len(members(cluster))
         best = [name for name in live if len(near[name]) == most]
         if len(best) == len(live) and 1 < most < len(live) - 1:
-            return tr("Now each node reaches only {most} others.", most=most), tr(
-                "That is {most} of {total} nodes, including the node itself.", most=most + 1, total=n
+            return tr("Now each node can reach only {most} other nodes.", most=most), tr(
+                "If you include the node itself, that is {most} of {total} nodes.", most=most + 1, total=n
             )
         if len(best) < len(live) / 2 and most > 1:
             return _only(best, near[best[0]], n), ""
@@ -292,7 +292,7 @@ class Faults:
             if isinstance(event, e.DiskChanged) and event.model and event.model.fsync_us:
                 disks.setdefault(event.model.fsync_us, []).append(str(event.node))
         said = [
-            tr("An fsync takes at least {time} on {nodes} now.", time=format_span(us), nodes=list_or_count(who))
+            tr("On {nodes}, an fsync now takes at least {time}.", time=format_span(us), nodes=list_or_count(who))
             for us, who in disks.items()
         ]
         parameters = self.walk.cluster.parameters
@@ -320,10 +320,10 @@ class Faults:
             elif isinstance(event, e.ParameterSet) and event.name.startswith("election_timeout"):
                 shortest = format_span(parameters.election_timeout_min_us)
                 longest = format_span(parameters.election_timeout_max_us)
-                text = tr("The election timeout is {shortest} now.", shortest=shortest)
+                text = tr("The election timeout is now {shortest}.", shortest=shortest)
                 if shortest != longest:
                     text = tr(
-                        "The election timeout is {shortest} to {longest} now.", shortest=shortest, longest=longest
+                        "The election timeout is now {shortest} to {longest}.", shortest=shortest, longest=longest
                     )
                 said += [] if text in said else [text]
             elif isinstance(event, e.ParameterSet) and event.value is not True:
@@ -375,7 +375,7 @@ def _only(best: list[str], near: list[str], total: int) -> str:
             "Now only {nodes} reaches all nodes.", "Now only {nodes} reach all nodes.", len(best), nodes=nodes
         )
     if len(best) == 1 and most < 4:
-        return tr("Now only {nodes} reaches {others}.", nodes=nodes, others=list_or_count(near))
+        return tr("Now only {nodes} can reach {others}.", nodes=nodes, others=list_or_count(near))
     return tr_count(
         "Now only {nodes} reaches {most} other nodes.",
         "Now only {nodes} reach {most} other nodes.",
@@ -466,7 +466,7 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
     """
     live = [name for name in voters_of(config) if runs(cluster, name)]
     if not live:
-        return tr("No voter runs any more.")
+        return tr("No voter is running now.")
     parts = sides(cluster, only_running=True)
     works = any(is_quorum(config, part) for part in parts)
     for part in parts:
@@ -474,8 +474,8 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
         if not works and is_quorum(own, part):
             who = [name for name in part if name in voters_of(own)]
             known = tr_count(
-                "{nodes} uses another list of voters: {voters}.",
-                "{nodes} use another list of voters: {voters}.",
+                "{nodes} uses a different list of voters: {voters}.",
+                "{nodes} use a different list of voters: {voters}.",
                 len(who),
                 nodes=list_or_count(who),
                 voters=list_or_count(voters_of(own)),
@@ -487,9 +487,9 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
     if more:
         running = tr_count("{share} runs now.", "{share} run now.", left, share=share)
     if not is_quorum(config, live):
-        return sentences(running, tr("Without a majority, no new entry can be committed."))
+        return sentences(running, tr("Without a majority, no leader can commit new entries."))
     if not works and group:
-        return tr("No part of the network has a majority in both lists of voters.")
+        return tr("No part of the network has a majority of both the old voters and the new voters.")
     if not works:
         return sentences(running, tr("But no part of the network has a majority."))
     if group:
@@ -497,7 +497,7 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
     side = next(part for part in parts if is_quorum(config, part))
     if len(parts) > 1 and n > 1 and not any(loses_all(cluster.link(*ends)) for ends in permutations(side, 2)):
         return tr(
-            "{nodes} reach each other. They are a majority.",
+            "{nodes} can reach each other. They are a majority.",
             nodes=list_or_count([name for name in side if name in live], 5),
         )
     enough = _is_enough(True) if more else tr_as("after a crash", "That is a majority.")

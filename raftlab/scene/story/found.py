@@ -96,7 +96,7 @@ def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[s
             theirs = other.log.entry(own.index)
             if theirs and own.kind == theirs.kind == "normal" and own.text != theirs.text:
                 yield tr(
-                    "Entry {last} is the same, but entry {index} is `{own}` on {name} and `{theirs}` on {other}.",
+                    "The logs share entry {last}, but entry {index} is `{own}` on {name} and `{theirs}` on {other}.",
                     name=name,
                     other=other.name,
                     last=log.last_index,
@@ -139,7 +139,7 @@ def _votes_on_their_way(beat: Beat, steps: list[NodeStep]) -> Iterator[str]:
     voters = [it for it in steps if it.start in beat.facts["arrivals"] and it.all(e.VoteGranted)]
     votes = [it for step in voters for it in step.all(e.MessageSent) if isinstance(it.message, m.RequestVoteReply)]
     if voters and sum(it.fate == "deliver" and (it.due_us or 0) > beat.at_us for it in votes) == len(voters):
-        yield tr("The vote is on its way.") if len(voters) == 1 else tr("The votes are on their way.")
+        yield tr("The vote hasn't arrived yet.") if len(voters) == 1 else tr("The votes haven't arrived yet.")
 
 
 class NodeStep:
@@ -212,7 +212,7 @@ def _own_step(step: NodeStep) -> tuple[str, ...]:
                 sentence = tr("A client asks {name} for `{text}`.", name=name, text=asked.text)
                 return sentence, tr("{name} is not the leader, so it asks {leader} first.", name=name, leader=sent.to)
         if node.status is not UP:
-            return (tr("A client asks {name}, but {name} is not running.", name=name),)
+            return (tr("A client sends a request to {name}, but {name} is not running.", name=name),)
         if asked.reads and node.role is not LEADER:
             return (tr("A client asks {name} for `{text}`, but {name} is not the leader.", name=name, text=asked.text),)
         if asked.reads:
@@ -220,7 +220,7 @@ def _own_step(step: NodeStep) -> tuple[str, ...]:
         if not step.new_entries():
             return (tr("A client sends `{text}` to {name}, but {name} doesn't store it.", text=asked.text, name=name),)
         if step.all(e.RetryDue):
-            return (tr("The client repeats `{text}`. {name} stores it again.", text=asked.text, name=name),)
+            return (tr("The client sends `{text}` again. {name} stores it again.", text=asked.text, name=name),)
         return (tr("{name} gets `{text}` from a client, and stores it.", name=name, text=asked.text),)
     for entry in step.new_entries():
         if entry.kind == "config" and step.all(e.CommandGiven):
@@ -291,9 +291,9 @@ def _missing(step: NodeStep) -> Iterator[str]:
 def _arrival(event: e.MessageReceived, *, is_copy: bool, is_late: bool) -> str:
     name, sender, message = event.node, event.sender, event.message
     if is_copy and isinstance(message, m.RequestVoteReply) and message.granted:
-        return tr("{name} gets the vote of {sender} once more.", name=name, sender=sender)
+        return tr("{name} gets another copy of {sender}'s vote.", name=name, sender=sender)
     if is_copy:
-        return tr("{name} gets an old message from {sender} once more.", name=name, sender=sender)
+        return tr("{name} gets another copy of an old message from {sender}.", name=name, sender=sender)
     if is_late:
         return tr("{name} gets a late message from {sender}.", name=name, sender=sender)
     if isinstance(message, _REQUESTS):
@@ -313,7 +313,11 @@ def _effects(step: NodeStep) -> Iterator[str]:
     if step.leads_on():
         yield tr("The message has a higher term, so {name} moves to term {term}.", name=name, term=new.current_term)
     if old.role is CANDIDATE and step.all(e.BecameFollower) and new.current_term == old.current_term and new.leader:
-        yield tr("{name} hears that {leader} leads this term, and becomes a follower.", name=name, leader=new.leader)
+        yield tr(
+            "{name} hears that {leader} is the leader of this term. So {name} becomes a follower.",
+            name=name,
+            leader=new.leader,
+        )
     for vote in step.all(e.VoteGranted):
         yield tr("{name} votes for {candidate}.", name=name, candidate=vote.candidate)
         if isinstance(message, m.RequestVote) and _wins_by_term(message, old.log):
@@ -331,7 +335,7 @@ def _effects(step: NodeStep) -> Iterator[str]:
             )
         elif refused.reason == "log":
             if is_checking and not steps_down:  # With "steps down", the reason has no room for this sentence.
-                yield tr("{leader}'s heartbeat checks the log, too.", leader=refused.leader)
+                yield tr("{leader}'s heartbeat also checks the log.", leader=refused.leader)
             text = (
                 tr("{name} refuses {leader}'s message: {name} has no entry {index}.")
                 if refused.prev_log_index > old.log.last_index
@@ -347,7 +351,7 @@ def _effects(step: NodeStep) -> Iterator[str]:
             log = step.timeline.state(step.start).nodes[it.peer].log
             if it.match_index > log.snapshot_index and log.term_at(it.match_index) != new.log.term_at(it.match_index):
                 yield tr(
-                    "{name} now wrongly believes that both logs are equal up to entry {match_index}.",
+                    "{name} now wrongly believes that the follower's log matches its own up to entry {match_index}.",
                     name=name,
                     match_index=it.match_index,
                 )
@@ -369,12 +373,18 @@ def _effects(step: NodeStep) -> Iterator[str]:
         entry = message.entries[-1]
         if new.log.term_at(entry.index) == entry.term and new.log.entry(entry.index) not in (entry, None):
             yield tr(
-                "{name} confirms entry {index}, but its copy has a different command.", name=name, index=entry.index
+                "{name} confirms entry {index}, but {name} has a different command in this entry.",
+                name=name,
+                index=entry.index,
             )
     for answer in [it.message for it in step.all(e.MessageSent) if isinstance(it.message, m.AppendEntriesReply)]:
         sent_index = message.prev_log_index + len(message.entries) if isinstance(message, m.AppendEntries) else None
         if answer.success and sent_index is not None and answer.match_index > max(sent_index, new.commit_index):
-            yield tr("{name} confirms entry {index}, which isn't in the message.", name=name, index=answer.match_index)
+            yield tr(
+                "{name} confirms entry {index}, although the message doesn't have this entry.",
+                name=name,
+                index=answer.match_index,
+            )
     if step.all(e.SnapshotInstalled):
         yield tr("{name} installs the leader's snapshot.", name=name)
     elif step.all(e.CommitAdvanced):
@@ -409,7 +419,7 @@ def _results(step: NodeStep) -> Iterator[Beat]:
         ]
         if len(yes) < majority(len(voters)) and not new.config.outgoing:
             notes.append(
-                tr("But a majority is {needed} of {total} votes.", needed=majority(len(voters)), total=len(voters))
+                tr("But a majority needs {needed} of {total} votes.", needed=majority(len(voters)), total=len(voters))
             )
         has_changes = any(isinstance(it, e.ConfigChanged) for it in step.timeline)
         if has_changes or len(voters) != len(step.timeline.header.nodes):
@@ -426,7 +436,9 @@ def _results(step: NodeStep) -> Iterator[Beat]:
     for read in step.all(e.ReadAnswered):
         sentence = tr("{name} answers the client: `{key}={value}`.", name=name, key=read.key, value=read.value)
         yield step.beat(
-            sentence if read.value else tr("{name} answers that there is no `{key}`.", name=name, key=read.key),
+            sentence
+            if read.value
+            else tr("{name} answers that the key `{key}` doesn't exist.", name=name, key=read.key),
             kind="found.still",
         )
 
@@ -445,7 +457,7 @@ def _commits_and_lists(step: NodeStep) -> Iterator[Beat]:
         config = Config.parse(stored.text)
         yield step.beat(
             tr("{name} stores a new list of voters: {voters}.", name=name, voters=", ".join(config.voters)),
-            tr("The list is entry {index}.", index=stored.index),
+            tr("Entry {index} contains this list.", index=stored.index),
             tr("The old list is still valid, too.") if config.outgoing else tr("Now only this list is valid."),
             kind="found.still",
         )
@@ -487,7 +499,9 @@ def _commit(step: NodeStep, entries: list[Entry], arrivals: list[int]) -> Beat:
         elif new.config_index and not (step.before.config.outgoing and entry.index < new.config_index):
             notes.append(tr("{name}'s list of voters is: {voters}.", name=name, voters=_voters(new.config)))
         notes += [
-            tr("{name} hasn't saved it on disk yet.", name=it) for it in have if nodes[it].durable_index < entry.index
+            tr("{name} hasn't saved the entry on disk yet.", name=it)
+            for it in have
+            if nodes[it].durable_index < entry.index
         ]
     return step.beat(_commit_sentence(step, entries), *notes, arrivals=arrivals)
 

@@ -33,7 +33,10 @@ def add_lines(found: list[Beat], lines: Sequence[StoryLine], timeline: Timeline)
             gone = gone if line.at_us is None else gone[:1]
             if not gone:
                 raise ScenarioError(
-                    tr("the story has no beat {skip!r} to skip. Correct or remove this `skip`", skip=line.skip)
+                    tr(
+                        "the story has no beat {skip!r}, so raftlab can't skip it. Correct or remove this `skip`",
+                        skip=line.skip,
+                    )
                 )
             found = [beat for beat in found if beat not in gone]
     written = follow(found, lines, timeline)

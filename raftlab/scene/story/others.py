@@ -102,7 +102,7 @@ class Members:
             now = (
                 tr("{need} of {total} voters are a majority now.", need=need, total=n)
                 if n > 1
-                else tr("Only 1 voter is left.")
+                else tr("The cluster has only 1 voter now.")
             )
             result = sentences(result, now)
             walk.note(
@@ -172,7 +172,7 @@ class Members:
             return
         before = () if self._half is None else self._half.facts["nodes"]
         who = [name for name in self._counted[1:] if name not in before]
-        because = tr("Now a majority in both lists of voters has confirmed the entry.")
+        because = tr("Now a majority of the old voters and a majority of the new voters have the entry.")
         if self._counted and not self._own and not is_quorum(joint[1], self._counted[1:]):
             beat = self._confirm(self._counted[:1], because, self._counted[1:])
             beat.facts["text"] = tr("{node} has saved the new list on its own disk.", node=event.node)
@@ -211,7 +211,7 @@ class Members:
         self._catching_up = ()
         if event.outcome != "done":
             node = event.new_node or tr("A new node")
-            because = tr("{node} is too slow to catch up.", node=node)
+            because = tr("{node} copies the leader's log too slowly.", node=node)
             if event.outcome == "silent":
                 because = tr("{node} hasn't answered for a long time.", node=node)
             self.walk.note("conf.end", node=event.node, because=because)
@@ -286,7 +286,9 @@ class Clients:
             what, because = f"`{event.text}`", tr("The client still has no result.")
             if (event.client, event.sequence) not in self._refused:
                 because = tr(
-                    "{client} got no answer and can't know if {what} is done.", client=_title(event.client), what=what
+                    "{client} got no answer and can't know whether {what} has worked.",
+                    client=_title(event.client),
+                    what=what,
                 )
             client, leader = _title(event.client), self._sent_on_to(event)
             text = tr("{client} sends {what} again.", client=client, what=what)
@@ -359,15 +361,16 @@ class Clients:
         because = tr("{node} has applied all entries that were committed when the client asked.", node=event.node)
         if event.consistency != "linearizable":
             because = tr(
-                "For this serializable read, {node} asks no other node. So the value can be old.", node=event.node
+                "This is a serializable read: {node} doesn't ask other nodes. So the value could be old.",
+                node=event.node,
             )
         elif event.revision < revision or self._may_miss_commits(str(event.node)):
             because = ""
         if event.revision < revision and newest not in (event.value, ""):
             because = (
-                tr("This value is old. The new one is `{newest}`.", newest=newest)
+                tr("This value is old. The newest value is `{newest}`.", newest=newest)
                 if newest
-                else tr("The key is already deleted.")
+                else tr("This value is old. The key no longer exists.")
             )
         self._tell_answer(event, event.key, event.value, because)
 
@@ -384,7 +387,7 @@ class Clients:
         )
         if value is None:
             text, answer = (
-                tr("{node} answers the client: there is no `{key}`.", node=event.node, key=key),
+                tr("{node} answers the client: `{key}` doesn't exist.", node=event.node, key=key),
                 tr("no {key}", key=key),
             )
         walk = self.walk
@@ -420,7 +423,7 @@ class Clients:
             elif event.meaning == "else" and not event.answer:
                 text = tr("{node} answers that the condition is false.", node=event.node)
             elif event.meaning == "missing":
-                text = tr("{node} answers the client: there is no `{key}`.", node=event.node, key=event.missing)
+                text = tr("{node} answers the client: `{key}` doesn't exist.", node=event.node, key=event.missing)
                 answer = tr("no {key}", key=event.missing)
             elif event.meaning == "deleted":
                 text = tr_count(
@@ -446,13 +449,15 @@ class Clients:
         node = self.walk.cluster.nodes.get(name or "")
         because = tr("No leader has confirmed the value, so it could be old.") if node else ""
         if node is not None and not runs(self.walk.cluster, node.name):
-            because = tr("{name} doesn't run now.", name=name)
+            because = tr("{name} isn't running now.", name=name)
         elif outcome == "too large":  # not for people
             because = tr("The request is longer than `max-request-bytes`.")
         elif outcome == "transferring":
-            because = tr("This read needs an entry, but {name} adds none during a leadership transfer.", name=name)
+            because = tr(
+                "This read needs a log entry, but {name} stores no entries during a leadership transfer.", name=name
+            )
         elif node is not None and node.role is LEADER:
-            because = tr("{name} can't prove that it leads, so its value could be old.", name=name)
+            because = tr("{name} can't prove that it is still the leader, so its value could be old.", name=name)
         elif node is not None and outcome == "refused" and self.walk.cluster.parameters.read_mode == "log":
             because = tr("It isn't the leader.")
         # The leader can step down later in this step. The answer is an effect of that, so its beat must come later.
@@ -500,7 +505,7 @@ class Others:
 
     def _lease_read(self, name: str | None, text: str) -> tuple[str, str]:
         """Return the sentence and the reason for an old answer under a lease. Without a value to show, keep `text`."""
-        walk, because = self.walk, tr("{node} still trusts its lease, which lasts too long.", node=name)
+        walk, because = self.walk, tr("{node}'s lease lasts too long, but {node} trusts it.", node=name)
         newest = max(walk.cluster.nodes.values(), key=lambda it: it.last_applied)
         for _, read in islice(Past(walk.timeline, walk.position).back(e.ReadAnswered, node=name), 1):
             value = newest.machine.value(read.key)

@@ -40,26 +40,26 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "elect.seen": (9, tr("{yes} of {n} nodes vote for {node} in term {term}."), ""),
     "pre.ask": (
         4,
-        tr("{node} first asks the others if it could win."),
-        tr("This is PreVote: the term rises only if a majority says yes."),
+        tr("{node} first asks whether it could win an election."),
+        tr("This is PreVote: a node starts a new term only if a majority says yes."),
     ),
     "pre.again": (
         6,
-        tr("{node} keeps asking if it could win. Its term stays {term}."),
-        tr("This is PreVote: the term rises only if a majority says yes."),
+        tr("{node} asks again whether it could win. It stays in term {term}."),
+        tr("This is PreVote: a node starts a new term only if a majority says yes."),
     ),
     "down.term": (
         7,
         "{text}",
         tr("A leader that sees a higher term must step down."),
     ),
-    "down.quorum": (8, tr("{node} steps down."), tr("{node} has waited long enough, and no majority has answered.")),
+    "down.quorum": (8, tr("{node} steps down."), tr("No majority has answered {node} in time.")),
     "down.left": (7, tr("{node} steps down. It isn't a voter any more."), ""),
-    "down.follow": (8, tr("{node} hears that {leader} leads term {term}, and follows it."), ""),
+    "down.follow": (8, tr("{node} hears that {leader} leads term {term}. {node} now follows {leader}."), ""),
     "down.seen": (6, tr("{node} isn't the leader any more."), ""),
     "transfer": (
         8,
-        tr("{node} wants {target} to lead."),
+        tr("{node} wants {target} to become the leader."),
         tr("{node} accepts no new commands. If {target} lacks entries, {node} sends them."),
     ),
     "transfer.end": (8, tr("{node} accepts new commands again."), "{because}"),
@@ -77,7 +77,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "entry.twice": (
         8,
         tr("The log repeats {what}. The command runs only once."),
-        tr("The client has sent this request several times. All copies have the same number."),
+        tr("The client sent this request several times, always with the same request number."),
     ),
     "entry.wait": (9, "{text}", "{because}"),
     "entry.copy": (10, tr("{node} sends {what} to {to}."), ""),
@@ -85,16 +85,20 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     # Logs
     "log.refuse": (
         4,
-        tr("{who} refuses the message of {node}."),
+        tr("{who} refuses a message from {node}."),
         tr("Their logs are different. {node} looks for the last entry that both logs have."),
     ),
     "log.drop": (8, tr("{who} deletes {what}."), "{because}"),
     "log.again": (
         10,
         tr("{node} stores {what} again, now as entry {index}."),
-        tr("That is a mistake: the same entry is already in the node's snapshot, as entry {old}."),
+        tr("That is a mistake: the node's snapshot already includes the same entry as entry {old}."),
     ),
-    "log.catchup": (7, tr("{who} gets its {count} missing entries."), tr("Leader {node} sends them from its log.")),
+    "log.catchup": (
+        7,
+        tr("{who} gets its {count} missing entries."),
+        tr("Leader {node} sends these entries from its own log."),
+    ),
     "snap.take": (
         5,
         tr("{node} replaces entries 1 to {index} with a snapshot."),
@@ -103,18 +107,18 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "snap.send": (
         8,
         tr("{node} sends {target} a snapshot."),
-        tr("{node} has deleted entries that {target} hasn't confirmed."),
+        tr("{target} hasn't confirmed some entries, and {node}'s log no longer has these entries."),
     ),
     "snap.have": (
         7,
-        tr("{node} continues from the snapshot."),
+        tr("{node} installs the snapshot."),
         tr("The snapshot has the result of entries 1 to {index}."),
     ),
     # Members
     "conf.learn": (
         7,
         tr("{node} first sends the log to {who}."),
-        tr("A new node can vote only after it has caught up."),
+        tr("A new node must copy the leader's log before it becomes a voter."),
     ),
     "conf.learner": (7, tr("{who} joins as a learner."), tr("A learner gets all entries, but it has no vote.")),
     "conf.joint": (
@@ -124,7 +128,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     ),
     "conf.both": (
         9,
-        tr("{node} now also uses the new list: {list}."),
+        tr("{node} now also uses the new voters: {list}."),
         tr("From now on, a commit needs {need} of {n} old voters and {need2} of {n2} new voters."),
     ),
     "conf.yes": (8, "{text}", "{because}"),
@@ -133,20 +137,20 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "conf.lost": (
         8,
         tr("{node} doesn't continue the membership change."),
-        tr("{new} had not caught up yet. You can ask for the change again."),
+        tr("{new} had not finished copying the log. You can ask for the change again."),
     ),
     "conf.no": (8, tr("{node} refuses the membership change."), "{because}"),
     # Reads, clients, disks
     "read.ask": (6, tr("A client asks {node} for `{key}`."), ""),
     "read.proof": (
         5,
-        tr("{node} first asks the others if it still leads."),
+        tr("{node} first asks the others whether it still leads."),
         tr("If a majority answers in the same term, {node} was still the leader when it asked."),
     ),
     "read.index": (
         6,
         tr("{node} asks leader {leader} for its commit index."),
-        tr("A follower can't know by itself which entries are committed now."),
+        tr("A follower can't know which entries are committed now, so it must ask."),
     ),
     "read.log": (
         7,
@@ -156,7 +160,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "read.noop": (
         8,
         tr("Before a read, {node} sends an empty entry of term {term}."),
-        tr("When a majority has it, {node} knows which older entries are committed."),
+        tr("When a majority has this entry, {node} knows which older entries are committed."),
     ),
     "read.answer": (7, "{text}", "{because}"),
     "read.no": (9, "{text}", "{because}"),
@@ -166,11 +170,11 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "client.hint": (5, tr("{node} isn't the leader. It says that {leader} leads."), ""),
     "client.wrong": (
         7,
-        tr("{node} says that {leader} leads, but {leader} doesn't run."),
+        tr("{node} says that {leader} leads, but {leader} isn't running."),
         tr("The client must ask again until it reaches a working leader."),
     ),
     "client.lost": (5, tr("{node} knows no leader, so the client must wait."), ""),
-    "client.down": (5, tr("{node} doesn't run, so the client gets no answer."), ""),
+    "client.down": (5, tr("{node} isn't running, so the client gets no answer."), ""),
     "disk.wait": (
         5,
         tr("{node} writes {what} to its disk before it answers."),
@@ -179,7 +183,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "disk.torn": (
         9,
         tr("{node} does not start. Its disk has lost data."),
-        tr("Perhaps {node} has confirmed entries that it doesn't have any more."),
+        tr("Perhaps {node} has lost entries that it had already confirmed to a leader."),
     ),
     "watch": (6, tr("{client} hears that `{key}` has changed."), ""),
     # Faults, broken invariants and the end of the story
@@ -200,16 +204,16 @@ SEVERAL: Final = {
 ONE_ENTRY: Final = {
     "entry.seen": tr("Entry {index} is committed."),
     "snap.take": tr("{node} replaces entry 1 with a snapshot."),
-    "snap.have": tr("{node} continues from the snapshot."),
+    "snap.have": tr("{node} installs the snapshot."),
 }
 """A beat uses these sentences if it is about only one entry, to avoid "entries 1 to 1"."""
 CHANGE_REFUSED: Final = {
-    "pending": tr("Another change isn't finished yet."),
+    "pending": tr("An earlier membership change isn't finished yet."),
     "own term": tr("It must first commit an entry of its own term."),  # not for people
-    "several": tr("The leader can change only one voter at a time."),
+    "several": tr("The leader can add or remove only one voter at a time."),
     "leader": tr("It isn't the leader."),
     "transferring": tr("It is transferring its leadership."),
-    "joint": tr("Another change isn't finished yet."),
+    "joint": tr("An earlier membership change isn't finished yet."),
 }
 
 ABOUT: Final = {  # not for people

@@ -46,8 +46,8 @@ def _accepted(event: e.RequestAccepted) -> str:
 
 
 _IGNORED_READS = {
-    "leader": tr("{node} is not the leader, so it ignores a question from {sender} about a read"),
-    "term": tr("{node} ignores a question from {sender} about a read: the message has an old term"),
+    "leader": tr("{node} is not the leader, so it ignores {sender}'s request for the commit index"),
+    "term": tr("{node} ignores {sender}'s request for the commit index: the request has an old term"),
 }
 _IGNORED_COMMANDS = {
     "leader": tr("{node} is not the leader, so it ignores a command that {sender} has forwarded"),
@@ -58,7 +58,7 @@ _IGNORED_COMMANDS = {
 
 def _ignored(event: e.RequestIgnored) -> str:
     if event.is_read:
-        words = _IGNORED_READS.get(event.reason) or tr("{node} ignores a question from {sender} about a read")
+        words = _IGNORED_READS.get(event.reason) or tr("{node} ignores {sender}'s request for the commit index")
     else:
         words = _IGNORED_COMMANDS.get(event.reason) or tr("{node} ignores a command that {sender} has forwarded")
     return words.format(node=event.node, sender=event.sender)
@@ -81,7 +81,7 @@ def _applied(event: e.ClientAnswered, request: str) -> str:
         )
     if event.meaning == "forgotten":
         return tr(
-            "{node} answers {request}: this request was applied earlier, but its result is no longer stored",
+            "{node} answers {request}: {node} has already applied this request, but no longer has the result",
             node=event.node,
             request=request,
         )
@@ -113,7 +113,7 @@ def _answered(event: e.ClientAnswered) -> str:
     if event.outcome == "refused":
         if event.leader:
             return tr(
-                "{node} refuses {request}: {node} is not the leader. It names {leader} as the leader",
+                "{node} refuses {request}: {node} is not the leader. It says that {leader} is the leader",
                 node=event.node,
                 request=request,
                 leader=event.leader,
@@ -123,7 +123,7 @@ def _answered(event: e.ClientAnswered) -> str:
         )
     if event.outcome == "unknown":
         return tr(
-            "{node} is stepping down, so it can't say if {request} will take effect",
+            "{node} is stepping down, so it can't say whether {request} will take effect",
             node=event.node,
             request=request,
         )
@@ -147,12 +147,12 @@ def _answered(event: e.ClientAnswered) -> str:
 def _retry(event: e.RetryScheduled) -> str:
     time = format_span(max(0, event.due_us - event.at_us))
     if event.client == "you":
-        return tr("You will ask again in {time} if no answer comes", time=time)
-    return tr("Client {client} will ask again in {time} if no answer comes", client=event.client, time=time)
+        return tr("If no answer comes within {time}, you will ask again", time=time)
+    return tr("If no answer comes within {time}, client {client} will ask again", client=event.client, time=time)
 
 
 def _turn_skipped(event: e.TurnSkipped) -> str:
-    return tr("Client {client} sends nothing new, because it still waits for an answer", client=event.client)
+    return tr("Client {client} sends no new request, because it is still waiting for an answer", client=event.client)
 
 
 def _retry_due(event: e.RetryDue) -> str:
@@ -190,12 +190,12 @@ def _lease(event: e.LeaseRenewed) -> str:
 
 
 def _lease_expired(event: e.LeaseExpired) -> str:
-    return tr("{node} sees that lease {lease} has run out", node=event.node, lease=event.lease)
+    return tr("{node} sees that lease {lease} has expired", node=event.node, lease=event.lease)
 
 
 _LEASES = {
     True: tr("{node}'s read lease is still valid, so {node} doesn't have to ask the other nodes"),
-    False: tr("{node} has no valid read lease, so it must first hear from a majority"),
+    False: tr("{node} has no valid read lease, so it first needs answers from a majority"),
 }
 
 
@@ -218,7 +218,7 @@ def _read_started(event: e.ReadStarted) -> str:
             cause = tr(
                 "{node} has started a leadership transfer in this term, so it uses no read lease", node=event.node
             )
-            then = followed_by(followed_by(then, cause), tr("It must first hear from a majority"))
+            then = followed_by(followed_by(then, cause), tr("It first needs answers from a majority"))
         elif event.has_lease is not None:
             then = followed_by(then, _LEASES[event.has_lease].format(node=event.node))
     if event.origin:
@@ -234,7 +234,7 @@ def _read_confirmed(event: e.ReadConfirmed) -> str:
     if event.read_index is UNKNOWN:
         return tr("{node} can answer {read}", node=event.node, read=read)
     return tr(
-        "{node} can answer {read} as soon as it has applied entry {read_index}",
+        "When {node} has applied entry {read_index}, it can answer {read}",
         node=event.node,
         read=read,
         read_index=event.read_index,
@@ -245,7 +245,7 @@ def _read_forwarded(event: e.ReadForwarded) -> str:
     follower = event.context.partition("@")[2] or tr("the follower")
     read = read_name(event.context, follower)
     return tr(
-        "{node} gives {follower} the commit index that {follower} needs for {read}",
+        "{node} sends a commit index to {follower}, so that {follower} can answer {read}",
         node=event.node,
         follower=follower,
         read=read,

@@ -28,7 +28,9 @@ def _created(event: e.ClusterCreated) -> str:
     if learners := event.learners:
         second = tr_count("The learner is {nodes}", "The learners are {nodes}", len(learners), nodes=listed(learners))
         fact = followed_by(fact, second)
-    return followed_by(fact, tr("The nodes run modified Raft: {off}", off=", ".join(event.off)) if event.off else "")
+    return followed_by(
+        fact, tr("The nodes run Raft with changed rules: {off}", off=", ".join(event.off)) if event.off else ""
+    )
 
 
 def _parameter(event: e.ParameterSet) -> str:
@@ -45,14 +47,14 @@ def _crashed(event: e.NodeCrashed) -> str:
     if event.never_ran:
         return tr("{node} has not started yet", node=event.node)
     if event.earlier:
-        return tr("{node} has crashed. raftlab can't tell when", node=event.node)
+        return tr("{node} has crashed, but raftlab doesn't know the time of the crash", node=event.node)
     if event.stopped:
         return tr("{node} has received a stop signal and has stopped", node=event.node)
     if event.torn and event.last_index == 0:
-        return tr("{node} crashes. Its disk loses all entries, even saved ones", node=event.node)
+        return tr("{node} crashes and loses all entries, even entries that were already on disk", node=event.node)
     if event.torn:
         return tr(
-            "{node} crashes. Its disk loses all entries after entry {last_index}, even saved ones",
+            "{node} crashes and loses all entries after entry {last_index}, even entries that were already on disk",
             node=event.node,
             last_index=event.last_index,
         )
@@ -91,16 +93,16 @@ _REFUSALS: Final = {
     "transferring": tr("{node} refuses a membership change ({config}): it is transferring its leadership"),
     "leader": tr("{node} refuses a membership change ({config}): it is not the leader"),
     "own term": tr(  # not for people (the key)
-        "{node} refuses a membership change ({config}): it has not committed an entry of its own term yet"
+        "{node} refuses a membership change ({config}). It must first commit an entry of its own term"
     ),
-    "several": tr("{node} refuses a membership change ({config}): only one voter can change at a time"),
+    "several": tr("{node} refuses a membership change ({config}): it can add or remove only one voter at a time"),
     "joint": tr("{node} refuses a membership change ({config}): the cluster must leave the joint configuration first"),
     "same": tr("{node} refuses a membership change ({config}): nothing would change"),
     "empty": tr("{node} refuses a membership change ({config}): the cluster would have no voters"),
 }
 _REFUSALS_TO_LEAVE: Final = {
     "pending": tr(
-        "{node} refuses to leave the joint configuration: the newest configuration in its log is not committed yet"
+        "{node} refuses to leave the joint configuration. The newest configuration in {node}'s log is not committed yet"
     ),
     "transferring": tr("{node} refuses to leave the joint configuration: it is transferring its leadership"),
     "leader": tr("{node} refuses to leave the joint configuration: it is not the leader"),
@@ -117,7 +119,9 @@ def _change_refused(event: e.ConfigRefused) -> str:
     if event.reason not in refusals:
         return followed_by(fact, recorded_reason(event.reason))
     hint = (
-        tr("It names {leader} as the leader", leader=event.leader) if event.leader and event.reason == "leader" else ""
+        tr("It says that {leader} is the leader", leader=event.leader)
+        if event.leader and event.reason == "leader"
+        else ""
     )
     if event.reason == "own term":  # not for people
         hint = tr("Send a command, wait until it is committed, and try again")
@@ -129,7 +133,7 @@ def _catch_up(event: e.CatchUpStarted) -> str:
     if event.up_to == 0:
         return tr("Before the membership change, {node} waits for an answer from {nodes}", node=event.node, nodes=nodes)
     return tr(
-        "Before the membership change, {node} waits until {nodes} can confirm all entries up to entry {up_to}",
+        "Before {node} changes the voters, {nodes} must confirm all entries up to entry {up_to}",
         node=event.node,
         nodes=nodes,
         up_to=event.up_to,
@@ -139,19 +143,20 @@ def _catch_up(event: e.CatchUpStarted) -> str:
 def _catch_up_round(event: e.CatchUpRound) -> str:
     if event.round == 0:
         return tr(
-            "{new_node} has caught up with {node}: the last catch-up round took less than an election timeout",
+            "{new_node} has caught up with {node}: the last round of copying took less than an election timeout",
             new_node=event.new_node,
             node=event.node,
         )
     if event.up_to == 0:
         return tr(
-            "{node} starts catch-up round {round} for {new_node}",
+            "{node} starts round {round} of copying its log to {new_node}",
             node=event.node,
             new_node=event.new_node,
             round=event.round,
         )
     return tr(
-        "{node} starts catch-up round {round}: {new_node} must have all entries up to entry {up_to}",
+        "{node} starts round {round} of copying its log to {new_node}. "
+        "{new_node} must get all entries up to entry {up_to}",
         node=event.node,
         new_node=event.new_node,
         up_to=event.up_to,
@@ -165,10 +170,10 @@ def _catch_up_ended(event: e.CatchUpEnded) -> str:
     new = event.new_node or tr("a new node")
     if event.outcome == "silent":
         fact = tr(
-            "{node} gives up the membership change: {new} has not answered for a long time", node=event.node, new=new
+            "{node} cancels the membership change: {new} has not answered for a long time", node=event.node, new=new
         )
     else:
-        fact = tr("{node} gives up the membership change: {new} copies the log too slowly", node=event.node, new=new)
+        fact = tr("{node} cancels the membership change: {new} copies the log too slowly", node=event.node, new=new)
     return followed_by(fact, tr("{new} stays a learner", new=new) if event.stays_learner else "")
 
 

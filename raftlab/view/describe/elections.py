@@ -16,13 +16,15 @@ from raftlab.view.describe.phrases import Words, recorded_reason, short
 
 _NEW_TERMS: Final = {
     "take_over": tr("{node} is now in term {term}, because the leader asked {node} to start an election"),
-    "vote_once": tr("{node} is in term {term} and does not remember if it has voted"),
+    "vote_once": tr("{node} is in term {term} and does not remember whether it has voted"),
 }
 
 
 def _term(event: e.TermAdvanced) -> str:
     if event.rule == "adopt_term":
-        return tr("{node} adopts term {term} from another node", node=event.node, term=event.term)
+        return tr(
+            "{node} learns about term {term} from another node and moves to this term", node=event.node, term=event.term
+        )
     return _NEW_TERMS.get(event.rule or "", tr("{node} is now in term {term}")).format(node=event.node, term=event.term)
 
 
@@ -59,16 +61,16 @@ _REASONS: Final = (
     (
         re.compile(r"\S+ leads term \d+"),
         "",
-        tr("{node} becomes a follower of {leader} in term {term}: it got a message from this leader"),
+        tr("{node} becomes a follower of {leader} in term {term}: {node} got a message from leader {leader}"),
     ),
 )
 """Each row has a pattern for the event's `reason`, a sentence that names no leader, and one that names the leader."""
 _STEPS_DOWN: Final = {
-    "check_quorum": tr(
-        "{node} becomes a follower in term {term}: too few voters have answered it during the last election timeout"
-    ),
+    "check_quorum": tr("{node} becomes a follower in term {term}: no majority has answered in time"),
     "leave_cluster": tr("{node} becomes a follower in term {term}: it is no longer a voter"),
-    "count_vote": tr("{node} becomes a follower in term {term}: too many voters refused, so it can't get a majority"),
+    "count_vote": tr(
+        "{node} becomes a follower in term {term}. Too many voters said no, so {node} can't get a majority"
+    ),
 }
 """For each rule, this table says why a leader or a candidate becomes a follower."""
 
@@ -119,41 +121,35 @@ def _granted(event: e.VoteGranted) -> str:
 
 
 _PRE_VOTE_REFUSALS: Final = {
-    "voted": tr("{node} would not vote for {candidate} in an election: it has already voted in this term"),
-    "log": tr(
-        "{node} would not vote for {candidate} in an election: according to the PreVote, the log of {candidate} is "
-        "behind the log of {node}"
-    ),
-    "term": tr("{node} would not vote for {candidate} in an election: the PreVote has an old term"),
+    "voted": tr("{node} would not vote for {candidate} in an election: {node} has already voted in this term"),
+    "log": tr("{node} would not vote for {candidate}: {candidate}'s request shows an older log than {node}'s log"),
+    "term": tr("{node} would not vote for {candidate} in an election: {candidate}'s request has an old term"),
     "learner": tr("{node} believes that it is a learner, so it would not vote for {candidate} in an election"),
-    "lease": tr("{node} would not vote for {candidate} in an election: it sees no need for a new leader yet"),
+    "lease": tr("{node} would not vote for {candidate} in an election: {node} sees no need for a new leader yet"),
     "restarted": tr(
-        "{node} would not vote for {candidate} in an election: "
-        "it has just restarted, and it can't know if a leader still has a read lease"
+        "{node} would not vote for {candidate} in an election. "
+        "{node} has just restarted, so it can't know whether a leader still has a read lease"
     ),
 }
 """Each text must be true in every run. For example, the reason "lease" also occurs when a node knows no leader."""
 _IGNORED: Final = {
-    "lease": tr("{node} ignores a vote request from {candidate}: it sees no need for a new leader yet"),
+    "lease": tr("{node} ignores a vote request from {candidate}: {node} sees no need for a new leader yet"),
     "restarted": tr(
-        "{node} ignores a vote request from {candidate}: "
-        "it has just restarted, and it can't know if a leader still has a read lease"
+        "{node} ignores a vote request from {candidate}. "
+        "{node} has just restarted, so it can't know whether a leader still has a read lease"
     ),
 }
 _REFUSALS: Final = {
     "voted": (
-        tr("{node} refuses a vote request from {candidate} for term {term}: it has already voted in this term"),
-        tr("{node} refuses a vote request from {candidate}: it has already voted in this term"),
+        tr("{node} refuses a vote request from {candidate} for term {term}: {node} has already voted in this term"),
+        tr("{node} refuses a vote request from {candidate}: {node} has already voted in this term"),
     ),
     "log": (
         tr(
-            "{node} refuses a vote request from {candidate} for term {term}: "
-            "according to the request, the log of {candidate} is behind the log of {node}"
+            "{node} refuses a vote request from {candidate} for term {term}. "
+            "The request shows an older log than {node}'s log"
         ),
-        tr(
-            "{node} refuses a vote request from {candidate}: "
-            "according to the request, the log of {candidate} is behind the log of {node}"
-        ),
+        tr("{node} refuses a vote request from {candidate}. The request shows an older log than {node}'s log"),
     ),
     "term": (
         tr("{node} refuses a vote request from {candidate} for term {term}: the request has an old term"),
@@ -208,7 +204,7 @@ def _counted(event: e.VoteCounted) -> str:
 
 def _transfer(event: e.TransferStarted) -> str:
     if event.target is None:
-        return tr("{node} gives up the leadership transfer and accepts new commands again", node=event.node)
+        return tr("{node} cancels the leadership transfer and accepts new commands again", node=event.node)
     return tr("{node} starts to transfer its leadership to {target}", node=event.node, target=event.target)
 
 
@@ -219,7 +215,7 @@ WORDS: Words = {
 WORDS |= (
     short(
         e.BecamePreCandidate,
-        lambda event: tr("{node} checks if it could win an election (PreVote)", node=event.node),
+        lambda event: tr("{node} checks whether it could win an election (PreVote)", node=event.node),
     ),
     short(
         e.BecameLeader,

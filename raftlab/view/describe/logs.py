@@ -101,7 +101,7 @@ def _refused(event: e.AppendRefused) -> str:
         tr("an earlier entry") if event.prev_log_index is UNKNOWN else tr("entry {index}", index=event.prev_log_index)
     )
     fact = tr(
-        "{node} refuses a message from {leader}: {before} is missing or different on {node}",
+        "{node} refuses a message from {leader}: {before} is missing or different in {node}'s log",
         node=event.node,
         leader=event.leader,
         before=before,
@@ -110,8 +110,8 @@ def _refused(event: e.AppendRefused) -> str:
         return fact
     if event.conflict_term:
         hint = tr(
-            "{node} reports that its entry at this index is from term {term}. In its log, this term begins at entry "
-            "{index}"
+            "{node} reports that its own entry at this index is from term {term}. "
+            "In {node}'s log, term {term} begins at entry {index}"
         )
     else:
         hint = tr("{node} reports that its first missing entry is entry {index}")
@@ -176,7 +176,7 @@ def _progress(event: e.ProgressChanged) -> str:
         )
     if not event.match_index:
         return tr(
-            "The next entry that {node} plans to send to {peer} is entry {next_index}",
+            "{node} plans to send entry {next_index} to {peer} next",
             node=event.node,
             next_index=event.next_index,
             peer=event.peer,
@@ -187,7 +187,7 @@ def _progress(event: e.ProgressChanged) -> str:
 
 def _forgotten(event: e.PeerForgotten) -> str:
     return tr(
-        "{node} stops sending to {peer}, because {peer} is no longer in the configuration",
+        "{node} stops sending messages to {peer}, because {peer} is no longer in the configuration",
         node=event.node,
         peer=event.peer,
     )
@@ -197,8 +197,8 @@ def _confirmed(event: e.LeadConfirmed) -> str:
     if not event.sent_us:
         return tr("{peer} has answered a message from {node}", peer=event.peer, node=event.node)
     return tr(
-        "{peer} has answered a message that {node} sent at {sent} (on {node}'s clock). "
-        "So {peer} still followed {node} after that time",
+        "{node} sent a message at {sent} (on {node}'s clock), and {peer} has answered it. "
+        "So {peer} was still {node}'s follower after that time",
         peer=event.peer,
         node=event.node,
         sent=format_us(event.sent_us),
@@ -211,12 +211,12 @@ def _snapshot_taken(event: e.SnapshotTaken) -> str:
         return tr("{node} takes a snapshot up to entry {index}", node=event.node, index=event.index)
     if kept == event.index:
         return tr(
-            "{node} takes a snapshot of all entries up to entry {index} and deletes these entries from its log",
+            "{node} takes a snapshot of all entries up to entry {index}. Then it deletes these entries from its log",
             node=event.node,
             index=event.index,
         )
     return tr(
-        "{node} takes a snapshot up to entry {index} and keeps entry {kept} and all later entries",
+        "{node} takes a snapshot up to entry {index}. Its log keeps entry {kept} and all later entries",
         node=event.node,
         index=event.index,
         kept=kept + 1,
@@ -235,7 +235,7 @@ def _installed(event: e.SnapshotInstalled) -> str:
     fact = tr("{node} installs the leader's snapshot up to entry {index}", node=event.node, index=event.index)
     if event.deleted_up_to:
         deleted = tr(
-            "{node} also deletes {entries}: its log and the snapshot have different terms for entry {index}",
+            "{node} also deletes {entries}, because entry {index} has different terms in the log and in the snapshot",
             node=event.node,
             entries=indices(event.index + 1, event.deleted_up_to),
             index=event.index,
@@ -243,7 +243,9 @@ def _installed(event: e.SnapshotInstalled) -> str:
         fact = followed_by(fact, deleted)
     if event.config is UNKNOWN or not event.config.voters:
         return fact
-    return followed_by(fact, tr("The snapshot also has the configuration: {config}", config=config_text(event.config)))
+    return followed_by(
+        fact, tr("The snapshot also contains this configuration: {config}", config=config_text(event.config))
+    )
 
 
 WORDS: Words = {

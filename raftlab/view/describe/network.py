@@ -90,7 +90,7 @@ def link_text(model: LinkModel) -> str:
     least, spread = format_span(model.latency_us), format_span(model.jitter_us)
     most = format_span(model.latency_us + model.jitter_us)
     takes = {
-        "uniform": tr("A message takes {least} to {most}"),
+        "uniform": tr("A message takes between {least} and {most}"),
         "exponential": tr("A message takes {least} plus a random delay ({spread} on average)"),
         "normal": tr("A message takes about {least} (usually ± {spread})"),
         "pareto": tr("A message takes {least} plus a random delay (sometimes much more than {spread})"),
@@ -103,7 +103,7 @@ def link_text(model: LinkModel) -> str:
     if model.duplicate_ppm:
         parts.append(tr("{duplicate:g}% of the messages arrive twice", duplicate=model.duplicate_ppm / 10000))
     if model.reorder:
-        parts.append(tr("Messages can arrive in a different order"))
+        parts.append(tr("Messages can arrive in the wrong order"))
     if model.bandwidth:
         parts.append(tr("The speed limit is {bandwidth:,} bytes per second", bandwidth=model.bandwidth))
     return one_after_another(parts)
@@ -158,9 +158,7 @@ WORDS: Words = {
 WORDS |= (
     short(
         e.FsyncStarted,
-        lambda event: tr(
-            "{node} starts an fsync. Afterwards its disk will have {data}", node=event.node, data=_written(event)
-        ),
+        lambda event: tr("{node} starts an fsync to save {data}", node=event.node, data=_written(event)),
     ),
     short(e.MessageSent, _sent),
     short(e.TimerFired, lambda event: tr("{node}'s {timer} runs out", node=event.node, timer=timer_name(event.timer))),
@@ -169,7 +167,7 @@ WORDS |= (
     ),
     short(
         e.FsyncDone,
-        lambda event: tr("{node} finishes an fsync. Now it has {data} on disk", node=event.node, data=_written(event)),
+        lambda event: tr("{node} finishes an fsync. It has now saved {data}", node=event.node, data=_written(event)),
     ),
     short(
         e.DiskFoundTorn,
@@ -178,7 +176,7 @@ WORDS |= (
     short(
         e.HeldReleased,
         lambda event: tr(
-            "The fsync is done, so {node} checks if it can send the messages that were waiting", node=event.node
+            "The fsync is done, so {node} checks whether it can send the messages that were waiting", node=event.node
         ),
     ),
 )
