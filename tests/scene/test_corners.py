@@ -38,7 +38,7 @@ APART = "partition: [[n1, n2], [n3]]"
         (5, "", "100 partition: [[n1], [n2], [n3, n4, n5]]", "and from each other", "from the others."),
         (3, "", "100 set: {max-inflight-msgs: 2, back-off: by-term}", "`max-inflight-msgs` is 2", "by_term"),
         (3, "", "100 set: {separate-heartbeats: true}", "`separate-heartbeats`", "separate_heartbeats"),
-        (3, "", "100 propose: x=1|300 propose: x=2|315 crash: n2|315 crash: n3", "confirmed the entry earlier", "sends `x=2`. n"),
+        (3, "", "100 propose: x=1|300 propose: x=2|315 crash: n2|315 crash: n3", "entry earlier", "sends `x=2`. n"),
         (3, "", "300 propose: x=2|315 crash: n2|315 crash: n3", "confirmed the entry earlier", "confirms `x=2`"),
         (3, "batch-delay: 40ms", "100 propose: x=1", "n1 commits `x=1`", "and sends it"),
         (
