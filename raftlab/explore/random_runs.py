@@ -182,8 +182,8 @@ class RandomRuns:
         sentences += self.setting.about
         sentences.append(
             tr(
-                "This problem depends on clocks, so raftlab tried random runs instead of all runs. Perhaps a shorter "
-                "run exists."
+                "raftlab needs clocks to see this problem, so it tried random runs instead of all runs. Perhaps a "
+                "shorter run exists."
             )
         )
         return Result(True, False, name, timeline, self.progress(), limits, tuple(sentences))

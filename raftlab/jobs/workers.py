@@ -47,7 +47,7 @@ def workers(processes: int, dask: str | None = None) -> Iterator[list[Executor]]
 def lost_worker() -> RaftlabError:
     """Return the error for a worker that has ended too early."""
     return RaftlabError(
-        tr("a worker process has ended too early. Check that the machine has enough memory, and try again")
+        tr("a worker process has ended too early. Check that its machine has enough memory, and try again")
     )
 
 

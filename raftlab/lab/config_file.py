@@ -112,7 +112,7 @@ class ConfigFile(Struct, frozen=True):
             return tr(settings()[line.flag].meaning)
         if self.is_yaml and (tls := _TLS.fullmatch(line.name)):
             return tr(
-                "etcd ignores this line. Move `{name}` into the section `{side}transport-security`.",
+                "etcd ignores this line. Write `{name}` in the section `{side}transport-security`.",
                 name=tls[2],
                 side=tls[1] or "client-",
             )
