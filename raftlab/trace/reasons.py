@@ -106,7 +106,7 @@ def _follower(past: Past, event: e.BecameFollower) -> list[Reason]:
     cause = None if event.cause is None else past.timeline.event(event.cause)
     if cause is None:
         found += _reason(_near(past, event, e.TermAdvanced, e.NodeRestarted), tr("at the same time"), ends=False)
-        return found + _reason(_near(past, event, e.SourceNoted), tr("the node wrote this log line at the same time"))
+        return found + _reason(_near(past, event, e.SourceNoted), tr("the trace has this note at the same time"))
     raised = past.last(e.TermAdvanced, node=event.node, since=(event.cause or 0) + 1)
     if isinstance(cause, e.MessageReceived) and raised is not None:
         found += _term_begun(past, event.term, str(event.node), cause.sender)

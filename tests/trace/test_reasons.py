@@ -295,7 +295,7 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
             happens(e.TermAdvanced, "n2", 1), happens(e.TermAdvanced, "n2", 2, at_us=5),
             happens(e.SourceNoted, "n2", "so long", at_us=5), happens(e.BecameFollower, "n2", 2, at_us=5),
         ],
-        [(2, "at the same time"), (3, "the node wrote this log line at the same time")],
+        [(2, "at the same time"), (3, "the trace has this note at the same time")],
     ),
     "a follower without a cause and without a neighbour": (
         [happens(e.TermAdvanced, "n2", 1), happens(e.BecameFollower, "n2", 2, at_us=5)], [],
