@@ -65,7 +65,9 @@ class LateWrites:
     def words(self) -> str:
         """Return the result as a sentence without its full stop."""
         if not self.asked:
-            return tr("no client sent a command in the last third of the run, so raftlab can't check the cluster")
+            return tr(
+                "no client sent a command in the last third of the run, so raftlab can't tell whether the cluster works"
+            )
         if not self.done:
             return tr_count(
                 "clients sent {count} command in the last third of the run. The cluster confirmed none",

@@ -48,7 +48,7 @@ def test_where_nobody_asks_nothing_is_claimed() -> None:
 
     assert found.lives
     assert found.part_done is None
-    assert "can't check the cluster" in found.words()
+    assert "can't tell whether the cluster works" in found.words()
 
 
 @pytest.mark.parametrize(("answered", "words"), [(0, "none"), (3, "3")])

@@ -368,7 +368,7 @@ class Clients:
             because = ""
         if event.revision < revision and newest not in (event.value, ""):
             because = (
-                tr("This value is old. The newest value is `{newest}`.", newest=newest)
+                tr("This value is old. A newer value is `{newest}`.", newest=newest)
                 if newest
                 else tr("This value is old. The key no longer exists.")
             )
