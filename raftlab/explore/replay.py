@@ -139,8 +139,8 @@ class Planned(Simulation):
 
         return send
 
-    def _timekeeper(self) -> Callable[[Step, str, int, str, bool], None]:
-        def set_timer(step: Step, timer: str, after_us: int, rule: str, drawn: bool) -> None:
+    def _timekeeper(self) -> Callable[[Step, str, int, str | None, bool], None]:
+        def set_timer(step: Step, timer: str, after_us: int, rule: str | None, drawn: bool) -> None:
             due_us = self._plan.next_us(TimeOut(step.node.name, timer), step.now_us, after_us)
             self.emit(TimerSet(*step.stamp, rule, timer, due_us, drawn))
 

@@ -56,6 +56,11 @@ class Note(Struct, frozen=True):
     what: str = ""
     stamp: str = ""
 
+    @property
+    def key(self) -> tuple[int, int, str]:
+        """Return the values that tell this note from all other notes in a file."""
+        return self.position, self.at_us, self.what
+
     def is_about_same_event(self, other: Note) -> bool:
         """Return whether two notes describe their event in the same way. The positions can differ."""
         return (self.at_us, self.what) == (other.at_us, other.what)
@@ -210,10 +215,9 @@ class Notes:
 
     def _adopt(self, found: list[Note]) -> None:
         """Take the notes of a file into memory. A note that is already known keeps its position."""
-        places = {(it.position, it.at_us, it.what): at for at, it in (*self._seen.items(), *self._new.items())}
+        places = {it.key: at for at, it in (*self._seen.items(), *self._new.items())}
         for note in found:
-            key = (note.position, note.at_us, note.what)
-            at = places[key] if key in places else _free(note.position, self._all)
+            at = places[note.key] if note.key in places else _free(note.position, self._all)
             self._all[at], self._seen[at] = replace(note, position=at), note
 
     def _forget(self, deleted: Container[Note]) -> None:
@@ -274,59 +278,74 @@ class Notes:
         if os.path.lexists(file) and not os.path.isfile(file):
             # A stranger's trace can come with a symbolic link here. Writing through it could create a file anywhere.
             raise OSError(errno.EINVAL, tr("this is not a normal file"))
-        told = ""
-        merged: list[Note] = []
-        had = self._had.get(file)
         if self._next_copy[file] != free_name(file, "damaged"):
             # Another debugger has replaced a damaged file with its own notes. So our saved notes can be missing.
             self._new = self._all.copy()
+        had = self._had.get(file, [])
+        told = ""
+        merged: list[Note] = []
 
         def merge(old: bytes | None) -> bytes:
-            nonlocal told
-            found = [note for at, note in self._all.items() if at not in self._new]
-            if old is not None:
-                try:
-                    found = _read(file)
-                except TraceError:
-                    told = tr(
-                        "{name} is damaged. raftlab keeps the damaged file as {copy}",
-                        name=file.name,
-                        copy=set_aside(file).name,
-                    )
-                    self.problem = ""
-                else:
-                    if old != _written(found):  # Keep a copy: the new file loses the user's comments.
-                        copy = Path(shutil.copy(file, free_name(file, "edited"))).name
-                        told = tr(
-                            "Somebody has edited {name}. raftlab keeps the edited version in {copy}",
-                            name=file.name,
-                            copy=copy,
-                        )
-                    if found == had:  # Nobody has changed the file. The other file can have newer notes.
-                        found = list(self._seen.values())
-                    else:
-                        self._notice_moves(found)
-            kept = [note for note in found if note not in self._gone]
-            for at, note in self._new.items():
-                seen = self._seen.get(at)
-                places = (at, seen.position) if seen else (at,)
-                for other in [it for it in kept if it.position in places and it.is_about_same_event(note)]:
-                    kept.remove(other)
-                    if other.text and other not in (note, seen, *(had or ())):
-                        # Somebody else has written a note here since the last read. Both texts stay.
-                        replaced = seen.text.split(" / ") if seen else []
-                        theirs = [it for it in other.text.split(" / ") if it not in replaced]
-                        text = " / ".join(it for it in (*theirs, self._new[at].text) if it)
-                        self._all[at] = self._new[at] = replace(note, text=text)
-            merged[:] = sorted([*kept, *self._new.values()], key=lambda it: it.position)
+            nonlocal told, merged
+            found, told = self._read_before_saving(file, old)
+            merged = self._with_our_changes(found, had)
             return _written(merged)
 
-        change_file(file, merge)
-        kept = {(it.position, it.at_us, it.what) for it in merged}
-        self._forget({it for it in had or () if (it.position, it.at_us, it.what) not in kept})
+        change_file(file, merge)  # This locks the folder, so other debuggers wait.
+        kept = {it.key for it in merged}
+        self._forget({it for it in had if it.key not in kept})
         self._adopt(merged)
         self._had[file], self._next_copy[file] = merged, free_name(file, "damaged")
         return told
+
+    def _read_before_saving(self, file: Path, content: bytes | None) -> tuple[list[Note], str]:
+        """Return the notes to which we add our changes, and a message for the user.
+
+        Normally these are the notes in the file. If the file is missing or damaged, they are our own saved notes.
+        A damaged or edited file gets a backup first, so saving destroys nothing that a person has written.
+        """
+        saved = [note for at, note in self._all.items() if at not in self._new]
+        if content is None:
+            return saved, ""
+        try:
+            found = _read(file)
+        except TraceError:
+            text = tr("{name} is damaged. raftlab keeps the damaged file as {copy}")
+            told, self.problem = text.format(name=file.name, copy=set_aside(file).name), ""
+            return saved, told
+        told = ""
+        if content != _written(found):  # The new file would lose the user's comments.
+            copy = Path(shutil.copy(file, free_name(file, "edited"))).name
+            told = tr(
+                "Somebody has edited {name}. raftlab keeps the edited version in {copy}", name=file.name, copy=copy
+            )
+        if found == self._had.get(file):  # Nobody has changed this file. But the other file can have newer notes.
+            return list(self._seen.values()), told
+        self._notice_moves(found)
+        return found, told
+
+    def _with_our_changes(self, found: list[Note], had: list[Note]) -> list[Note]:
+        """Return `found` without our deleted notes, and with our new notes. The file had the notes `had` before.
+
+        A note of `found` disappears in only two cases. Our user has deleted exactly this version, or our user has
+        written a note for the same event. In the second case, our note takes over each text that we haven't seen yet.
+        """
+        kept = [note for note in found if note not in self._gone]
+        for at, ours in list(self._new.items()):
+            base = self._seen.get(at)
+            places = (at, base.position) if base else (at,)
+            for theirs in [it for it in kept if it.position in places and it.is_about_same_event(ours)]:
+                kept.remove(theirs)
+                if theirs.text and theirs not in (ours, base, *had):
+                    self._all[at] = self._new[at] = _joined(theirs, base, self._new[at])
+        return sorted([*kept, *self._new.values()], key=lambda it: it.position)
+
+
+def _joined(theirs: Note, base: Note | None, ours: Note) -> Note:
+    """Return our note, with the texts that somebody else has added to `base` in front of our text."""
+    known = base.text.split(" / ") if base else []
+    added = [it for it in theirs.text.split(" / ") if it not in known]
+    return replace(ours, text=" / ".join(it for it in (*added, ours.text) if it))
 
 
 def what_of(event: Event) -> str:
@@ -417,9 +436,8 @@ def _read(file: Path) -> list[Note]:
     document.finish()
     notes: dict[tuple[int, int, str], Note] = {}
     for note in found:  # After a merge by hand, a file can have two notes for one event.
-        key = (note.position, note.at_us, note.what)
-        texts = dict.fromkeys(it for it in (notes.get(key, note).text, note.text) if it)
-        notes[key] = replace(note, text=" / ".join(texts))
+        texts = dict.fromkeys(it for it in (notes.get(note.key, note).text, note.text) if it)
+        notes[note.key] = replace(note, text=" / ".join(texts))
     return list(notes.values())
 
 

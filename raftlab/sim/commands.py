@@ -157,6 +157,10 @@ def check(cluster: Cluster, command: AnyCommand, now_us: int = 0) -> None:
             raise CommandError(wrong)
     if isinstance(command, ChangeMembers):
         _check_members(cluster, command)
+    if isinstance(command, SetLink) and command.source == command.target:  # An alias such as `leader` can hide this.
+        raise CommandError(
+            stored("a link can't lead from {source} to itself: name two different nodes", source=command.source)
+        )
     if isinstance(command, SetClock) and not 1 <= command.rate_ppm <= 100_000_000:
         raise CommandError(stored("raftlab can't simulate this clock speed. Choose a speed from 0.0001% to 10000%"))
     if isinstance(command, SetTimer):
@@ -404,7 +408,7 @@ def _duplicate(simulation: Simulation, command: DuplicateMessage, now_us: int, c
 def _set_timer(simulation: Simulation, command: SetTimer, now_us: int, cause: int) -> None:
     step = simulation.step
     step.enter(simulation.cluster.nodes[command.node], now_us, cause)
-    simulation.set_timer(step, command.timer, command.after_us, "randomize_timeout", False)
+    simulation.set_timer(step, command.timer, command.after_us, None, False)
 
 
 def _set_parameters(simulation: Simulation, command: SetParameters, now_us: int, cause: int) -> None:

@@ -205,11 +205,11 @@ class Simulation:
 
         return send
 
-    def _timekeeper(self) -> Callable[[Step, str, int, str, bool], None]:
+    def _timekeeper(self) -> Callable[[Step, str, int, str | None, bool], None]:
         """Return `set_timer`, which restarts a timer of the step's node. `after_us` is on the node's own clock."""
         emit, armed, arm = self.emit, self._armed, self._arm
 
-        def set_timer(step: Step, timer: str, after_us: int, rule: str, drawn: bool) -> None:
+        def set_timer(step: Step, timer: str, after_us: int, rule: str | None, drawn: bool) -> None:
             node, now_us = step.node, step.now_us
             name, rate = node.name, node.clock_rate_ppm
             # A fast clock must not round a timer down to 0: with such a timer, time would never pass.

@@ -195,7 +195,7 @@ class AskStep(Step, frozen=True, kw_only=True):
             answer = fields["answer"].choice(options) if options else ""
             wrong = tuple(option for option in options if option != answer)
         else:
-            answer = str(fields["answer"].integer())
+            answer = str(fields["answer"].integer(0, 999_999))  # A learner can type 6 digits, and no sign.
             wrong = tuple(str(item.integer()) for item in fields["wrong"].items()) if "wrong" in fields else ()
             if "wrong" not in fields:
                 fields["answer"].wrong(tr("this question also needs 'wrong': a list of wrong numbers, such as [2, 5]"))

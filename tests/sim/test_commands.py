@@ -464,3 +464,12 @@ def test_a_read_needs_a_key_that_a_command_can_write(key: str) -> None:
 
     assert "is not a valid key" in refusal(cluster, Read(key))
     assert not refusal(cluster, Read("/shop/a-1"))
+
+
+def test_an_alias_does_not_allow_a_link_from_a_node_to_itself() -> None:
+    script = "[{at: 0s, timer: {node: n1, after: 10ms}}, {at: 1s, link: {from: leader, to: n1, cut: true}}]"
+
+    played = play(f"{{nodes: 3, until: 2s, script: {script}}}")
+
+    assert not played.all(e.LinkChanged)
+    assert [it.rule for it in played.all(e.TimerSet) if it.due_us == 10_000] == [None]

@@ -6,7 +6,7 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.core.errors import LessonError
-from tests.tutor.small import TEXT, small
+from tests.tutor.small import STRUCTURE, TEXT, small
 
 
 def test_words_are_read_by_step() -> None:
@@ -80,3 +80,9 @@ def test_an_option_whose_name_is_a_number_means_itself() -> None:
     step = replace(next(it for it in small()[0].steps if it.options), options=("2", "3", "5"))
 
     assert [step.read_answer(it) for it in ("2", "3", "1")] == ["2", "3", "2"]
+
+
+@pytest.mark.parametrize("number", [-1, 1_000_000])
+def test_an_answer_that_nobody_can_type_is_refused(number: int) -> None:
+    with pytest.raises(LessonError, match="999"):
+        small(STRUCTURE.replace("answer: 2", f"answer: {number}"))

@@ -177,6 +177,7 @@ def test_disks_and_clocks() -> None:
         == "n1 finishes an fsync. It has now saved term 3, its vote for itself and its log up to entry 4."
     )
     assert at(e.DiskChanged, None, 3_000_040) == "The disk of n1 hangs for 3.0 s."
+    assert "hangs" not in at(e.DiskChanged, DiskModel(0, 20_000, 0), 3_000_040)
     assert at(e.DiskChanged, DiskModel(10, 1_000)).endswith("writes an entry in 10 us. An fsync takes 1 ms.")
     assert at(e.ClockChanged, 980_000) == "The clock of n1 now runs 2% too slow."
 

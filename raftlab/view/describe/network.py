@@ -140,15 +140,15 @@ def _held(event: e.MessageHeld) -> str:
 
 
 def _disk_changed(event: e.DiskChanged) -> str:
+    if event.model is not None:
+        return disk_text(str(event.node), event.model)
     if event.stalled_us > event.at_us:
         return tr(
             "The disk of {node} hangs for {time}",
             node=event.node,
             time=format_span(event.stalled_us - event.at_us),
         )
-    if event.model is None:
-        return tr("The disk of {node} works again", node=event.node)
-    return disk_text(str(event.node), event.model)
+    return tr("The disk of {node} works again", node=event.node)
 
 
 WORDS: Words = {
