@@ -72,7 +72,6 @@ from raftlab.core.settings import wrong_together
 from raftlab.core.times import format_us
 from raftlab.engine.applying import running_leases
 from raftlab.engine.leadership import promised_us, watch_quorum
-from raftlab.engine.replication import set_heartbeat_timer
 from raftlab.language import stored
 from raftlab.sim import clients, disk
 
@@ -412,17 +411,18 @@ def _set_timer(simulation: Simulation, command: SetTimer, now_us: int, cause: in
 
 
 def _set_parameters(simulation: Simulation, command: SetParameters, now_us: int, cause: int) -> None:
+    step, old = simulation.step, simulation.cluster.parameters
     for name, value in command.values.items():
         simulation.emit(ParameterSet(now_us, None, cause, None, name, value))
-    step, interval_us = simulation.step, simulation.cluster.parameters.heartbeat_interval_us
+    new = simulation.cluster.parameters
     for node in simulation.cluster.nodes.values():
         if node.role is LEADER:
             step.enter(node, now_us, cause)
-            if "check_quorum" in command.values or "election_timeout_min_us" in command.values:
+            if (new.check_quorum, new.election_timeout_min_us) != (old.check_quorum, old.election_timeout_min_us):
                 watch_quorum(step)
-            timer = node.timers.get("heartbeat")
-            if "heartbeat_interval_us" in command.values and timer and timer.due_us > now_us + interval_us:
-                set_heartbeat_timer(step)  # The followers won't wait until the old interval is over.
+            if new.heartbeat_interval_us < old.heartbeat_interval_us:
+                # The timeouts can now be shorter than the old interval. So send the next heartbeat at once.
+                simulation.set_timer(step, "heartbeat", 0, None, False)
 
 
 def _transfer(simulation: Simulation, command: TransferLeadership, now_us: int, cause: int) -> None:

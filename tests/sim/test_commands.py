@@ -61,6 +61,8 @@ script:
     [
         ("check-quorum: true, election-timeout: 1s, heartbeat-interval: 300ms", "2ms", "1900ms",
          "election-timeout: 150ms, heartbeat-interval: 50ms"),
+        ("check-quorum: true, election-timeout: 2s, heartbeat-interval: 500ms", "30ms", "2300ms",
+         "election-timeout: 150ms, heartbeat-interval: 100ms"),
         ("election-timeout: 300ms, heartbeat-interval: 200ms", "100ms", "1030ms", "check-quorum: true"),
         ("preset: etcd, election-timeout: 5s, heartbeat-interval: 1s", "2ms", "2100ms",
          "election-timeout: 150ms, heartbeat-interval: 50ms"),
@@ -473,3 +475,12 @@ def test_an_alias_does_not_allow_a_link_from_a_node_to_itself() -> None:
 
     assert not played.all(e.LinkChanged)
     assert [it.rule for it in played.all(e.TimerSet) if it.due_us == 10_000] == [None]
+
+
+def test_setting_the_same_value_again_does_not_delay_check_quorum() -> None:
+    script = "{at: 0s, timer: {node: n1, after: 10ms}}, {at: 1s, partition: [[n1], [n2, n3]]}"
+    again = "".join(f", {{at: {at}ms, set: {{check-quorum: true}}}}" for at in range(1000, 2000, 100))
+
+    played = play(f"{{nodes: 3, until: 2s, parameters: {{check-quorum: true}}, script: [{script}{again}]}}")
+
+    assert played.all(e.BecameFollower, 1, 1.31, rule="check_quorum")
