@@ -1,7 +1,7 @@
 """Read membership changes in etcd's notation, such as `v2 l3 r1`, and compute the new configuration.
 
 In etcd, an entry lists the changes. In raftlab, an entry contains the whole new configuration. Several changes at once
-need a joint configuration (§6). If a voter is changed into a learner, it still votes until the joint
+need a joint configuration (§6). If a voter becomes a learner, it continues to vote until the joint
 configuration ends.
 """
 
@@ -18,7 +18,7 @@ from raftlab.language import tr
 TRANSITIONS: Final = ("auto", "implicit", "explicit")
 """"auto" uses a joint configuration only if the change needs one. "implicit" and "explicit" always use one.
 
-With "explicit", a command must end the joint configuration. Otherwise it ends by itself.
+With "explicit", a command must end the joint configuration. With "auto" and "implicit", the leader ends it.
 """
 
 

@@ -228,7 +228,7 @@ def _stabilize(world: World, block: Block) -> None:
 
 
 def _settle(world: World, names: tuple[str, ...]) -> bool:
-    """Let the nodes handle their waiting Readys, messages and thread work once. Return whether there was any work."""
+    """Run one round in which the nodes handle Readys, messages and thread work. Return whether there was any work."""
     busy = False
     for name in names:
         if next_ready(world, name):

@@ -3,7 +3,7 @@
 A candidate counts its own vote when that vote is on disk. If too many voters refuse, the candidate becomes a follower
 again. If a node knows its term's leader, it gives no new vote in that term. A PreVote changes no
 term, and asks about the candidate's next term. Nodes answer an old leader only if PreVote or CheckQuorum is on.
-Otherwise the old leader must learn the higher term in another way.
+If both are off, the old leader must learn the higher term in another way.
 """
 
 from __future__ import annotations

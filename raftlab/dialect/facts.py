@@ -25,9 +25,9 @@ _ROLES: Final = {
 
 
 class Fact(Struct, frozen=True):
-    """One sentence about a state. The order of two facts matters only if they have the same `about`.
+    """One sentence about a state. The order of two facts matters only if their field `about` is equal.
 
-    `line` is the line of the script that has etcd's output, counted from 1. It is 0 for a fact from raftlab's run.
+    `line` is the script's line in which etcd printed this fact, counted from 1. It is 0 for a fact from raftlab's run.
     """
 
     about: str
@@ -55,7 +55,7 @@ class Progress(Struct, frozen=True):
 
 
 class Facts:
-    """The facts from raftlab's run. Facts that etcd wouldn't print at the script's log level are left out."""
+    """The facts from raftlab's run. We keep only those that etcd would print at the script's log level."""
 
     def __init__(self) -> None:
         self.level = "debug"

@@ -1,8 +1,8 @@
 """The flow control of etcd, where it differs from ours: refusals, snapshots, and when the commit index is sent.
 
 When a follower refuses entries, it names the last entry that can still match the leader's log. A leader sends its
-commit index to a follower that lacks it, without waiting for a heartbeat. A snapshot goes only to a node that has
-answered recently, and no timer sends it again.
+commit index to a follower that lacks it, without waiting for a heartbeat.
+A snapshot goes only to a node that has answered recently. No timer sends the snapshot again.
 """
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ def wants_proof(step: Step) -> bool:
 
 
 def handle_append_entries(step: Step, leader: str, message: AppendEntries) -> None:
-    """Handle an AppendEntries (§5.3). If prevLogIndex is below the commit index, only confirm that index."""
+    """Handle an AppendEntries (§5.3). If prevLogIndex is below the commit index, only confirm the commit index."""
     node, prev = step.node, message.prev_log_index
     if node.role is LEADER:
         return
@@ -67,7 +67,7 @@ def handle_append_entries(step: Step, leader: str, message: AppendEntries) -> No
 
 
 def last_fitting(log: Log, index: int, term: int) -> int:
-    """Find the last entry up to `index` with at most this `term`, and return its index. Later entries can't match."""
+    """Return the index of the last entry up to `index` whose term is `term` or lower. Later entries can't match."""
     while index > log.snapshot_index and (log.term_at(index) or 0) > term:
         index -= 1
     return index
@@ -95,7 +95,7 @@ def install_snapshot(step: Step, message: InstallSnapshot, text: str) -> None:
 
 
 def record_progress(step: Step, peer: str, match: int) -> None:
-    """Record what a follower has confirmed (§5.3). Send it the commit index if it doesn't have the newest one."""
+    """Record what a follower has confirmed (§5.3). If the follower lacks the newest commit index, send it."""
     node, old = step.node, step.node.progress[peer]
     if match < old.match_index or (match == old.match_index and old.state != "probe"):
         return
@@ -134,7 +134,7 @@ def replicate_snapshot(step: Step, peer: str, rule: str) -> None:
 
 
 def refresh_snapshot(step: Step, compact_to: int | None = None) -> None:
-    """Take a snapshot of the applied state. Delete entries only if `compact_to` is given, up to that index."""
+    """Take a snapshot of the applied state. If `compact_to` is given, also delete the entries up to that index."""
     node, index = step.node, step.node.last_applied
     kept = node.log.snapshot_index if compact_to is None else compact_to
     if compact_to is not None or node.snapshot is None or node.snapshot.index != index:

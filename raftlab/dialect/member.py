@@ -1,8 +1,8 @@
 """The data that etcd's raft library keeps for a node, in addition to the state of the algorithm.
 
-etcd's library doesn't store, send or apply anything itself. It collects this work in a list, called a Ready, and the
-application does the work later. Our engine does such work immediately and keeps no list. So this module records which
-work each node has finished.
+etcd's library doesn't store, send or apply anything itself.
+It collects this work in a list, called a Ready, and the program does the work later.
+Our engine does such work immediately and keeps no list. So this module records which work each node has finished.
 """
 
 from __future__ import annotations
@@ -61,7 +61,7 @@ class Options(Struct, frozen=True):
 
 
 class OwnAck(Struct, frozen=True):
-    """A leader's message to itself: the entries up to `index`, which it appended in `term`, are on its disk."""
+    """A leader's message to itself: its entries up to `index` are on disk. It appended them in `term`."""
 
     term: int
     index: int
@@ -75,9 +75,9 @@ class OwnVote(Struct, frozen=True):
 
 
 class Stored(Struct, frozen=True):
-    """A message from a node's disk: the log is written up to `index`, whose entry has the term `log_term`.
+    """A message from a node's disk: the log is written up to `index`. That entry has the term `log_term`.
 
-    `snapshot` is the last index of a snapshot that was written too, or 0.
+    If the disk has also written a snapshot, `snapshot` is its last index. Otherwise `snapshot` is 0.
     """
 
     term: int
@@ -170,7 +170,7 @@ class Storage:
         return self.first_index + len(self.entries) - 1
 
     def append(self, entries: tuple[Entry, ...]) -> None:
-        """Write entries. Old entries from the first new index on are replaced."""
+        """Write entries. First delete all old entries at or after the index of the first new entry."""
         new = [entry for entry in entries if entry.index >= self.first_index]
         if new:
             self.entries = [*self.entries[: new[0].index - self.first_index], *new]
@@ -188,14 +188,15 @@ class Storage:
 class Member(Struct):
     """The state that etcd's library keeps for one node, in addition to our engine's Node.
 
-    - `soft` is (leader, role), and `hard` is (term, vote, commit index), as Readys last reported them.
+    - `soft` is (leader, role), and `hard` is (term, vote, commit index), as the Readys last reported these values.
     - `sends` are the messages for the next Ready. `promises` are messages that must also wait for the disk.
-    - Entries up to the index `handed` were in a Ready, to be written. Entries up to `stable` are on disk.
-    - Entries up to the index `applying` were in a Ready, to be applied. Entries up to `applied` are applied.
+    - Readys have asked the program to write all entries up to `handed`. Entries up to `stable` are on disk.
+    - Readys have asked the program to apply all entries up to `applying`. Entries up to `applied` are applied.
     - `restored` is a received snapshot (index, term, configuration) that is not written yet.
-    - `restored_handed` says whether a Ready has asked to write that snapshot.
-    - A leader counts its own entries up to `own_match`. A candidate counts its own vote if `own_vote` is true.
-    - A leader allows the next membership change when it has applied `pending_config_index`.
+    - `restored_handed` says whether a Ready has asked the program to write that snapshot.
+    - For commits, a leader counts its own log up to `own_match`.
+    - A candidate counts its own vote if `own_vote` is true.
+    - A leader allows the next membership change after it has applied the entry at `pending_config_index`.
     """
 
     name: str

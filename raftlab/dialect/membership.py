@@ -51,7 +51,10 @@ def _follow_config(step: Step, config: Config) -> None:
 
 
 def propose(step: Step, text: str, client: str, sequence: int) -> None:
-    """Handle a client's command (§5.3). A leader ignores it during a leadership transfer or after being removed."""
+    """Handle a client's command (§5.3).
+
+    A leader ignores it during a leadership transfer, or if the leader is removed.
+    """
     if step.node.role is not LEADER or _takes_proposals(step):
         step.rules.accept_proposal(step, text, client, sequence)
 

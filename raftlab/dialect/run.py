@@ -27,8 +27,9 @@ class Outcome(Struct, frozen=True):
     """The result of a script.
 
     `verdict` is "agrees", "differs" or "unsupported", and `text` explains it. `line` is the script's line with the
-    first difference or the unsupported command. It counts from 1, and is None if the script agrees. `compared` counts
-    the states that agreed. `nodes` and `events` come from raftlab's run. `lines` has the script's line for each event.
+    first difference or the unsupported command. Lines are numbered from 1. If the script agrees, `line` is None.
+    `compared` counts the states that agreed. `nodes` and `events` come from raftlab's run.
+    `lines` has the script's line for each event.
     """
 
     file: str
@@ -77,7 +78,10 @@ def run_script(text: str, file: str, *, only_agreeing: bool = False) -> Outcome:
 
 
 def _carry_out(world: World, block: Block) -> list[str]:
-    """Run a command and the commands in its body. Return the node of each Ready that etcd prints without a name."""
+    """Run a command and the commands in its body.
+
+    etcd prints some Readys without a node name, so return these names.
+    """
     handlers = []
     commands = (block,) if block.command == "propose-conf-change" else (block, *block.subblocks)
     for command in commands:

@@ -123,7 +123,7 @@ class Keep(Chance):
 class Restart(Action, frozen=True):
     """A node crashes and restarts at once.
 
-    This also covers long crashes, because the other nodes can't tell a crashed node from lost messages.
+    This also covers long crashes: for the other nodes, a crash looks the same as lost messages.
     """
 
     limit = "restarts"
@@ -160,7 +160,7 @@ class Compact(Action, frozen=True):
 
 
 class Change(Action, frozen=True):
-    """A leader is asked for a membership change."""
+    """A leader gets a request for a membership change."""
 
     limit = "changes"
     command: commands.ChangeMembers

@@ -2,8 +2,8 @@
 
 A state of the cluster is one integer, made of bit fields. The first field is the "past": the facts that the guarantees
 need (see `guarantees`). The second field is the set of messages in the network. Then each node has a field. Each
-different value gets a number, and the field stores only that number. So a step just adds a difference to the integer,
-and we cache these differences.
+different value gets a number, and the field stores only that number.
+So a step only adds a number (a "difference") to the integer. We cache these differences.
 
 A message stays in the network after it has arrived, so it can arrive again. If the network has more messages than the
 limit allows, the search tries each way to lose the extra ones.
@@ -38,11 +38,11 @@ NETWORK: Final = FIELD << BITS
 _REPLIES: Final = (RequestVoteReply, AppendEntriesReply, InstallSnapshotReply)
 
 Differences = Table[int] | None
-"""A function from the value of one field to the difference to add to the state. None means no change."""
+"""This function gets the value of one field, and returns the difference to add to the state. None means no change."""
 Effect = tuple[int, Differences, Differences]
 """An effect has three differences to add to a state: for the nodes, for the past, and for the network."""
 Answers = Table[Effect | None]
-"""A function from the sender's state to the effect of the reply to its message. None means no effect."""
+"""This function gets the sender's state, and returns the effect of the reply. None means no effect."""
 Exchange = tuple[int, int, Table[tuple[int, Answers]]]
 """An exchange is one message and its reply.
 
@@ -53,7 +53,7 @@ need much more memory.
 Move = tuple[Action, int, Differences, Differences, tuple[Exchange, ...]]
 """A move has an action, the three parts of its `Effect`, and the exchanges that can follow in the same step."""
 Moves = Table[list[Move]]
-"""A function from the number of a node's state to the moves that the node can make."""
+"""This function gets the number of a node's state, and returns the moves that the node can make."""
 Counts = tuple[tuple[str, int], ...]
 
 
@@ -78,7 +78,7 @@ class ClusterModel(Model):
         self._shifts = {name: BITS * place for place, name in enumerate(self.scenario.nodes, 2)}
         self.start = self.pasts[frozenset()] + (self.networks[frozenset()] << BITS)
         self.start += sum(it << shift for it, shift in zip(self.nodes.first, self._shifts.values(), strict=True))
-        # All voters are equal at the start, so we only try runs in which n1 acts first, unless `reach` names a node.
+        # All voters are equal at the start. So we only try runs in which n1 acts first, unless `reach` names a node.
         self.n1_begins = reach is None or not any(name in reach.text for name in self._shifts)
         # With restarts, try n1 last. n1 is usually the leader, and a run is easier to follow if a follower restarts.
         self._turns = sorted(self._shifts.values(), reverse=bool(limits.restarts and not limits.commands))
@@ -152,7 +152,10 @@ class ClusterModel(Model):
         return self.nodes.cluster([state >> shift & FIELD for shift in self._shifts.values()])
 
     def after(self, state: int, action: Action) -> tuple[int, tuple[Receive, ...]]:
-        """Return the state after one action, and the messages that the node sends. Don't add them to the network."""
+        """Return the state after one action, and the messages that the node sends.
+
+        The state doesn't include these messages.
+        """
         shift, past = self._shifts[action.node], state & FIELD
         number = state >> shift & FIELD
         reaction = self._react(number, action, self._counts(past))

@@ -1,7 +1,7 @@
-"""For each way to break a rule (a "variant"), define limits within which the search finds a broken guarantee.
+"""Define limits for each way to break a rule (a "variant"). Within these limits, a search finds a broken guarantee.
 
 The limit `terms` is as low as possible: with a lower one, no run breaks this guarantee. The exception is
-`stand-without-raising-term`: it stays in term 0, but the true rules need term 1 for a fair comparison.
+`stand-without-raising-term`. Its nodes stay in term 0, but a fair comparison with the true rules needs term 1.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ AIMS: Final[dict[tuple[str, ...], str]] = {
     ("acknowledge-before-fsync",): "Leader Completeness",
     ("append-without-comparing",): "Log Matching",
 }
-"""By default, the search checks only one guarantee for these variants: the one that best explains the rule."""
+"""For each of these variants, the search checks by default only the guarantee that best explains the rule."""
 
 
 def needs_clocks(variant: str) -> bool:

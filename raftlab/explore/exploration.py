@@ -37,11 +37,11 @@ _NEEDED: Final = {
     "outgoing": ("changes=1", "membership=joint"),
     "learners": ("learners=1",),
 }
-"""A field of a node needs these limits. With the defaults of `Limits`, the field shows nothing of interest."""
+"""If a condition uses one of these fields of a node, the search needs these limits. The defaults aren't enough."""
 _LEFT_OUT: Final = frozenset({"transfer_to", "catch_up", "id"})
 """No search gives a value to these fields of a node."""
 _SAMPLE: Final = 10_000
-"""To stay fast, we check only this many states for a condition that is sometimes impossible to calculate."""
+"""We warn if a condition has no value in some states. To stay fast, we check only this many states for this warning."""
 
 
 def explore(
@@ -52,7 +52,7 @@ def explore(
     Args:
         off: These are the names of the rules to break, such as "vote-twice".
         limits: If this is None, raftlab chooses limits for `off`. If timing matters, it tries random runs instead.
-        guarantee: The search checks only this guarantee, such as "log-matching". With None, it normally checks all.
+        guarantee: The search checks only this guarantee, such as "log-matching". None normally means all guarantees.
         reach: The search looks for this condition (see trace.query) instead of a broken guarantee.
 
     Raises:
@@ -95,7 +95,7 @@ class AllRuns(SearchedRuns):
 
     @property
     def _is_standard(self) -> bool:
-        """Whether the user has only switched rules off. This user needs only one line about the limits."""
+        """Return whether the user has only switched rules off. In this case, one line about the limits is enough."""
         return bool(self.off) and self.reach is None and self.limits == default_limits(self.off)
 
     def _about_limits(self) -> list[str]:
@@ -123,7 +123,7 @@ class AllRuns(SearchedRuns):
         return sentences
 
     def _pasteable(self, limits: Limits) -> str:
-        """Return a text for `--limit` that gives the same limits, with these broken rules and with the true rules."""
+        """Return `limits` as a text for `--limit`. The text means the same with and without the broken rules."""
         return limits.text(default_limits(self.off), TRUE_RULES)
 
     def _found(self, path: list[int], name: str) -> tuple[Timeline, list[str]]:
@@ -155,7 +155,7 @@ class AllRuns(SearchedRuns):
         texts = [it.text for it in broken if it.invariant == name]
         is_confirmed = texts or any(it.invariant == "State Machine Safety" for it in broken)
         assert is_confirmed, f"the checker doesn't confirm that the run breaks {name}"
-        if not texts:  # Once two nodes have applied different entries, the checker leaves out some other checks.
+        if not texts:  # After two nodes have applied different entries, the checker leaves out some other checks.
             return timeline, [tr("A run breaks {name}.", name=shown(name)), shortest]
         if name == "Linearizable Read":  # The checker's text has revision numbers, which the user doesn't see.
             return timeline, [

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 class Fact(Struct, frozen=True, gc=False):
     """Something that has happened in a run.
 
-    A search remembers a fact only if it checks the fact's `guarantee`, or if `guarantee` is None.
+    A search remembers a fact only if the search checks the fact's `guarantee`, or if `guarantee` is None.
     """
 
     guarantee: ClassVar[str | None] = None
@@ -197,7 +197,7 @@ def facts_of(event: events.Event, node: Node) -> Iterator[Fact]:
 
 
 Past = frozenset[Fact] | str
-"""The past of a run is a set of facts. Once a guarantee is broken, the past is only the name of that guarantee."""
+"""The past of a run is a set of facts. After a guarantee breaks, the past is only the name of that guarantee."""
 
 
 def remember(past: Past, facts: tuple[Fact, ...]) -> Past:

@@ -109,7 +109,7 @@ class Limits(Struct, frozen=True, kw_only=True):
     def text(self, *defaults: Limits) -> str:
         """Return the limits as a user types them: "step=round nodes=3 terms=2".
 
-        Leave out a limit that is 0 or makes no difference, unless one of `defaults` has another value.
+        Leave out a limit that is 0 or has no effect. But keep it if its value differs in one of the `defaults`.
         """
         unused = {"membership": not self.changes, "disk": self.disk == "fast", "elections": self.elections == "any"}
         return " ".join(

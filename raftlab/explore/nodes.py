@@ -46,15 +46,15 @@ class NodeStates:
     `reactions[number, action]` is the cached result of an action. With a broken rule, an action can make an assertion
     in the engine fail. Then the node ignores the action, and `stuck` becomes True.
 
-    If several processes share a search, `prepared` has results from the others, and `listeners` get our results.
+    If several processes share a search, `prepared` has the other processes' results, and `listeners` get our results.
 
     Args:
         guarantees: Only the facts for these guarantees are recorded.
         with_leader: If True, the leader that a node knows is part of its state. Only `--reach` needs this.
         with_flow: If True, a leader's state includes its flow control for each follower, not only matchIndex and
             nextIndex. Flow control decides what the leader sends after a reply.
-            If that message is always lost, pass False.
-        longest_log: A longer log counts as a failed assertion. Otherwise, a broken rule could make a log grow for ever.
+            If the search always loses what the leader then sends, pass False.
+        longest_log: We treat a longer log like a failed assertion, because a broken rule can make a log grow for ever.
     """
 
     def __init__(

@@ -34,7 +34,7 @@ MOST_RUNS: Final = 1000
 MOST_FAULTS: Final = 4
 SEEDS: Final = 3
 STATES_A_RUN: Final = 1000
-"""One random run takes about as long as a search needs for this many states."""
+"""In the time of one random run, a search explores about this many states."""
 
 
 class Setting(Struct, frozen=True):
@@ -150,7 +150,7 @@ class RandomRuns:
         self._work = self._search()
 
     def advance(self, count: int) -> None:
-        """Try runs for about as much time as a search needs for `count` states."""
+        """Try some runs. This takes about as long as a search through `count` states."""
         self._credit += count
         while not self.done and self._runs * STATES_A_RUN < self._credit:
             self.done = next(self._work, True)

@@ -30,7 +30,7 @@ In this model, `commands` limits the length of a log, and nodes start in term 1.
 _USED: Final = ("nodes", "terms", "commands", "messages", "depth")
 
 Steps = tuple[int, tuple[tuple[int, bool], ...]]
-"""The number of steps that a node can take, and a pair for each step that changes the state.
+"""This has the number of a node's possible steps, and one pair for each step that changes the state.
 
 A pair has the difference to add to the state, and whether the guarantees must be checked again.
 """
@@ -153,7 +153,7 @@ def _checked_part(node: Node) -> Node:
 
 
 class SymmetricModel(ReferenceModel):
-    """A model in which states count as one if they differ only in the names of the nodes.
+    """A model that treats two states as equal if they differ only in the names of the nodes.
 
     The search keeps the state with the lowest hash. The hash depends only on the content, so all processes keep the
     same state.

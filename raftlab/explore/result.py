@@ -46,8 +46,9 @@ class Result(Struct, frozen=True):
     """The result of a search.
 
     If `found` is True, `property` names the broken guarantee or the reached condition. `timeline` is the trace of that
-    run, if there is a trace. `complete` means that the search has finished: it has found a shortest run, or no such run
-    exists within the limits. `sentences` explain the result to the user, the most important one first.
+    run, if there is a trace. `complete` means that the search has finished.
+    Either it has found a shortest run, or no such run exists within the limits.
+    `sentences` explain the result to the user, the most important one first.
     """
 
     found: bool
@@ -67,7 +68,7 @@ class Exploration(Protocol):
         """Return whether the search has finished."""
 
     def advance(self, count: int) -> None:
-        """Do about as much work as it takes to explore `count` states. 1,000 states usually take less than 0.1 s."""
+        """Explore `count` states, or do a similar amount of work. 1,000 states usually take less than 0.1 s."""
 
     def progress(self) -> Progress:
         """Return the progress of the search."""

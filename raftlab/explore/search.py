@@ -105,7 +105,7 @@ class Search:
     def estimate(self) -> int | None:
         """Estimate the total number of states, or return None if it is too early for that.
 
-        The estimate assumes that the growth from level to level keeps slowing down as in the last levels.
+        The estimate assumes that the growth from level to level continues to slow down at its recent rate.
         """
         if len(self.levels) < 6:
             return None
@@ -113,7 +113,7 @@ class Search:
         growth = last / third
         slowing = (growth * first / second) ** 0.5
         if growth > 3 or (slowing > 0.99 and growth >= 1):
-            # While the levels still grow like this, an estimate can be 400 times too high.
+            # While the levels grow in this way, an estimate can be 400 times too high.
             return None
         total, size, depth = float(sum(self.levels)), float(last), len(self.levels) - 1
         while size >= 1 and depth != self.most_steps:

@@ -44,7 +44,8 @@ class _Header(Struct, frozen=True):
 def save(search: Search, question: Question, path: str) -> str | None:
     """Write an unfinished search to the file `path`, and return the name of the written file.
 
-    If `path` has other data, use a free name instead. If it has more states of this search, keep them and return None.
+    If the file has other data, write to a new file instead.
+    If the file already has more states of this search than we have, keep the file and return None.
     """
     translator = Translator(search)
     header = _Header(code_version(), question, search.generated, search.distinct, search.levels, search.place)

@@ -1,7 +1,8 @@
 """Tell another process what the rules have done here, so that it doesn't have to run the same rules again.
 
 Running a rule takes about 5 times as long as reading its result. Each process numbers the states of a node in its own
-way. So if a result has a new number, the receiver runs this one rule itself, and learns its own number for that state.
+way. So a result can have a state number that the receiver doesn't know.
+Then the receiver runs this one rule itself, and learns its own number for that state.
 """
 
 from __future__ import annotations

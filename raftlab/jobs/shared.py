@@ -1,8 +1,9 @@
 """Run one search on several processes, with exactly the same result as on one process.
 
-The main process expands the first part of the waiting states. The workers get the other states in pieces, from the
-front. When the main process has finished its part, it takes pieces from the back. Each piece gives a list of new
-states. The main process adds these lists piece by piece. So the order is the same as with one process.
+The main process expands the first part of the waiting states. The other states form a queue of pieces.
+The workers take pieces from the front. When the main process has finished its part, it takes pieces from the back.
+Each piece gives a list of new states. The main process adds these lists piece by piece.
+So the order is the same as with one process.
 
 This could be better: the main process must store all states, so workers don't allow a larger search.
 """
@@ -35,7 +36,7 @@ if TYPE_CHECKING:
 FEWEST_STATES = 3000
 """We use workers only if there are at least this many states. With fewer states, workers slow the search down."""
 _OWN_PART: Final = 0.85
-"""The first part is a little smaller than a fair share, because the main process must also add all new states."""
+"""The main process's first part is a little less than an equal share, because it must also add all new states."""
 SMALLEST_PIECE = 600
 _LARGEST_PIECE: Final = 25_000
 _MOST_REMEMBERED: Final = 2_000_000

@@ -1,4 +1,4 @@
-"""Provide workers on this machine or on a Dask cluster. Each worker does its tasks in the order it gets them."""
+"""Provide workers on this machine or on a Dask cluster. Each worker does its tasks in the order of their arrival."""
 
 from __future__ import annotations
 
@@ -70,7 +70,7 @@ def code_version() -> str:
 
 
 class _LocalWorker(ProcessPoolExecutor):
-    """One process that leaves Ctrl+C, SIGTERM and SIGHUP to the main process.
+    """One worker process. Only the main process reacts to Ctrl+C, SIGTERM and SIGHUP.
 
     This could be better: it uses private attributes, because Python before 3.14 has no public way to kill a worker.
     """
@@ -86,7 +86,8 @@ class _LocalWorker(ProcessPoolExecutor):
         finally:
             signal.pthread_sigmask(signal.SIG_SETMASK, before)
         (self._process,) = self._processes.values()
-        # Close our copies of the worker's pipe ends. Otherwise we wait for ever if it ends in the middle of a message.
+        # Close our copies of the worker's pipe ends.
+        # Otherwise we wait for ever if the worker ends in the middle of a message.
         vars(self)["_result_queue"]._writer.close()
         vars(self)["_call_queue"]._reader.close()
 

@@ -35,7 +35,7 @@ APART_MS: Final = 450
 SOON_US: Final = 200_000
 """We assume that a request reaches a running node within this time."""
 ROUND_TRIP_MS: Final = 1_150
-"""The first answer leaves this long after the requests have left."""
+"""This is the time from sending the requests to sending the first answer."""
 
 
 class Flight(Struct, frozen=True):
@@ -46,7 +46,7 @@ class Flight(Struct, frozen=True):
         back: If true, the message flies to a leader, a candidate or a client.
         after_ms: The message leaves after this delay.
         is_late: If true, the message doesn't change its receiver in this beat.
-        replaces: The receiver deletes these entries when the message arrives. Each is an index and a term.
+        replaces: The receiver deletes these entries when the message arrives. Each is a pair (index, term).
     """
 
     kind: str
@@ -139,7 +139,7 @@ class Director:
         return Act(picture, picture)
 
     def proof(self, beat: Beat) -> Act:
-        """Show a recorded event that proves that a rule is broken. If a node votes twice, animate its second vote."""
+        """Show a recorded event that is proof of a broken rule. If a node votes twice, animate its second vote."""
         end = evidence(self.stage, beat.facts["broken"], beat.position)
         bar = end.bars[-1] if end.bars else None
         if bar is None or bar.twice in ("", bar.node) or beat.kind != "proof" or end.row(bar.node) is None:
@@ -322,7 +322,7 @@ class Director:
             start, end = replace(start, bars=few), replace(end, bars=few)
         if sender is None or start.row(sender) is None:
             return Act(start, end)
-        # The node can delete entries in the same step. The next beat shows that, so we keep the old log here.
+        # The node can delete entries in the same step. The next beat shows the deletion, so we keep the old log here.
         pairs = ((start.row(new.name) or new, new) for new in end.rows)
         rows = tuple(replace(new, log=old.log, last=old.last) for old, new in pairs)
         end = replace(end, rows=rows, columns=start.columns)

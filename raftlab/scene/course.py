@@ -1,7 +1,7 @@
 """Keep the pictures of a simulated run in the order of time.
 
 The `Director` draws each beat alone, and guesses what its messages will do. But a user can give a command after any
-beat. So each beat must end with a state that the run really has, and the next beat must not begin before this state.
+beat. So each beat must end with a state that the run really has. The next beat must not begin before this state.
 """
 
 from __future__ import annotations
@@ -35,9 +35,9 @@ class Stop(Struct, frozen=True):
     """The animation of a beat, and the place in the run at which the beat stops.
 
     Attributes:
-        last: The beat stops after the event at this position. A command of the user would come next.
+        last: The beat stops after the event at this position. If the user gives a command, it comes after this event.
         shown: The last picture shows the cluster at this position.
-            It is lower than `last` only if a later beat shows the rest of a node's step.
+            `shown` is lower than `last` only if a later beat shows the rest of a node's step.
     """
 
     act: Act
@@ -128,7 +128,10 @@ def _origin(beat: Beat) -> Beat:
 
 
 def _styled(row: Row, drawn: Row | None, old_role: str | None) -> Row:
-    """Return `row` with the dimming and crosses of `drawn`. Also copy the role, unless the real role has changed."""
+    """Return `row`, dimmed and crossed out like `drawn`.
+
+    Also copy the role of `drawn`, unless the real role changed.
+    """
     if drawn is None:
         return row
     lost = {(it.index, it.term) for it in drawn.log if it.state == "lost"}

@@ -41,7 +41,10 @@ _SMALLEST: Final = 36
 
 
 class Frame(Struct, frozen=True):
-    """The shapes of one scene. `still` stays the same object until its shapes change, so a painter can cache it."""
+    """The shapes of one scene.
+
+    The field `still` is the same object until its shapes change, so a painter can cache it.
+    """
 
     still: list[Shape]
     moving: list[Shape]
@@ -402,7 +405,7 @@ class Painting:
         return [Text(f"{key} text", 1, x + room / 2, y + size * 0.35, cell.text, size, colour, "middle", mono=True)]
 
     def _snapshot(self, row: Row, y: float) -> list[Shape]:
-        """Draw the entries that a snapshot replaces as one block."""
+        """Draw one block for all entries that a snapshot replaces."""
         places, height = self.places, self.cell_height
         last = min(row.snapshot, self.columns[-1])
         term = row.snapshot_term or next((cell.term for cell in row.log), row.term or 1)
@@ -493,7 +496,10 @@ class Painting:
         return [ground, *moved(sign, x, y)]
 
     def _pill(self, row: Row, x: float, y: float) -> list[Shape]:
-        """Draw a node in a row that is too low for a circle. Round ends keep it from looking like an entry."""
+        """Draw a node in a row that is too low for a circle.
+
+        The node gets round ends, so it doesn't look like an entry.
+        """
         theme, key, (width, height) = self.theme, row.name, PILL
         crashed = row.status == "crashed"
         left, top = x - width / 2, y - height / 2
@@ -522,7 +528,10 @@ class Painting:
     # -- bars -----------------------------------------------------------------------------------------------------
 
     def _bars(self) -> list[Shape]:
-        """Draw all majority bars. They are thinner if two are close, or if the picture has a client and a partition."""
+        """Draw all majority bars.
+
+        They are thinner if two bars are close, or if the picture has a client and a partition.
+        """
         bars, found = self.picture.bars, list[Shape]()
         if self.places.bars_on_top and len(bars) > 2:
             step = min(100.0, 320 / len(bars))
@@ -569,7 +578,7 @@ class Painting:
     def _bar(self, bar: Bar, number: int, y: float, height: float, title: str, beside: int = 0) -> list[Shape]:
         """Draw a majority bar: one slot for each voter, and a vertical line that marks the majority.
 
-        The label is below the bar. With `beside`, the label gets this much room at the right instead.
+        The label is below the bar. If `beside` isn't 0, the label goes into a space of this width at the right.
         """
         theme, count = self.theme, len(bar.voters)
         places = replace(self.places, bar_width=self.places.bar_width - beside)

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 
 def first_proven(timeline: Timeline) -> tuple[int, e.InvariantBroken] | None:
-    """Return the first InvariantBroken event with its position. Return None unless this event exists and has proofs."""
+    """Return the first InvariantBroken event with its position. Return None if it is missing or has no proofs."""
     for position in timeline.postings("InvariantBroken")[:1]:
         event = timeline.event(position)
         if isinstance(event, e.InvariantBroken) and event.proofs:
@@ -30,7 +30,7 @@ def first_proven(timeline: Timeline) -> tuple[int, e.InvariantBroken] | None:
 
 
 def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
-    """Return the picture for an event that proves a broken rule, or for the event that reports it."""
+    """Return the picture for an event that proves or reports a broken rule."""
     timeline = stage.timeline
     cluster, node = timeline.state(position), str(timeline.event(position).node)
     term, voters = cluster.nodes[node].current_term, timeline.header.nodes

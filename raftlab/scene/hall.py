@@ -35,7 +35,7 @@ class View(Struct, frozen=True):
         node: The row of this node is highlighted.
         cut: The teacher is about to cut the network above this row.
         keys: These hints appear at the bottom.
-        rules: The summary lists these sentences. Each one sums up a scene.
+        rules: The summary lists these sentences. Each sentence is the summary of a scene.
     """
 
     scene: Scene | None = None

@@ -83,7 +83,7 @@ class Moments:
         broken = self._proven_by(position, event)
         if broken is not None:
             picture = evidence(self._stage, broken, position)
-            # `cluster` can have crashes that no event has reported yet. We show them only for nodes outside the proof.
+            # `cluster` can have crashes that no event has reported yet. Show them unless the proof is about the node.
             usual = self._stage.rows(cluster, position, picture.columns)
             about = {self.timeline.event(at).node for at, _ in broken.proofs}
             about |= {bar.node for bar in picture.bars}
@@ -136,14 +136,17 @@ class Moments:
         return Scene(sentence, reason, picture, picture, 1.0, _flying(event, picture), (), 0, 0)
 
     def _proven_by(self, position: int, event: Event) -> e.InvariantBroken | None:
-        """Return the broken rule that this event of a recording reports or helps to prove, or None."""
+        """If this recorded event reports a broken rule or helps to prove one, return the report.
+
+        Otherwise return None.
+        """
         if isinstance(event, e.InvariantBroken):
             return event if event.proofs else None
         return self._first[1] if self._first and position in dict(self._first[1].proofs) else None
 
 
 def _votes(cluster: Cluster, event: Event, *, given: bool) -> tuple[Bar, ...]:
-    """Return a bar of votes for each candidate that can still win, or that the event is about.
+    """Return a bar of votes for each candidate that can still win. A candidate in the event also gets a bar.
 
     If `given` is true, a bar also includes the votes that haven't reached the candidate yet.
     """

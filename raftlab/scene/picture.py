@@ -93,7 +93,7 @@ class Bar(Struct, frozen=True):
 
     Attributes:
         coming: This many answers are still on their way.
-        blocked: If even a majority can't commit the entry (5.4.2), this is the leader's term. Otherwise it is 0.
+        blocked: If a majority isn't enough to commit the entry (5.4.2), this is the leader's term. Otherwise it is 0.
         title: This text appears above the line that marks the majority.
         is_open: If true, the bar belongs to a question, so it doesn't show whether the answers are enough.
         twice: This voter has also voted for another candidate, so it is marked red.
@@ -260,7 +260,7 @@ class Stage:
                 command = self._short(_command(entry))
                 text = _change(cluster, node, entry) if entry.kind == "config" else shortened(command) or "–"
                 cells.append(Cell(entry.index, entry.term, text, state, starts, command))
-        # A leader's new list of voters can't reach a node that is cut off. So this node still uses its own list.
+        # A leader's new list of voters can't reach a node that is cut off. So this node keeps its own list.
         deciders = [node if cluster.is_cut(it.name, node.name) else it for it in cluster.leaders()]
         lists = [config_of(cluster, it.name) for it in deciders] or [configuration(cluster)]
         is_shown = cells or log.last_index in (UNKNOWN, 0) or (bool(columns) and log.snapshot_index >= columns[0])

@@ -90,7 +90,8 @@ def fitted(
 ) -> Places:
     """Return a layout that is just large enough for a picture with all its entries.
 
-    With `is_still`, the layout keeps no room for bars or later entries. Only `has_message` then gives a message room.
+    With `is_still`, the layout keeps no room for bars or later entries.
+    It then has room for a message only with `has_message`.
     With `is_narrow` and `is_tall`, the rows are higher. Only one bar or one client fits above them.
     """
     cells, columns = [cell for row in picture.rows for cell in row.log], len(picture.columns)

@@ -89,7 +89,7 @@ def weakest(config: Config, names: Collection[str]) -> tuple[int, int, str]:
 def enough(config: Config, names: Sequence[str]) -> list[str]:
     """Take nodes from the start of `names` until they are a majority, and return them.
 
-    If all of them together are no majority, return them all.
+    If all `names` together are not a majority, return them all.
     """
     counts = range(1, len(names) + 1)
     return list(next((names[:n] for n in counts if is_quorum(config, names[:n])), names))
@@ -116,9 +116,10 @@ def reached(cluster: Cluster, name: str) -> list[str]:
 
 
 def longer_logs(cluster: Cluster, *, in_conflict: bool = False) -> list[str]:
-    """Return the followers that have the leader's last entry and more. Only a new entry makes them delete the rest.
+    """Return the followers that have the leader's last entry and later entries.
 
-    With `in_conflict`, return the followers that have a longer log but lack the leader's last entry.
+    They delete these later entries only when the leader sends a new entry.
+    With `in_conflict`, return instead the followers that have a longer log but lack the leader's last entry.
     The leader repairs their logs without a new entry.
     """
     leader = cluster.leader()
@@ -132,9 +133,10 @@ def longer_logs(cluster: Cluster, *, in_conflict: bool = False) -> list[str]:
 
 
 def sides(cluster: Cluster, *, only_running: bool = False) -> list[list[str]]:
-    """Return the parts of the network, the smallest first. Two nodes share a part if a chain of links joins them.
+    """Return the parts of the network, the smallest first.
 
-    A link that works in only one direction counts, too.
+    Two nodes are in the same part if a chain of links joins them.
+    This chain can include links that work in only one direction.
     """
     left = [name for name in members(cluster) if not only_running or runs(cluster, name)]
     found = []

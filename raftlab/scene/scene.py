@@ -192,7 +192,10 @@ class Show:
         return self.scene(number, self.result_ms(number))
 
     def landings(self, number: int) -> list[tuple[int, Picture]]:
-        """Return the time and the new picture for each arrival of messages. Times count from the first send, in ms."""
+        """Return the time and the new picture for each arrival of messages.
+
+        Times are ms after the first message leaves.
+        """
         if number not in self._landings:
             act, picture, found = self.act(number), self.act(number).start, list[tuple[int, Picture]]()
             times = sorted({flight.after_ms + FLIGHT_MS for flight in act.flights}) or [0]
@@ -238,9 +241,9 @@ class Show:
         return self.timeline, self.last_of(number)
 
     def stepping_ms(self, number: int) -> int:
-        """Return how long the change from the previous beat's last picture to this beat's first picture takes.
+        """Return the duration of the change from the previous beat's last picture to this beat's first picture.
 
-        It begins without delay. Otherwise people would read "n1 wins" beside an old bar with 1 of 3 votes.
+        This change begins without delay. Otherwise people would read "n1 wins" beside an old bar with 1 of 3 votes.
         """
         return STEP_MS if self.shown_before(number) != self.act(number).start else 0
 
@@ -250,7 +253,7 @@ class Show:
         return max(self.stepping_ms(number), AFTER_A_KEY_MS if by_key else max(LEAST_READING_MS, WORD_MS * words))
 
     def lead_in(self, number: int) -> str:
-        """Return the sentence for the time in which a commit's messages are still on their way, or "" for other beats.
+        """Return the sentence to show while a commit's messages are on their way. For other beats, return "".
 
         Without this sentence, people would read "n1 commits" beside a bar that shows no majority yet.
         """
@@ -372,6 +375,6 @@ def _not_before(picture: Picture, before: Picture, end: Picture) -> Picture:
 
 
 def ease(part: float) -> float:
-    """Map a progress from 0 to 1 onto a curve that begins slowly and ends slowly."""
+    """Adjust a progress (0 to 1), so that a movement begins slowly and ends slowly."""
     part = min(1.0, max(0.0, part))
     return part * part * (3 - 2 * part)

@@ -32,7 +32,10 @@ class ShortCommands:
         self._shared = samples[0].intersection(*samples) if samples else set()
 
     def __call__(self, text: str) -> str:
-        """Shorten "{'op': 'put', 'key': 'x', 'value': 7}" to "x 7" if all commands are puts. Other texts stay."""
+        """Shorten "{'op': 'put', 'key': 'x', 'value': 7}" to "x 7" if all commands are puts.
+
+        Leave other texts unchanged.
+        """
         values = _values(text) if self._is_recording else []
         own = [it for place, it in enumerate(values) if (place, it) not in self._shared]
         return " ".join(own or values).strip() or text

@@ -28,7 +28,7 @@ _ABOVE: Final = 64
 _BELOW: Final = 48
 """The last node needs this much room below it, for the label of its majority bar."""
 _READABLE: Final = 0.8
-"""A slide with a question hides its paragraphs if the nodes and the table would otherwise shrink below this scale."""
+"""If the nodes and the table would shrink below this scale, a slide with a question hides its paragraphs."""
 
 
 def _height(picture: Picture) -> float:

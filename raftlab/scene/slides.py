@@ -75,6 +75,6 @@ class SlideShow(SheetShow):
         slide = self.slides[number]
         if self._goes_on(number) and at_ms < self.result_ms(number, by_key=by_key):
             before = self.sheets[number - 1]
-            if len(before.rows) == len(slide.sheet.rows):  # The table must not show the result before the nodes do.
+            if len(before.rows) == len(slide.sheet.rows):  # The nodes must show the result first, and then the table.
                 slide = replace(slide, sheet=before)
         return SlideScene(*astuple(super().scene(number, at_ms, by_key=by_key, **answer)), slide=slide)

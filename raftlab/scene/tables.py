@@ -34,7 +34,7 @@ class Table(Struct, frozen=True):
     """A table of one of the `KINDS`, with a row for each key, node or client in `names`.
 
     If a client gets no answer within `timeout_us`, its row shows a timeout.
-    A full timer bar means `full_us`. With 0, it means the longest election timeout.
+    A full timer bar shows the time `full_us`. If `full_us` is 0, a full bar shows the longest election timeout.
     """
 
     kind: str

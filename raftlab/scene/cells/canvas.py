@@ -84,7 +84,7 @@ class Canvas:
     def frame(
         self, x: int, y: int, width: int, ink: str, *, high: bool = True, dashed: bool = False, lines: int = 1
     ) -> None:
-        """Draw an outline with the same size as the block that `block` would draw."""
+        """Draw an outline. It has the same size as a filled shape from the method `block`."""
         level, side = ("╌", "┆") if dashed else ("─", "│")
         if high:
             self.text(x, y - 1, f"┌{level * (width - 2)}┐", ink)

@@ -82,7 +82,7 @@ class CellDrawing:
         """
         width, roomy = self.width - 2 * MARGIN, self.height >= 18
         sentence, reason_x = _fitting(scene.sentence, width, 1), MARGIN
-        if sentence[0].endswith("…"):  # The sentence is too long. Its end can share line 2 with a short reason.
+        if sentence[0].endswith("…"):  # The sentence is too long. Its end and a short reason can share line 2.
             first, *rest = _fitting(scene.sentence, width, 2)
             if rest and cells(rest[0]) + GAP + cells(scene.reason) <= width:
                 sentence, reason_x = [first, *rest], MARGIN + cells(rest[0]) + GAP

@@ -156,7 +156,7 @@ class Painting:
         return max(1, min([4, *(end - y - 1 for end in ends if end > y)])) if places.high else 1
 
     def _snapshot(self, row: Row, y: int, palette: Palette) -> None:
-        """Draw the entries that a snapshot replaces as one block."""
+        """Draw one block for all entries that a snapshot replaces."""
         places = self.places
         count = sum(index <= row.snapshot for index in self.columns)
         term = row.snapshot_term or (row.log[0].term if row.log else row.term or 1)
@@ -286,7 +286,7 @@ class Painting:
         if client is None or client.node not in self.rows or self.picture.bars:
             return None
         name = cells(client.name)
-        way = LEAST_WAY - min(3, BAR - self.places.bar)  # Beside a short bar, the way is only as wide as a request.
+        way = LEAST_WAY - min(3, BAR - self.places.bar)  # If bars are short, leave only enough room for a request.
         room = self.x(self.rows[client.node]) - 1 - (MARGIN + 1) - way
         if room <= name + 1:
             return None
@@ -324,7 +324,7 @@ def client_end(client: Client, *, high: bool) -> int:
 def _wrapped(text: str, width: int, most: int) -> list[str]:
     """Wrap a command into at most `most` lines. If a word is too long, break it after its "="."""
     if most == 1 and width < len(text) <= LONGEST and text.isascii() and " " not in text:
-        return ["…" + text[1 - width :]]  # Keep the end: only the end tells "x=10" from "x=11".
+        return ["…" + text[1 - width :]]  # Keep the end, because "x=10" and "x=11" differ only there.
     if most > 1:
         text = " ".join(re.sub("(=+)", r"\1 ", word) if cells(word) > width else word for word in text.split())
         text = " ".join(_with_number_apart(word, width) for word in text.split())
@@ -342,7 +342,7 @@ def _with_number_apart(word: str, width: int) -> str:
 
 
 def _shown(picture: Picture, count: int) -> tuple[int, ...]:
-    """Return the indices of the last `count` entries, or of earlier entries if the highlighted one would be hidden."""
+    """Return the indices of the last `count` entries. If these lack the highlighted entry, use earlier entries."""
     columns = picture.columns
     last = max((cell.index for row in picture.rows for cell in row.log), default=0)
     last = max([last, *(row.snapshot for row in picture.rows)])

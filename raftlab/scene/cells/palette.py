@@ -59,7 +59,10 @@ class Palette(Struct, frozen=True):
 
 
 def hue(term: int | None) -> int:
-    """Return the number of a term's colour, from 1 to 6. Term 7 gets 1 again. Term 0 and an unknown term get 0."""
+    """Return the number of a term's colour, from 1 to 6.
+
+    Term 7 gets colour 1 again. For term 0 or an unknown term, return 0.
+    """
     return (term - 1) % len(TERMS) + 1 if term else 0
 
 

@@ -45,7 +45,7 @@ class _Table:
         self.bar_words = max((cells(box.text) for row in rows for box in row if box.look == "bar"), default=0)
 
     def draw(self, top: int, cursor: int | None, *, flat: bool) -> None:
-        """Paint as many rows as fit, around the row of the cursor."""
+        """Paint the rows around the cursor, until there is no more room."""
         canvas, room = self.canvas, self.canvas.height - top
         heights = [3 if any(box.look in (*ENTRY_LOOKS, "bar") for box in row) else 1 for row in self.rows]
         if flat or sum(heights) > room:

@@ -43,7 +43,7 @@ class Beat(Struct):
 
     @property
     def caption(self) -> str:
-        """Return the sentence for the screen. A summary gets a label, or people would take it for a new event."""
+        """Return the sentence for the screen. A summary gets a label, so that it doesn't look like a new event."""
         return tr("Summary: {sentence}", sentence=self.sentence) if self.facts.get("is_summary") else self.sentence
 
     def is_about(self, *kinds: str) -> bool:

@@ -114,7 +114,7 @@ def tell(
     _weigh(found, about, has_setup=not (isinstance(first, e.CommandGiven) and isinstance(first.command, SetTimer)))
     _lift_causes(found)
     # `teaches` becomes the sentence and the reason of the last beat.
-    # We don't use it if a rule is off, because it may then be false.
+    # If a rule is off, `teaches` can be false, so we don't use it.
     text, *rest = (
         re.split(r"(?<=\.) |(?<=。)", teaches, maxsplit=1) if teaches and not cluster.off else [status(cluster)]
     )
@@ -124,7 +124,7 @@ def tell(
     elif not teaches and timeline.header.source == "raftlab":
         rest = [_no_majority(cluster) or _why_logs_differ(cluster)]
     facts = {"text": text, "because": "".join(rest), "is_summary": bool(teaches) and not cluster.off}
-    # The usual last sentence could hide that a rule is broken. We keep it only if it names rival leaders.
+    # The usual last sentence could hide that a rule is broken. So we replace it, unless it names rival leaders.
     for position in () if _rivals(cluster) else timeline.postings("InvariantBroken"):
         if position <= end and isinstance(broken := timeline.event(position), e.InvariantBroken):
             text = tr("This run has broken the rule {invariant}.", invariant=shown(broken.invariant))
@@ -140,7 +140,7 @@ def tell(
 
 
 def _no_majority(cluster: Cluster) -> str:
-    """Return a text if no part of a partitioned network has a majority of running voters. Otherwise return ""."""
+    """If no part of a partitioned network has a majority of running voters, return a text that says so, or else ""."""
     if cluster.off or len(sides(cluster)) < 2:
         return ""
     # We use each node's own list of voters, because a node may have missed a membership change.
@@ -150,7 +150,10 @@ def _no_majority(cluster: Cluster) -> str:
 
 
 def _why_logs_differ(cluster: Cluster) -> str:
-    """Return a text that explains why some followers keep entries that their leader doesn't have, or ""."""
+    """If some followers keep entries that their leader doesn't have, return a text that says why.
+
+    Otherwise return "".
+    """
     leader, longer = cluster.leader(), longer_logs(cluster)
     if leader is not None and (others := longer_logs(cluster, in_conflict=True)):
         text = tr("{leader} has not yet replaced the conflicting entries of {nodes}.")
@@ -298,7 +301,7 @@ def _without_roles(walk: Walk) -> None:
 
 
 def _without_shutdown(found: list[Beat], end: int) -> tuple[list[Beat], int]:
-    """If all nodes shut down at the end, remove the beats about this.
+    """If all nodes shut down at the end, remove the shutdown's beats.
 
     Return the other beats and the new last position.
     """
@@ -312,7 +315,7 @@ def _without_shutdown(found: list[Beat], end: int) -> tuple[list[Beat], int]:
 
 
 def _merge_unrest(found: list[Beat], actions: Sequence[int]) -> list[Beat]:
-    """If nodes win 4 or more elections between two faults, show the first two, and merge the others into one beat."""
+    """If there are 4 or more wins between two faults, keep the first two wins. Merge the later wins into one beat."""
     for start, stop in zip([0, *actions], [*actions, 1 << 62], strict=True):
         wins = [beat for beat in found if beat.kind == "elect.win" and start <= beat.position < stop]
         if len(wins) < 4:
@@ -331,9 +334,10 @@ def _merge_unrest(found: list[Beat], actions: Sequence[int]) -> list[Beat]:
 
 
 def _weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> None:
-    """Give each beat a weight. It depends on the beat's kind and on the topic, and it falls with each repetition.
+    """Give each beat a weight. The weight depends on the beat's kind and on the topic. Each repetition lowers it.
 
-    With `has_setup`, the first election is only an introduction and gets few beats. Pass False if a user started it.
+    With `has_setup`, the first election is only an introduction and gets few beats.
+    Pass False if a user started the election.
     """
     action = next((beat.position for beat in found if not beat.is_about(*_BY_ITSELF)), None)
     contested = any(
@@ -366,7 +370,7 @@ def _weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> Non
 
 
 def _lift_causes(found: list[Beat]) -> None:
-    """Give the cause of an important beat at least the weight of this beat, so that the story keeps the cause."""
+    """Raise the weight of each cause to the weight of its important effect, so that the story keeps the cause."""
     for beat in found:
         if beat.weight < ENOUGH:
             continue
@@ -509,7 +513,7 @@ def _written(beats: list[Beat], cluster: Cluster) -> list[Beat]:
 
 
 def _times(again: Beat, beats: list[Beat]) -> str:
-    """Return a sentence that says that a node asks for votes "again".
+    """Return the sentence for a node that asks for votes "again".
 
     If the node has tried several times since its last beat, say "again and again".
     """

@@ -122,7 +122,7 @@ class Elections:
         self._running[name] = election
 
     def _is_forced(self, event: e.Event) -> bool:
-        """Return whether a command such as "Start an election" has caused this election, and not a normal timeout."""
+        """Return whether this election comes from a command such as "Start an election", and not from a timeout."""
         timeline = self.walk.timeline
         if timeline.header.source != "raftlab":
             return False
@@ -397,7 +397,7 @@ class Elections:
         no = [it for it in election.no if it.node not in names and (it.reason != "voted" or it.position > won)]
         self._refusals(election, no)
         is_recording = self.walk.timeline.header.source == OWN_RAFT
-        # The recording lacks the lines of some votes.
+        # A recording can lack the lines of some votes.
         if election.won and is_recording and not is_quorum(election.config, election.yes):
             self._note("elect.win", election.won, election, yes=UNKNOWN, voters=[election.node])
         elif election.won:
@@ -423,7 +423,10 @@ class Elections:
         self._note("elect.lost", position, election, text=text, because=because, voters=election.yes)
 
     def _refusals(self, election: Election, no: list[Refusal]) -> None:
-        """Add one beat for each reason for refusing a vote. If the candidate wins, skip "voted" and "term"."""
+        """Add one beat for each reason for refusing a vote.
+
+        If the candidate wins, skip the reasons "voted" and "term".
+        """
         for reason in dict.fromkeys(it.reason for it in no):
             if election.won and reason in ("voted", "term"):
                 continue

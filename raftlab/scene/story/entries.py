@@ -163,7 +163,7 @@ class Entries:
         done = [key for key in self._waiting if key[0] <= event.index and leader.log.term_at(key[0]) == key[1]]
         for key in sorted(done):
             _, entry, position = self._waiting.pop(key)
-            # Skip an entry from before the story if it is committed together with an entry of a higher term.
+            # Skip an entry if it is older than the story and is committed together with an entry of a higher term.
             if position >= walk.start or entry.term == max(done)[1]:
                 self._tell_commit(leader, entry, position)
 
@@ -191,7 +191,7 @@ class Entries:
             "is_alone": set(voters) == {leader.name},
         }  # fmt: skip
         if stored_at < walk.start or walk.has("entry.wait", index=entry.index, node=leader.name):
-            # The picture of a waiting entry goes on after the repair, so it keeps the earlier confirmations.
+            # This entry has waited. Its picture continues after the repair, and keeps the earlier confirmations.
             facts["resumed"] = max([stored_at, *walk.actions[-1:]])
         majority, safe, can_commit = (it.format(**facts) for it in (_OF_VOTERS if config.learners else _OF_NODES))
         is_own = entry.term == leader.current_term
@@ -219,7 +219,7 @@ class Entries:
             older = () if known is UNKNOWN else leader.log.between(max(known + 1, entry.index - 1), entry.index)
             with_older = not is_own or any(it.term != entry.term for it in older)
             if with_older:
-                # A leader can't commit an entry of an older term just because a majority has it (5.4.2).
+                # For an entry of an older term, a majority isn't enough for a commit (5.4.2).
                 because = tr(
                     "{leader} commits an entry of term {current_term}, and all entries before it.",
                     leader=leader.name,
@@ -253,7 +253,7 @@ class Entries:
             )
 
     def apply(self, event: e.EntryApplied | e.EntriesApplied) -> None:
-        """Add a beat when a leader first skips an entry that repeats an earlier request in its log."""
+        """Add a beat the first time that a leader skips an entry because the entry repeats an earlier request."""
         node = self.walk.cluster.nodes[event.node]
         if node.role is not LEADER or self.walk.timeline.header.source != "raftlab":
             return

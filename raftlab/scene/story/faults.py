@@ -74,14 +74,14 @@ class Faults:
         }
 
     def collect(self, event: e.Event) -> None:
-        """Remember a fault or a repair. Its beat is made later, when an event has a new time."""
+        """Remember a fault or a repair. We make its beat when an event with a later time arrives."""
         if not self._now:
             self._first, self._config = self.walk.position, configuration(self.walk.cluster)
         self._last = self.walk.position
         if isinstance(event, e.NodeCrashed) and event.never_ran:
             self._unstarted.add(str(event.node))
         if isinstance(event, _BACK):
-            # We can't leave this to `finish`: after a pause, a node handles its waiting messages at once.
+            # `finish` would do this too late: after a pause, a node handles its waiting messages at once.
             self.walk.note_return(str(event.node))
         self._now.append((event, self.walk.before.role))
 
@@ -187,8 +187,8 @@ class Faults:
     def _still_votes(self, name: str) -> bool:
         """Return whether a removed node still counts as a voter.
 
-        A real node stops itself when its removal is committed, perhaps before the others know. So we also check the
-        node's own list of voters.
+        A real node stops itself when its removal is committed, perhaps before the other nodes know this.
+        So we also check the node's own list of voters.
         """
         timeline, own = self.walk.timeline, config_of(self.walk.cluster, name)
         return name in self.walk.voters and (timeline.origin(self._last) is None or name in voters_of(own))
@@ -413,7 +413,7 @@ def _cuts(event: e.LinkChanged, name: str, others: list[str]) -> bool:
 
 
 def _repaired(cluster: Cluster, links: list[e.LinkChanged]) -> str:
-    """Return a sentence about repaired links. If all of them end at one node, name the nodes that it reaches again."""
+    """Return a sentence about repaired links. If all links end at one node, say which nodes this node reaches again."""
     common = set.intersection(*({event.source, event.target} for event in links))
     name = next((event.source for event in links if event.source in common), None)
     links = [event for event in links if not loses_all(cluster.link(event.source, event.target))]

@@ -88,7 +88,10 @@ def _old_answer(timeline: Timeline, position: int) -> str:
 
 
 def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[str]:
-    """Compare logs that have this node's last entry. Yield a sentence for each earlier index with another command."""
+    """Compare this node's log with each log that has the node's last entry.
+
+    Yield a sentence for each earlier index at which the two logs have different commands.
+    """
     nodes = timeline.state(position).nodes
     log = nodes[name].log
     for other in [it for it in nodes.values() if it.log.entry(log.last_index) == log.entry(log.last_index)]:
@@ -173,7 +176,7 @@ class NodeStep:
 
 
 def _tell(step: NodeStep, beats: list[Beat], *, is_on_time: bool) -> None:
-    """Add the beats of a step to `beats`. If the last beat sent this step's message, extend that beat instead."""
+    """Add the beats of a step to `beats`. If the step receives a message from the last beat, extend that beat."""
     first = step.events[0]
     if not isinstance(first, e.MessageReceived):
         words = _own_step(step)
@@ -334,7 +337,7 @@ def _effects(step: NodeStep) -> Iterator[str]:
                 leader=refused.leader,
             )
         elif refused.reason == "log":
-            if is_checking and not steps_down:  # With "steps down", the reason has no room for this sentence.
+            if is_checking and not steps_down:  # If the node steps down, the reason has no room for this.
                 yield tr("{leader}'s heartbeat also checks the log.", leader=refused.leader)
             text = (
                 tr("{name} refuses {leader}'s message: {name} has no entry {index}.")
@@ -444,13 +447,13 @@ def _results(step: NodeStep) -> Iterator[Beat]:
 
 
 def _commits_and_lists(step: NodeStep) -> Iterator[Beat]:
-    """Yield beats for a leader's commits, and for the lists of voters that it stores after them, in their order."""
+    """Yield a beat for each commit of a leader, and for each list of voters that it then stores. Keep their order."""
     name, old, new = step.name, step.before, step.after
     is_commit = any(it.rule == "advance_commit" for it in step.all(e.CommitAdvanced))
     entries = list(new.log.between(old.commit_index + 1, new.commit_index)) if is_commit else []
     lists = [it.entry for it in step.all(e.EntryAppended) if it.rule == "change_members"]
     arrivals = [step.start] if step.all(e.MessageReceived) else []
-    for stored in lists[1:] if step.all(e.CommandGiven) else lists:  # `_own_step` shows a command's list.
+    for stored in lists[1:] if step.all(e.CommandGiven) else lists:  # `_own_step` shows the command's list.
         if earlier := [it for it in entries if it.index < stored.index]:
             yield _commit(step, earlier, arrivals)
         entries, arrivals = entries[len(earlier) :], []
@@ -535,7 +538,7 @@ def _add_mistakes(steps: list[NodeStep], beats: list[Beat]) -> None:
 
 
 def _wrong_steps(steps: list[NodeStep], off: tuple[str, ...], variant: str) -> dict[NodeStep, list[e.Event]]:
-    """Find the important steps in which a variant makes its mistake. Map each to the events of correct Raft."""
+    """Find the important steps in which a variant makes its mistake. Map each step to the events of correct Raft."""
     correct = {step: _played(step, tuple(it for it in off if it != variant)) for step in steps}
     wrong = [it for it in steps if _differ(_played(it, off), correct[it])]
     restarts = {it.name: it.start for it in steps if it.all(e.NodeRestarted)}

@@ -112,7 +112,10 @@ class Members:
         walk.situation += 1
 
     def finish(self) -> None:
-        """After the last event, correct each beat that announces a result that comes much later, or never."""
+        """After the last event, check the results that beats announce.
+
+        If a result comes late or never, correct its beat.
+        """
         walk, timeline = self.walk, self.walk.timeline
         if timeline.header.source != "raftlab":
             return  # Log files don't show every commit.
@@ -299,7 +302,7 @@ class Clients:
         self._asked[event.client, event.sequence] = event
 
     def _sent_on_to(self, asked: e.ClientAsked) -> str | None:
-        """If a node forwards the request at once, return the node that gets it. Otherwise return None."""
+        """If a node forwards the request at once, return the new receiver. Otherwise return None."""
         timeline, position = self.walk.timeline, self.walk.position
         for event in timeline.events(position + 1, min(position + 3, len(timeline))):
             if isinstance(event, e.ClientAsked) and event.cause == position and event.sent_by == asked.node:
@@ -504,7 +507,10 @@ class Others:
         self.walk.note("broken", node=event.node, text=text, because=because)
 
     def _lease_read(self, name: str | None, text: str) -> tuple[str, str]:
-        """Return the sentence and the reason for an old answer under a lease. Without a value to show, keep `text`."""
+        """Return the sentence and the reason for a read that gets old data because of a lease.
+
+        If we find no old and new value to show, the sentence is `text`, unchanged.
+        """
         walk, because = self.walk, tr("{node}'s lease lasts too long, but {node} trusts it.", node=name)
         newest = max(walk.cluster.nodes.values(), key=lambda it: it.last_applied)
         for _, read in islice(Past(walk.timeline, walk.position).back(e.ReadAnswered, node=name), 1):

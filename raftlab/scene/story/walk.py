@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 
 _LAST: Final = 100
-"""If a story starts in the middle of a run, we read this many of the commit events before its start."""
+"""If a story starts in the middle of a run, we also read up to this many earlier commit events."""
 _SLICE: Final = 4_096
 """We read this many events at a time."""
 
@@ -40,7 +40,7 @@ class Before:
 
 
 class Commits:
-    """Records which entries were committed, and when. An entry counts as committed as soon as one node knows this.
+    """Records which entries were committed, and when. We use the moment at which the first node knows of a commit.
 
     The function `earlier` gets an index. It returns the entries that a snapshot has replaced, from this index on.
     """
@@ -127,7 +127,7 @@ class Walk:
         for position in postings[max(0, bisect_left(postings, start) - _LAST) : bisect_left(postings, start)]:
             event = timeline.event(position)
             if isinstance(event, e.CommitAdvanced) and event.index is not UNKNOWN:
-                # If a rule is off, the node may have replaced its committed entries since then.
+                # If a rule is off, the node may have replaced its committed entries after this event.
                 cluster = timeline.state(position) if self.cluster.off else self.cluster
                 self.commits.add(start - 1, cluster.nodes[event.node].log, event.index)
 
