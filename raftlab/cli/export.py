@@ -24,7 +24,7 @@ from raftlab.files import EXPORTED_PAGE, refuse_input, refuse_other_kind, whole_
 from raftlab.language import shown, tr
 from raftlab.session import Opened, open_scenario, open_traces
 from raftlab.session.opening import has_events, scenario_names
-from raftlab.view.modified import modified_label, variants_of
+from raftlab.view.modified import incomplete_note, modified_label, variants_of
 
 FORMS: Final = {
     ".mmd": tr("a Mermaid sequence diagram"),
@@ -139,7 +139,7 @@ def _page(opened: Opened, asked: range, scenario: Scenario | None) -> str:
     else:
         show = Show(timeline, scenario.topic, scenario.teaches, scenario.beats)
     notes = [modified_label(variants_of(timeline)), *(shown(it.text) for it in opened.broken_until(asked.stop - 1)[:3])]
-    notes += [tr("Note: {text}.", text=shown(timeline.cut_short))] if timeline.cut_short else []
+    notes += [incomplete_note(timeline)]
     title = (
         (scenario and scenario.title)
         or timeline.header.scenario

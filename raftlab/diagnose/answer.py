@@ -158,7 +158,7 @@ def diagnose(
     findings = _with_name_notes(findings, history.files)
     if findings:
         remarks = writer.last_state(findings), writer.remarks(), writer.owners(), writer.zone(findings)
-        cut = tr("A part of the files is missing.") if timeline.cut_short else ""
+        cut = tr("The files are incomplete or damaged.") if timeline.cut_short else ""
         return Diagnosis(False, findings[0].headline, findings, sentences(*remarks, cut), writer.surely_missing())
     return writer.without_findings()
 
@@ -362,7 +362,7 @@ class _Writer:
         effect = sentences(effect, fill(tr("For {alone_for}, {alone} found no majority."), values))
         effect = sentences(effect, fill(_QUIET, values))
         if len(cases) > 1:
-            again = tr("This happened {count:,} times. The first time was at {time}.")
+            again = tr("This kind of trouble happened {count:,} times. The first time was at {time}.")
             first_us = min(it.first.at_us if kind.sign == "higher-term" else it.start_us for it in cases)
             effect = sentences(effect, again.format(count=len(cases), time=self._time(first_us)))
         effect = sentences(effect, self._writes_stop([case]), self._how_it_ended([case]))
@@ -509,7 +509,7 @@ class _Writer:
             values = {"node": error.node, **error.values}
             said = [fill(tr("raftlab can't tell whether the cluster is healthy. {node} logs `{text}`."), values)]
         elif self.timeline.cut_short:
-            said = [tr("raftlab can't tell whether the cluster is healthy: a part of the files is missing.")]
+            said = [tr("raftlab can't tell whether the cluster is healthy: the files are incomplete or damaged.")]
         else:
             healthy = None if self.missing or (len(history.files) == 1 and not history.voters()) else True
             sure = tr("Nothing went wrong.") if history.simulated else _NO_TROUBLE

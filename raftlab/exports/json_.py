@@ -30,7 +30,8 @@ def json_pieces(
 ) -> Iterator[str]:
     """Yield the text of the JSON document in pieces.
 
-    Its keys are "source", "unit", "modified", "from", "to", "state", "broken_invariants" and "events".
+    Its keys are "source", "unit", "modified", "from", "to", "state", "broken_invariants" and "events". If the trace is
+    cut or damaged, the key "incomplete" says so.
 
     Args:
         state: This is the state before the first event.
@@ -47,6 +48,8 @@ def json_pieces(
         "state": state,
         "broken_invariants": broken_documents(it for it in broken if it.position in asked),
     }
+    if timeline.cut_short:
+        head["incomplete"] = timeline.cut_short
     yield msgspec.json.encode(head).decode().removesuffix("}") + ',"events":[\n'
     for position in asked:
         ending = ",\n" if position < asked.stop - 1 else "\n"

@@ -17,7 +17,7 @@ from raftlab.language import tr, tr_count
 from raftlab.trace import Timeline
 from raftlab.view.describe import describe
 from raftlab.view.message_words import is_heartbeat, is_reply, message_label
-from raftlab.view.modified import modified_label, variants_of
+from raftlab.view.modified import incomplete_note, modified_label, variants_of
 
 MOST_CHARACTERS: Final = 50_000
 """By default, Mermaid refuses a diagram with more characters than this (`maxTextSize`)."""
@@ -135,9 +135,8 @@ class _Diagram:
         """Return the text of the whole diagram."""
         lines = ["sequenceDiagram"]
         lines += [f"participant {it} as {escaped(name)}" for name, it in self._people.items()]  # not for people
-        label = modified_label(variants_of(self._timeline))
-        if label:
-            lines.append(self._note_line(None, label))
+        warnings = modified_label(variants_of(self._timeline)), incomplete_note(self._timeline)
+        lines += [self._note_line(None, it) for it in warnings if it]
         lines += self._lines
         for sent in self._under_way.values():
             if not is_heartbeat(sent.message):

@@ -28,7 +28,7 @@ from raftlab.trace import Timeline
 from raftlab.view.describe import describe
 from raftlab.view.looks import Look
 from raftlab.view.message_words import message_label
-from raftlab.view.modified import modified_label, variants_of
+from raftlab.view.modified import incomplete_note, modified_label, variants_of
 from raftlab.view.palette import LIGHT
 from raftlab.view.space_time.arrows import Arrow, Fate
 from raftlab.view.space_time.lanes import ABSENT, LaneState, stations
@@ -348,6 +348,8 @@ class _Sheet:
                 hidden,
             )
         self.write(20, 52, shows, "muted")
+        if note := incomplete_note(self.timeline):
+            self.write(20, 14, note, "bad")
         if self.label:
             self.write(self.width - 20, 32, self.label, classes="title bad", more=' style="text-anchor:end"')
         for name, x in self.x.items():

@@ -255,12 +255,12 @@ class FileStore:
         self._length += lines
 
     def _cut_short(self) -> str:
+        if self._file.damage:
+            return self._file.damage
         left = self._file.size - self._end
         ends_in_a_line = left > 0 and self._file.read(self._end, self._end + _FEW).strip(b"\n")
         if ends_in_a_line and not self._whole_length:
             return stored("the trace is incomplete: its end is missing")
-        if self._file.damage and not ends_in_a_line:
-            return stored("the end of the trace is missing: {damage}", damage=self._file.damage)
         if ends_in_a_line or self._length < self._whole_length:
             return stored(
                 "the trace is incomplete: it has only {count} of {total} events",

@@ -76,9 +76,9 @@ class TraceFile:
             # If the file is cut off, `read1` still returns the data before the cut. `read` would fail at once.
             piece = stream.read1(1 << 20)  # type: ignore[attr-defined]
         except EOFError:
-            self.damage = stored("the compressed file is incomplete")
+            self.damage = stored("the trace is incomplete: its compressed file ends too early")
         except (gzip.BadGzipFile, zlib.error):
-            self.damage = stored("the compressed file is damaged")
+            self.damage = stored("the compressed file is damaged, so events can be wrong or missing")
         if not piece:
             self._stream = None
             return False

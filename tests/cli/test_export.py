@@ -91,7 +91,7 @@ def test_json_names_what_broke_in_the_range(tmp_path: Path) -> None:
         (["-o", "story.json", "--from", "99999"], "there is no event in this range"),
         (
             ["-o", "story.json", "--from", "20", "--to", "10"],
-            "there is no event in this range. The events are",
+            "there is no event in this range. The events have",
         ),
         (["-o", "nowhere/story.json"], "there is no folder"),
     ],
@@ -137,3 +137,13 @@ def test_an_event_of_an_unknown_node_ends_in_one_message(trace: str, tmp_path: P
     said = raftlab("export", str(damaged), "-o", str(tmp_path / "x.html"), code=2).stderr
 
     assert f"event {place - 1} is impossible" in said
+
+
+@pytest.mark.parametrize("ending", [".mmd", ".svg", ".json", ".html"])
+def test_the_export_of_a_cut_trace_says_so(trace: str, tmp_path: Path, ending: str) -> None:
+    cut, output = tmp_path / "cut.trace", tmp_path / f"out{ending}"
+    cut.write_text("".join(Path(trace).read_text().splitlines(keepends=True)[:100]))
+
+    raftlab("export", str(cut), "-o", str(output))
+
+    assert "the trace is incomplete" in output.read_text()

@@ -264,4 +264,4 @@ def test_a_diagnosis_with_findings_says_that_its_trace_is_cut(tmp_path: Path) ->
     raftlab("run", "figure-8", "-o", str(path))
     path.write_bytes(b"".join(path.read_bytes().splitlines(keepends=True)[:1000]))
 
-    assert "A part of the files is missing." in raftlab("diagnose", str(path), "--format", "markdown").stdout
+    assert "The files are incomplete or damaged." in raftlab("diagnose", str(path), "--format", "markdown").stdout

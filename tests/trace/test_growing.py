@@ -265,7 +265,7 @@ def test_a_damaged_packed_trace_opens_as_far_as_it_goes_and_says_so(tmp_path: Pa
     path = tmp_path / "run.trace.gz"
     path.write_bytes(packed)
     timeline = opened(path)
-    assert timeline.cut_short == "the end of the trace is missing: the compressed file is damaged"
+    assert timeline.cut_short == "the compressed file is damaged, so events can be wrong or missing"
     assert list(timeline) == EVENTS[: len(timeline)]
 
 
