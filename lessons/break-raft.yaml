@@ -89,7 +89,7 @@ rules:
     title: Check the entry before
     sentence: A follower stores an entry only if the previous entry matches.
     protects: Log Matching
-    why: A follower can have an old leader's entries. So each message names the previous entry and its term. If this entry doesn't match, the follower refuses. Then the leader sends this entry, too.
+    why: A follower can have an old leader's entries. So each message names the previous entry and its term. If that entry doesn't match, the follower refuses. Then the leader also sends the previous entry.
   truncate-without-conflict:
     title: Delete only after a conflict
     sentence: A follower deletes entries only if the leader sends different ones.
@@ -105,7 +105,7 @@ rules:
     title: Confirm only checked entries
     sentence: A follower confirms entries only up to the end of the leader's message.
     protects: Leader Completeness
-    why: A follower's later entries can differ from the leader's. If it confirms them, the leader counts copies that don't exist. Then the leader commits without a majority.
+    why: Later entries in the follower's log can differ from the leader's entries. If the follower confirms them, the leader counts copies that don't exist. Then the leader commits without a majority.
   commit-old-term-by-counting:
     title: Count only in your own term
     sentence: A leader commits an older entry only together with an entry of its term.
@@ -195,7 +195,7 @@ experiments:
       cut n1: The next step cuts off n1, so that n1 misses the next election.
       elect n2: The next step elects a new leader for n2 and n3.
       write n2: The next step changes `x` while n1 is cut off.
-    answer: n1 can't ask a majority whether it is still the leader. So n1 doesn't answer. Raft allows two leaders if their terms differ.
+    answer: n1 can't ask a majority whether it is still the leader. So n1 doesn't answer. The two leaders are no mistake, because their terms differ.
     finds: read-at-once
     hint: n1 reaches no other node. Should n1 answer the client?
   - title: A second election

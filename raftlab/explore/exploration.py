@@ -183,7 +183,7 @@ class AllRuns(SearchedRuns):
                 "entry."
             )
             if self.limits.restarts:
-                yield tr("A node crashes and restarts in the same step.")
+                yield tr("In a search, a node that crashes always restarts in the same step.")
         elif self.guarantee:
             yield tr("No run within the limits breaks {guarantee}.", guarantee=shown(self.guarantee))
         else:

@@ -74,7 +74,7 @@ SETTINGS: Final = {
         tuple(SetLink(one, other, cut=True) for one, other in permutations(_THREE, 2)),
         (
             tr(
-                "With all rules on, the nodes would use PreVote here (`pre-vote: true`). But `--off no-pre-vote` "
+                "These runs use the setting `pre-vote: true`. But `--off no-pre-vote` "
                 "makes the nodes ignore this setting."
             ),
         ),
@@ -84,8 +84,8 @@ SETTINGS: Final = {
         _cuts(_FOUR),
         (
             tr(
-                "These runs use 4 nodes and `pre-vote: true`. With all rules on, the leader would follow "
-                "`check-quorum: true`. But `--off no-check-quorum` makes the leader ignore this setting."
+                "These runs use 4 nodes, `pre-vote: true` and `check-quorum: true`. "
+                "But `--off no-check-quorum` makes the leader ignore the last setting."
             ),
         ),
     ),
@@ -94,7 +94,7 @@ SETTINGS: Final = {
         (*_CRASHES, *(ChangeMembers(voters) for voters in combinations(_FOUR, 3))),
         (
             tr(
-                "These runs use 4 nodes. With all rules on, the nodes would follow `vote-heeds-leader: true`. But "
+                "These runs use 4 nodes and the setting `vote-heeds-leader: true`. But "
                 "`--off listen-to-anybody` makes the nodes ignore this setting."
             ),
             _JOINT,
@@ -178,11 +178,13 @@ class RandomRuns:
         for variant in [it for rule in RULES for it in rule.variants if it.id in self.off]:
             sentences.append(tr("`{variant}` means: {sentence}", variant=variant.id, sentence=variant.sentence))
         if name == LIVENESS:
-            sentences.append(tr("With all rules on, the cluster confirms at least 90% of these commands."))
+            sentences.append(
+                tr("With all rules on, the cluster confirms at least 90% of the commands at the end of a run.")
+            )
         sentences += self.setting.about
         sentences.append(
             tr(
-                "raftlab needs clocks to see this problem, so it tried random runs instead of all runs. Perhaps a "
+                "This problem depends on time, so raftlab tried random runs instead of all runs. Perhaps a "
                 "shorter run exists."
             )
         )

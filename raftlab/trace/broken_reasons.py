@@ -60,9 +60,12 @@ def _of_entry(past: Past, name: str, index: int) -> list[Reason]:
     for kind in _STORING:
         position = past.last(kind, node=name, where=lambda it: _concerns(it, index))
         if position is not None:
-            found.append(
-                Reason(position, tr("this event is about entry {index} on {name}", index=index, name=name), True)
-            )
+            event = past.timeline.event(position)
+            if isinstance(event, e.CommitAdvanced | e.EntryApplied) and event.index != index:
+                words = tr("{name} treats entry {index} as committed, too", index=index, name=name)
+            else:
+                words = tr("this event is about entry {index} on {name}", index=index, name=name)
+            found.append(Reason(position, words, True))
     return found
 
 

@@ -33,9 +33,7 @@ def test_a_stale_answer_is_a_finding_at_its_event() -> None:
 
     assert set(found) == {"invariant", "event", "text"}
     assert found["event"] == 489
-    assert found["text"].startswith(
-        "bob read x = 1. The request ran from 1.600 s to 1.600 s. But another request ended before this read began"
-    )
+    assert found["text"].startswith("bob read an old value of x. First, ")
     said = run("stale-read", "--off", "read-at-once", code=1).stdout
     assert "client histories: NOT linearizable (key x)" in said
     assert f"BROKEN at event 489: Linearizability: {found['text']}" in said

@@ -152,9 +152,7 @@ def test_sentences_tell_times() -> None:
 
     (verdict,) = check(history.operations(), when=history.when)
 
-    assert verdict.words == (
-        "c1 read x = 3. The request ran from 0.001 s to 0.002500 s. But no client wrote this value"
-    )
+    assert verdict.words == ("c1 read x = 3 (sent at 0.001 s, answered at 0.002500 s). But no client wrote this value")
 
 
 # --- whole runs ------------------------------------------------------------------------------------------------------
@@ -225,9 +223,7 @@ def test_a_deposed_leader_that_answers_reads_at_once_is_found() -> None:
     assert outcomes(honest) == {Outcome.LINEARIZABLE}
     (verdict,) = check(lying.operations(), when=lying.when)
     assert verdict.outcome is Outcome.VIOLATED
-    assert verdict.words.startswith(
-        "c2 read x = 1. The request ran from 2.500 s to 2.500 s. But another request ended before this read began"
-    )
+    assert verdict.words.startswith("c2 read an old value of x. ")
     (stale,) = honest.serializable
     found = overwritten(stale, honest.operations())
     assert found is not None

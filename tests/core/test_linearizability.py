@@ -157,9 +157,9 @@ def test_a_stale_read_in_words() -> None:
     verdict = only(wrote("1", 5, 9, "c0"), wrote("2", 12, 20), read("1", 40, 45), read("2", 50, 51))
 
     assert verdict.words == (
-        "c2 read x = 1. The request ran from 40 to 45. But another request ended before this read began. "
-        "The cluster confirmed x = 2 to c1. The request ran from 12 to 20. "
-        "The read returned an older value. c0 wrote x = 1. The answer came at 9"
+        "c2 read an old value of x. First, c0 wrote x = 1 (sent at 5, answered at 9). "
+        "After that, c1 wrote x = 2 (sent at 12, answered at 20). "
+        "After that, c2 read x = 1 (sent at 40, answered at 45)"
     )
     assert verdict.offender == read("1", 40, 45)
     assert (verdict.operations, verdict.explained) == (4, 2)
@@ -168,9 +168,16 @@ def test_a_stale_read_in_words() -> None:
 def test_a_write_says_more_about_a_stale_read_than_a_later_read() -> None:
     verdict = only(wrote("1", 0, 1), wrote("2", 2, 3), read("2", 4, 5), read("1", 6, 7))
 
-    assert (
-        "But another request ended before this read began. The cluster confirmed x = 2 to c1. "
-        "The request ran from 2 to 3" in verdict.words
+    assert "After that, c1 wrote x = 2 (sent at 2, answered at 3)" in verdict.words
+
+
+def test_two_pairs_of_requests_prove_an_old_value() -> None:
+    verdict = only(wrote("1", 0, 4), wrote("2", 0, 3, "c4"), read("2", 5, 6, "c3"), read("1", 5, 8))
+
+    assert verdict.words == (
+        "c2 read an old value of x. First, c1 wrote x = 1 (sent at 0, answered at 4). "
+        "After that, c3 read x = 2 (sent at 5, answered at 6). So x = 2 is newer than x = 1. "
+        "Also, c4 wrote x = 2 (sent at 0, answered at 3). After that, c2 read x = 1 (sent at 5, answered at 8)"
     )
 
 
@@ -186,14 +193,14 @@ def test_readers_that_disagree_in_words() -> None:
     crossed = only(wrote("1", 0, 99), wrote("2", 0, 99, "c4"), read("1", 1, 2), read("2", 3, 4, "c3"), read("1", 5, 6))
 
     assert seen.words == (
-        "c2 read x = 1. The request ran from 8 to 9. But another request ended before this read began. "
-        "c4 wrote x = 2. The request ran from 5 to 6. "
-        "The read returned an older value. c3 read x = 1. The answer came at 4"
+        "c2 read an old value of x. First, c3 read x = 1 (sent at 3, answered at 4). "
+        "After that, c4 wrote x = 2 (sent at 5, answered at 6). "
+        "After that, c2 read x = 1 (sent at 8, answered at 9)"
     )
     assert crossed.words == (
-        "c2 read x = 1. The request ran from 5 to 6. But another request ended before this read began. "
-        "c3 read x = 2. The request ran from 3 to 4. "
-        "The read returned an older value. c2 read x = 1. The answer came at 2"
+        "c2 read an old value of x. First, c2 read x = 1 (sent at 1, answered at 2). "
+        "After that, c3 read x = 2 (sent at 3, answered at 4). "
+        "After that, c2 read x = 1 (sent at 5, answered at 6)"
     )
 
 
@@ -203,7 +210,7 @@ def test_values_that_were_possible_in_words() -> None:
     assert verdict.values == ("1", "2")
     assert (
         verdict.words
-        == "c3 added 1 to x and got the answer 9. The request ran from 4 to 5. But x could only be 1 or 2 at that time"
+        == "c3 added 1 to x and got the answer 9 (sent at 4, answered at 5). But x could only be 1 or 2 at that time"
     )
 
 
@@ -258,14 +265,14 @@ def test_a_search_that_gives_up_in_words() -> None:
 
     assert only(added(1, "1", 0, 1), *swaps, added(1, "2", 3, 4), steps=1).words == (
         "x: the check has no result after 1 step. The check stopped at the first answer. "
-        "c3 added 1 to x and got the answer 1. The request ran from 0 to 1"
+        "c3 added 1 to x and got the answer 1 (sent at 0, answered at 1)"
     )
 
 
 def test_moments_are_written_as_wished() -> None:
     verdict = only(wrote("1", 0, 1), read("7", 2, 3), when=lambda moment: f"{moment}.0 s")
 
-    assert "from 2.0 s to 3.0 s" in verdict.words
+    assert "sent at 2.0 s, answered at 3.0 s" in verdict.words
 
 
 def test_a_read_tells_how_stale_it_is() -> None:
@@ -433,7 +440,7 @@ def test_an_old_value_read_after_a_newer_one_was_acknowledged_is_found(name: str
 
         assert verdict.outcome is VIOLATED
         assert verdict.offender == stale[2]
-        assert "before this read began. The cluster confirmed x = new to c1" in verdict.words
+        assert "After that, c1 wrote x = new" in verdict.words
 
 
 def test_a_budget_that_is_used_up_proves_nothing() -> None:

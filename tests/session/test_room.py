@@ -115,7 +115,7 @@ def test_an_own_action_leaves_the_experiment_and_undo_returns_to_it() -> None:
     room.game.give(Propose("x=1", "n2"))
     assert "doesn't store" in room.game.run.player.scene().sentence
     assert room.panel().title == "Your own experiment"
-    assert 'no longer follow experiment 2. "Undo step"' in room.panel().text
+    assert 'differ from experiment 2. To go back, use "Undo step"' in room.panel().text
     press(room, "u")
     assert room.panel().title == "Experiment 2: Two candidates"
 
@@ -174,7 +174,7 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
         ("read-at-once", "4", "vote-twice", "the experiment would go well"),
         ("vote-twice", "4", "read-at-once", "experiment 4 would go wrong. But the experiment went well"),
         ("forget-vote-at-restart", "2", "vote-twice", "experiment 2 would go wrong. But the experiment went well"),
-        ("forget-vote-at-restart", "3", "vote-twice", "could explain experiment 3, too"),
+        ("forget-vote-at-restart", "3", "vote-twice", "experiment 3 would show the same problem. But this rule is on"),
         ("vote-twice", "1", "read-at-once", "Try more experiments"),
     ],
 )

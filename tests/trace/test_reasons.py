@@ -453,6 +453,10 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
         ],
         [(2, ""), (1, "this event is part of the problem")],
     ),
+    "a commit of a later entry": (
+        [happens(e.CommitAdvanced, "n1", 3), happens(e.InvariantBroken, "n1", "Log Matching", "entry 2 differs")],
+        [(1, "n1 treats entry 2 as committed, too")],
+    ),
     "an entry that is committed without a majority": (
         [
             STORED, happens(e.EntryAppended, "n1", Entry(3, 2)), happens(e.CommitAdvanced, "n1", 1),

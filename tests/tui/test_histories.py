@@ -54,7 +54,7 @@ async def test_a_stale_answer_is_told_in_words_and_enter_goes_there() -> None:
         said = " ".join(words_in(app, "#box-lines").split())
         assert "NOT linearizable (key x)" in said
         assert "bob read x = 1" in said
-        assert "But another request ended before this read began. The cluster confirmed" in said
+        assert "bob read an old value of x. First, " in said
         assert "esc: close" in said
         await pilot.press("enter")
         await pilot.pause()

@@ -46,7 +46,7 @@ def explain(
             return _too_old(old, when)
         if contradiction is not None:
             return _gave_way(contradiction, when)
-    fact, key = _timed(operation_words(offender), offender, when), offender.keys[0]
+    fact, key = _timed(offender, when), offender.keys[0]
     if values:
         return _joined(fact, tr("But {key} could only be {values} at that time", key=key, values=_either(values)))
     return _joined(fact, tr("But no order of the requests so far can give this answer"))
@@ -103,7 +103,7 @@ def gave_up(keys: Sequence[str], steps: int, explained: int, place: Operation, w
         if explained
         else tr("The check stopped at the first answer"),
     )
-    return _joined(result, _timed(operation_words(place), place, when))
+    return _joined(result, _timed(place, when))
 
 
 def _never_written(
@@ -112,7 +112,7 @@ def _never_written(
     sources = [it for it in members if {read.output, UNSET} & set(left(it, read.key))]
     if initial.get(read.key) == read.output or any(it.invoke <= answered_at(read) for it in sources):
         return None
-    fact = _timed(operation_words(read), read, when)
+    fact = _timed(read, when)
     if not sources:
         return _joined(fact, tr("But no client wrote this value"))
     source = min(sources, key=_asked)
@@ -123,38 +123,33 @@ def _never_written(
 
 
 def _too_old(found: Overwritten, when: When) -> str:
-    read, source, newer = found.read, found.source, found.newer
-    best = max(newer, key=lambda it: (it.kind != READ, answered_at(it)))
-    said = operation_words(best)
-    if best.kind != READ:
-        said = tr(
-            "The cluster confirmed {equation} to {client}",
-            equation=_equation(read.key, held(best, read.key)),
-            client=best.client,
-        )
-    fact = _but_before(read, _timed(said, best, when), when)
-    if source is None:
-        return fact
-    return _joined(fact, tr("The read returned an older value"), _answered(source, when))
+    newer = max(found.newer, key=lambda it: (it.kind != READ, answered_at(it)))
+    return _joined(_old_value(found.read, found.source, when), _after(newer, when), _after(found.read, when))
 
 
 def _gave_way(found: Contradiction, when: When) -> str:
     read, before, first, last = found.offender, found.before, found.other_first, found.other_last
     assert first is not None
     assert last is not None
-    fact = _but_before(read, _timed(operation_words(first), first, when), when)
-    earlier = tr("The run began with {equation}", equation=_equation(read.key, read.output))
-    if before is not None:
-        earlier = _answered(before, when)
-    if first is last:
-        order = "" if before is None else tr("The read returned an older value")
-        return _joined(fact, order, earlier)
+    if first is last or before is None:
+        return _joined(_old_value(read, before, when), _after(first, when), _after(read, when))
+    new, old = _equation(read.key, held(first, read.key)), _equation(read.key, read.output)
     return _joined(
-        fact,
-        tr("That value is newer"),
-        earlier,
-        tr("After this answer, another request began"),
-        _timed(operation_words(last), last, when),
+        _old_value(read, before, when),
+        _after(last, when),
+        tr("So {new} is newer than {old}", new=new, old=old),
+        tr("Also, {request}", request=_timed(first, when)),
+        _after(read, when),
+    )
+
+
+def _old_value(read: Operation, source: Operation | None, when: When) -> str:
+    """Say that `read` got an old value, and that `source` had this value. None stands for the start of the run."""
+    return _joined(
+        tr("{client} read an old value of {key}", client=read.client, key=read.key),
+        tr("The run began with {equation}", equation=_equation(read.key, read.output))
+        if source is None
+        else tr("First, {request}", request=_timed(source, when)),
     )
 
 
@@ -206,25 +201,19 @@ def _asked(operation: Operation) -> int:
     return operation.invoke
 
 
-def _timed(fact: str, operation: Operation, when: When) -> str:
-    asked = when(operation.invoke)
+def _timed(operation: Operation, when: When) -> str:
+    fact, sent = operation_words(operation), when(operation.invoke)
     if operation.complete is None:
-        return _joined(fact, tr("The request began at {asked} and got no answer", asked=asked))
-    return _joined(
-        fact, tr("The request ran from {asked} to {complete}", asked=asked, complete=when(operation.complete))
+        return tr("{fact} (sent at {sent}, no answer)", fact=fact, sent=sent)
+    return tr(
+        "{fact} (sent at {sent}, answered at {answered})", fact=fact, sent=sent, answered=when(operation.complete)
     )
 
 
-def _answered(operation: Operation, when: When) -> str:
-    return _joined(operation_words(operation), tr("The answer came at {time}", time=when(answered_at(operation))))
-
-
-def _but_before(read: Operation, earlier: str, when: When) -> str:
-    return _joined(
-        _timed(operation_words(read), read, when), tr("But another request ended before this read began"), earlier
-    )
+def _after(operation: Operation, when: When) -> str:
+    return tr("After that, {request}", request=_timed(operation, when))
 
 
 def _joined(*sentences: str) -> str:
     """Join sentences into one text, with full stops between them."""
-    return tr_as("between sentences", ". ").join(filter(None, sentences)).replace(". you ", ". You ")
+    return tr_as("between sentences", ". ").join(sentences).replace(". you ", ". You ")

@@ -142,7 +142,7 @@ class Game:
 
     def _evidence_against(self, variant: str) -> str:
         """Say why a guess is wrong. If possible, name an experiment that would end differently with `variant`."""
-        fits = ""
+        answer = tr("This rule is on.")
         for number, experiment in enumerate(content().experiments, 1):
             seen = self._results.get(experiment)
             if seen is None:
@@ -150,7 +150,10 @@ class Game:
             expected = _whole_run(variant, experiment).broken
             if seen == expected:
                 if seen:
-                    fits = tr("This rule could explain experiment {number}, too.", number=number)
+                    answer = tr(
+                        "If this rule were off, experiment {number} would show the same problem. But this rule is on.",
+                        number=number,
+                    )
             elif not expected:
                 answer = tr("This rule can't explain why experiment {number} went wrong.", number=number)
                 return sentences(answer, _why_harmless(variant, experiment))
@@ -165,7 +168,7 @@ class Game:
                     "If this rule were off, experiment {number} would go wrong. But the experiment went well.",
                     number=number,
                 )
-        return sentences(fits, tr("The nodes follow this rule. Try more experiments to find the rule that is off."))
+        return sentences(answer, tr("Try more experiments to find the rule that is off."))
 
     # -- what the player sees -----------------------------------------------------------------------------------------
 
@@ -205,7 +208,7 @@ class Game:
         guess, text, about = self._guess_button(), experiment.question, experiment.about
         if experiment is not self._experiment:
             text = tr(
-                'You no longer follow experiment {number}. "Undo step" takes you back, step by step.',
+                'Your steps now differ from experiment {number}. To go back, use "Undo step".',
                 number=content().experiments.index(self._experiment) + 1,
             )
         if not is_last(player):
@@ -246,7 +249,9 @@ class Game:
             options.append(button(tr("not this rule"), "bad") if name in self._wrong else button())
         seen = [f"- {_symptom(name)} ({_numbered(it)})" for it, name in self._results.items() if name]
         text = (
-            paragraphs(tr("You have found this:"), "\n".join(seen)) if seen else tr("No experiment has gone wrong yet.")
+            paragraphs(tr("Your experiments have shown:"), "\n".join(seen))
+            if seen
+            else tr("No experiment has gone wrong yet.")
         )
         back = Button(tr("Back"), partial(self._show, before), "escape")
         buttons, heading = [self._hint_button(), back], tr("Which rule do the nodes ignore?")

@@ -91,7 +91,7 @@ def _beat(lane: Lane, sentence: str, reason: str = "") -> Beat:
 def _quiet_reason(command: AnyCommand) -> str:
     """Return the second line for a command that causes no beat, or ""."""
     if isinstance(command, Heal):  # A heartbeat here would end experiments 5 and 6 before their last move.
-        return tr("In this game, a command or a read makes the leader send messages.")
+        return tr("In this game, a leader sends no regular heartbeats. It waits for a command or a read.")
     for group in command.groups if isinstance(command, Partition) else ():
         if len(group) == 2:
             return tr("All links are cut, except the link between {one} and {other}.", one=group[0], other=group[1])
