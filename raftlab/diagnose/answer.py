@@ -186,7 +186,9 @@ def _with_name_notes(findings: tuple[Finding, ...], nodes: list[str]) -> tuple[F
     for node in (it for it in nodes if it.endswith("+")):
         for place, it in enumerate(found):
             if any(node in text for text in (it.headline, it.effect, *(step.text for step in it.steps))):
-                note = tr("{node} is another node: it has the same name as {name}, but a different ID.")
+                note = tr(
+                    "raftlab writes {node} for another node that has the same name as {name}, but a different ID."
+                )
                 found[place] = replace(
                     it, effect=sentences(it.effect, note.format(node=node, name=original_name(node)))
                 )
@@ -386,7 +388,7 @@ class _Writer:
             text = tr("The trouble has ended: at {time}, {nodes} <nodes:works|work> with other nodes again.")
             return fill(text, {"time": time, "nodes": sorted({node for it in outcomes for node in it.nodes})})
         if start := last.sign:
-            text = tr("{node} starts at {time}. raftlab can't tell whether this start ended the trouble.")
+            text = tr("raftlab can't tell whether the start of {node} at {time} ended the trouble.")
             return fill(text, {"node": start.node, "time": self._time(start.at_us)})
         return ""
 
@@ -419,10 +421,15 @@ class _Writer:
         steps = [self.step(fill(it.text, it.values), it.sign, it.sign.at_us) for it in changes[:MOST_STEPS]]
         if not self.outcomes[last].works_again and (suspected := self._suspects(finding, changes)):
             suspects = [fill(it.text, it.values) for it in suspected]
-            text = tr("Ask your team whether this change was a mistake: {change}", change=suspects[0])
+            text = tr(
+                "Look at what happens at {time}: {change} Ask your team whether this change was a mistake.",
+                time=self._time(suspected[0].sign.at_us),
+                change=suspects[0],
+            )
             if _TLS_FLAG.search(suspected[0].values.get("flag", "")):
                 text = sentences(text, tr("If it was a mistake, undo the change and restart the node."))
-            reason = sentences(*suspects[1:], tr("The files don't prove that a change caused the trouble."))
+            more = (tr("Also ask about this change: {change}", change=it) for it in suspects[1:])
+            reason = sentences(*more, tr("The files don't prove that a change caused the trouble."))
             finding = replace(finding, do_first=(Action(text, "", reason), *finding.do_first))
         # Every node logs a membership change, so the finding can already have this step from another file.
         events = {it.event for it in finding.steps}
@@ -619,6 +626,7 @@ class _Writer:
         values["not_needed"] = not values["is_needed"]
         if back := case.marks.get("back"):
             values["added_again"] = is_added_again(history, case.node, case.first.at_us, back.at_us)
+            values["leads_itself"] = back.peer == case.node
         values["never_a_leader"] = history.never_has_a_leader()
         values.setdefault("group", self.timeline.header.group)
         values["no_other_way"] = not (too_few and values["several"])

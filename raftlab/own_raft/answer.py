@@ -170,9 +170,9 @@ def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
         notes.append(
             tr(
                 "The nodes restart with no saved state, so raftlab assumes that this file contains {count} clusters. "
-                "The debugger shows only the cluster that begins at line {line}. If your test starts several clusters,"
-                " this is normal. To run each subtest alone, use `--test`. If your test has only one cluster, its "
-                "nodes have lost their saved state.",
+                "The debugger shows only the cluster that begins at line {line}. If your test starts several "
+                "clusters, these restarts are normal. To run each subtest alone, use `--test`. If your test has only "
+                "one cluster, its nodes have lost their saved state.",
                 count=recording.clusters,
                 line=recording.states[0].line,
             )

@@ -46,8 +46,8 @@ RULES: Final = {
         _LOSS,
         _REQUEST_VOTE,
         tr(
-            "First compare the terms of the last entries in the two logs. If these terms are equal, compare the "
-            "indices of these entries."
+            "The node must first compare the terms of the last entries in the two logs. If these terms are equal,"
+            " the node must compare the indices of these entries."
         ),
     ),
     "Monotonic Term": Rule(
@@ -56,8 +56,8 @@ RULES: Final = {
         _TWO_LEADERS,
         tr("Look at all code that sets the term."),
         tr(
-            "Copy the term from a message only if that term is higher than the node's term. When a node restarts, "
-            "record a higher number in the field `boot`."
+            "Copy the term from a message only if that term is higher than the node's term. If the node has "
+            "restarted here, your recorder must write a higher number in the field `boot`."
         ),
     ),
     "Candidate Term": Rule(
@@ -143,8 +143,8 @@ RULES: Final = {
         _LOSS,
         _REQUEST_VOTE,
         tr(
-            "A node must refuse to vote for a candidate whose log is behind the node's own log. If your code does "
-            "this, check whether a leader committed the entry too early."
+            "A node must refuse to vote for a candidate whose log is behind the node's own log. If your code "
+            "already does this, check whether a leader committed the entry too early."
         ),
     ),
     "Own Term": Rule(
@@ -174,8 +174,9 @@ RULES: Final = {
         _DIFFERENT,
         _FOLLOWER_COMMIT,
         tr(
-            "First check that the entry at `prevLogIndex` has the term `prevLogTerm`. Do this for heartbeats, too. The"
-            " new commit index must not be higher than the request's `prevLogIndex + len(entries)`."
+            "The follower must first check that the entry at `prevLogIndex` has the term `prevLogTerm`. "
+            "Heartbeats need this check, too. The new commit index must not be higher than the request's "
+            "`prevLogIndex + len(entries)`."
         ),
     ),
     "Commit Within Log": Rule(
@@ -184,8 +185,8 @@ RULES: Final = {
         _DIFFERENT,
         _FOLLOWER_COMMIT,
         tr(
-            "Compare `leaderCommit` with the index of the last new entry. Use the lower number, but never "
-            "decrease the commit index."
+            "The follower must compare `leaderCommit` with the index of the last new entry. The lower number is "
+            "the new commit index. But the commit index must never decrease."
         ),
     ),
     "Monotonic Commit": Rule(
@@ -194,8 +195,9 @@ RULES: Final = {
         tr("So the node forgets that some entries are safe."),
         tr("Look at all code that sets the commit index."),
         tr(
-            "Change the commit index only if the new value is higher. An old AppendEntries or InstallSnapshot can "
-            "arrive late. When a node restarts, record a higher number in the field `boot`."
+            "Change the commit index only if the new value is higher. An old AppendEntries or InstallSnapshot can"
+            " arrive late. If the node has restarted here, your recorder must write a higher number in the field "
+            "`boot`."
         ),
     ),
     "Snapshot Term": Rule(

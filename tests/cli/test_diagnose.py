@@ -40,7 +40,10 @@ def test_the_text_is_the_one_in_the_documentation(monkeypatch: pytest.MonkeyPatc
     monkeypatch.setenv("COLUMNS", "120")
     lines = raftlab("diagnose", *LOGS).stdout.splitlines()
     assert "\n".join(lines[:10]) in (DATA.parents[3] / "docs" / "debugging.md").read_text("utf-8")
-    assert lines[10:12] == ["    Risk: the leader's restart causes a short election.", "      --pre-vote=true"]
+    assert lines[10:12] == [
+        "    Risk: each node needs a restart, and the leader's restart causes a short election.",
+        "      --pre-vote=true",
+    ]
 
 
 def test_markdown() -> None:

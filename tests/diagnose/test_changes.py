@@ -80,7 +80,7 @@ PLAIN = "20 a gets-error c HTTP response to HTTPS"
 @pytest.mark.parametrize(
     ("outage", "words", "is_said"),
     [
-        (f"{MOVES}; 10 {DAMAGED}", "mistake: c starts with `--data-dir` set to y instead of x.", True),
+        (f"{MOVES}; 10 {DAMAGED}", "`--data-dir` set to y instead of x. Ask your team", True),
         (f"{MOVES}; 10 c {EMPTY}", "lost its data", False),
         (f"{MOVES}; 10 c {EMPTY}", "undo the change of `--data-dir`", True),
         (f"{MOVES}; 10 b {EMPTY}", "b lost its data", True),

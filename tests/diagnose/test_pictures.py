@@ -134,7 +134,7 @@ def test_closed_ports_show_a_lost_majority(tmp_path: Path) -> None:
     main = diagnose(open_traces([str(tmp_path / "logs")]).timeline).findings[0]
 
     assert main.headline == "b and c were down, so the cluster of 3 nodes lost its majority."
-    assert main.do_first[0].text == "If c is still down, start it with the old data."
+    assert main.do_first[0].text == "If c is still down, start it with its old data."
 
 
 def test_a_lost_majority_comes_before_the_stop_just_before_it(tmp_path: Path) -> None:

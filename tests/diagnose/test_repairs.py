@@ -51,7 +51,7 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
             "(?s)^n2 could not start.*Do this first: Check that all nodes are healthy",
             r"n2\+|is down|empty dir",
         ),
-        ("certfixed-35", "n3 starts at 07:39:42. raftlab can't tell whether this start ended", "no sign"),
+        ("certfixed-35", "raftlab can't tell whether the start of n3 at 07:39:42 ended", "no sign"),
         ("corruptfixed-35", "Do this first: Check whether somebody has already repaired", "nodes have different"),
         ("fullfixed-35", "Nobody could write from", "etcdctl compact"),
         ("forcegrown-35", "The trouble has ended", "nobody can write|is down|are down|empty dir"),
@@ -63,8 +63,8 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
         ("emptymajority-35", "raftlab found no sign that this trouble has ended", "already repaired"),
         (
             "forcegrown-35",
-            r"A majority is 2 of the 3 voters(?s:.*)n2\+ is another node",
-            r"(?s)n2\+ is another.*n2\+ is another",
+            r"A majority is 2 of the 3 voters(?s:.*)n2\+ for another node",
+            r"(?s)n2\+ for another.*n2\+ for another",
         ),
         ("torn-35", "(?s)etcd FLAGS --force-new-cluster", "already repaired"),
         ("wipe-34", "Add your TLS flags", "already repaired"),
@@ -143,4 +143,4 @@ def test_the_risk_comes_before_its_command() -> None:
     found = diagnosed(OUTAGES / "full-35")
 
     for text in (as_text(found, 500), as_markdown(found)):
-        assert text.index("Risk: you can't read older values") < text.index("compact REVISION")
+        assert text.index("Risk: after this command, you can't read older values") < text.index("compact REVISION")

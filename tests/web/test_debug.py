@@ -670,7 +670,7 @@ def test_a_message_to_a_node_that_is_down_is_lost():
 
 def test_why_shows_each_step_with_its_own_line():
     reader = dropped(*sorted((OUTAGES / "forcenew-35").glob("n*")))
-    steps = [it for it in texts(reader, "event") if "n3 begins to stop." in it]
+    steps = [it for it in texts(reader, "event") if "n3 starts to shut down." in it]
 
     assert [it.split()[-1] for it in steps] == ["n3.log.gz:83"]
 

@@ -164,7 +164,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl member list -w table
       reason: A copy of a data directory has the same node ID as the original.
   wrong-id:
-    - text: "This command lists the nodes. Compare their addresses with the real addresses of your machines. Don't remove {owner}."
+    - text: "List the nodes with the command below. Compare their addresses with the real addresses of your machines. Don't remove {owner}."
       command: etcdctl member list -w table
       reason: Correct a wrong address with `etcdctl member update`.
     - text: "If {node} has a copy of {owner}'s data, stop {node}. Remove {node} from the cluster, and add it again with an empty data directory."
@@ -182,7 +182,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
           --initial-cluster ALL --initial-cluster-token NEW \
           --initial-advertise-peer-urls PEER_URL
-      reason: &from-copy "If you have no recent snapshot, use etcd's database file as FILE, and add `--skip-hash-check`. The database file is `member/snap/db` in the data directory. Take it from a node with good data. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`. Risk: you lose all changes that are not in FILE."
+      reason: &from-copy "If you have no recent snapshot, use etcd's database file as FILE, and add `--skip-hash-check`. The database file is `member/snap/db` in the data directory. Take this file from a node with good data. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`. Risk: you lose all changes that are not in FILE."
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
   term-won-twice:
     - text: Stop the nodes that still have the old data, and copy their data directories. Don't delete any data.
@@ -259,7 +259,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?no_pem}Check that the certificate and the key are PEM files. A PEM file has a line with `-----BEGIN`. Convert or replace a file that has another format."
     - text: "Check that {node}'s flags name a certificate, the matching key and a CA file. Correct the flags, and start {node}."
       command: openssl x509 -noout -pubkey -in CERT; openssl pkey -pubout -in KEY
-      reason: Both commands must print the same key. Don't delete any data.
+      reason: If the key matches the certificate, both commands print the same public key. Don't delete any data.
     - text: If `openssl` asks for a password, make a copy of the key that needs no password. Give etcd this copy.
   certificate-revoked:
     - text: Find the node or client that has the certificate with this serial number. Give it a new certificate.
@@ -287,7 +287,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   cleanup-fails: [{text: "Read the error in this line. Check {node}'s free disk space, and the size of its database.", command: df -h; etcdctl endpoint status -w table}]
   memory-fault:
     - text: Look for `bolt` in the lines after the error. If you don't find this word, check the machine's memory and skip the next steps.
-      reason: etcd maps its database file into memory. If the file is too short, this error appears.
+      reason: etcd's database library is called `bolt`. It causes a memory fault if the database file is too short.
     - *copy
     - *repair
   unknown-peer-removal: [*copy, *repair]
@@ -295,7 +295,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: *undo-directory
     - text: "Look for {node}'s data. If you find it, correct `--data-dir` or the mount, and skip the next steps."
       command: "ls -la {directory}/member/wal; findmnt -T {directory}"
-      reason: "`--initial-cluster-state=existing` alone doesn't help: without its data, the node panics."
+      reason: "The flag `--initial-cluster-state=existing` is not enough: without its data, the node crashes."
     - *repair
   corrupt-alarm:
     - text: Save a snapshot of each node. Then run this command, and find the node whose hash differs from the other hashes.
@@ -315,13 +315,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: The revision is the number in `Status.header.revision`. It grows with each change of the data.
     - text: "{?not_back}Delete the history that is older than this revision."
       command: etcdctl compact REVISION
-      reason: "REVISION is the number from the previous step. Each key keeps its current value. Risk: you can't read older values any more."
+      reason: "REVISION is the number from the previous step. Each key keeps its current value. Risk: after this command, you can't read older values."
     - text: "{?not_back}Shrink the database file on one node at a time. Do this on the leader last."
       command: etcdctl defrag --endpoints=ONE_NODE
       reason: "Risk: a node doesn't answer during its `defrag`."
     - {text: "{?not_back}Remove the alarm.", command: etcdctl alarm disarm}
     - text: Turn on `--auto-compaction-retention`, or raise `--quota-backend-bytes`.
-      reason: Give all nodes the same limit. If one node's database is full, the alarm affects the whole cluster.
+      reason: Give all nodes the same `--quota-backend-bytes`. If one node's database is full, the alarm affects the whole cluster.
   each-alone:
     - &keep-all
       text: "If these nodes should be one cluster, stop the clients and keep the data of all nodes."
@@ -377,10 +377,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       reason: Then start all nodes with empty data directories.
     - text: "{?defaults}If {node} has lost only its settings, stop the node `{defaults}`. Start {node} with its old settings and data, and skip the next step."
-      reason: With `--config-file`, etcd ignores all other flags and all `ETCD_` variables.
+      reason: One possible cause is `--config-file`. With this flag, etcd ignores all other flags and all `ETCD_` variables.
     - text: Choose the cluster whose data you need. Stop each node of the other cluster, and keep a copy of its data.
       wipes: true
-      reason: If the chosen cluster has a leader, remove each stopped node from it. Add the node again, and start it with an empty directory and `--initial-cluster-state=existing`. If the chosen cluster has no majority, restore all nodes from this cluster's data.
+      reason: If the chosen cluster has a leader, remove each stopped node from it. Add each of these nodes again, and start it with an empty directory and `--initial-cluster-state=existing`. If the chosen cluster has no majority, restore all nodes from this cluster's data.
   stranger: *two-clusters
   forced-new-cluster:
     - text: "{?several_forced}Stop the clients, and keep the data of all nodes. Remove `--force-new-cluster` on all nodes."
@@ -390,13 +390,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?only_one}{?all_gone}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, the node removes all other nodes from its cluster at each restart.
     - text: "{?only_one}{?some_left}Remove `--force-new-cluster`. If other nodes still run with their old data, stop {node} at once."
-      reason: Otherwise two clusters accept requests, and their data becomes more and more different.
+      reason: While both clusters accept requests, their data becomes more and more different.
     - text: "{?only_one}{?no_side_chosen}Choose the cluster whose data you want to keep. If you choose {node}'s cluster, add the other nodes to it with empty directories."
       wipes: true
     - text: "{?only_one}{?no_side_chosen}If you choose the old cluster, stop {node}. If other nodes are down, start them with their old data."
       wipes: true
       is_fallback: true
-      reason: "Keep a copy of {node}'s data, but don't start {node} with this data. That would make the other nodes stop. When the other nodes have a leader, remove {node}. Add it again with an empty directory. Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
+      reason: "Keep a copy of {node}'s data, but don't start {node} with this data. Such a start would make the other nodes stop. When the other nodes have a leader, remove {node}. Add it again with an empty directory. Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
     - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with this data."
       wipes: true
       reason: "If {node} starts with this data, the other nodes stop. Remove {node} from their cluster, and add it again with an empty directory. Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
@@ -418,7 +418,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?unknown_ca}If an intermediate CA signed the certificate, add that CA's certificate to the end of the certificate file."
     - text: If you are changing the CA, put the old CA and the new CA into the CA file of every node. Restart the nodes one by one. Wait until each node is healthy before you restart the next node.
     - text: If a certificate is wrong or has expired, replace it and restart its node.
-      reason: With kubeadm, run `kubeadm certs renew all`.
+      reason: If you use kubeadm, run `kubeadm certs renew all`.
   certificate-early:
     - text: "Check the clock of {first}. If this clock is right, give {node} a certificate that is valid now."
       command: date -u; openssl x509 -noout -dates -in PEER.crt
@@ -426,7 +426,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   certificate-reload: &key-pair
     - text: "Check that {node} can read its certificate and its key. Also check that the key matches the certificate."
       command: openssl x509 -noout -pubkey -in CERT; openssl pkey -pubout -in KEY
-      reason: Both commands must print the same key. Don't delete any data.
+      reason: If the key matches the certificate, both commands print the same public key. Don't delete any data.
     - text: Correct these files before you restart any node.
       reason: etcd reads these files again for each new connection. A restart closes the connections that still work.
   tls-internal: *key-pair
@@ -456,7 +456,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   expects-tls:
     - text: "Run this command, and check that {node}'s peer URL begins with `https`."
       command: etcdctl member list -w table
-    - text: "If the URL begins with `http://`, start {node} with `http` again. Or give all nodes certificates, and then change the URL."
+    - text: "If the URL begins with `http://`, start {node} with `http://` addresses again. Or give all nodes certificates, and then change the URL with the command below."
       command: "etcdctl member update {id} --peer-urls={url}"
   plain-http:
     - text: "Start {node} with `https` addresses, and with the same peer TLS flags as the other nodes."
@@ -464,7 +464,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   old-id:
     - text: "{?not_back}Stop {node}, and move its data directory to another place. Then start {node} with `--initial-cluster-state=existing`."
       wipes: true
-      reason: After each failed start, this directory still contains the old ID. You don't need to run `etcdctl member add` again.
+      reason: Even a failed start keeps the old ID in this directory. You don't need to run `etcdctl member add` again.
     - text: "Check that {node} has the status `started`."
       command: etcdctl member list -w table
   updated-address:
@@ -476,12 +476,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If you still need {node}, add it again. Start it with an empty directory and `--initial-cluster-state=existing`."
       wipes: true
       command: "etcdctl member add {name} --peer-urls={peer_url}"
-      reason: If `etcdctl member list` already shows this address, skip this command.
+      reason: If `etcdctl member list` already shows this peer URL, skip `etcdctl member add`.
   majority-removed:
     - text: "Keep the data of {nodes}, although etcd tells you to delete this data."
     - text: Look for `--force-new-cluster` in the flags of the other nodes. Also give raftlab their log files.
   other-address:
-    - text: "{?corrected}The cluster now has the address {address} for {node}. Check that all nodes are healthy."
+    - text: "{?corrected}Check that all nodes are healthy. The cluster already has the address {address} for {node}."
       command: etcdctl endpoint health --cluster
     - text: "{?not_corrected}{?too_few}The cluster needs a majority. Start {node} at the address {tried}, and start the nodes that are down."
     - text: "{?not_corrected}If {address} is right, store this address in the cluster with the command below. Otherwise start {node} at {tried}."
@@ -503,12 +503,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Correct the setting that the error describes, and start {node}."
       reason: The setting can also come from an environment variable that begins with `ETCD_`. Don't delete any data.
   not-added:
-    - text: "First remove the broken nodes. If the cluster still lists {node}, remove it too. Then add {node}."
+    - text: "Remove each broken node from the cluster. If the cluster still lists {node}, remove it too. Then add {node}."
       wipes: true
       command: "etcdctl member add {name} --peer-urls={peer_url}"
       reason: Start the node with the settings that this command prints. etcd can refuse the command while a voter is down or has just started.
   peer-url-mismatch:
-    - text: This command lists the nodes. Copy their names and peer URLs to `--initial-cluster` and `--initial-advertise-peer-urls`.
+    - text: List the nodes with the command below. Copy their names and peer URLs to `--initial-cluster` and `--initial-advertise-peer-urls`.
       command: etcdctl member list -w table
       reason: "If {node} isn't in the list, run `etcdctl member add` first."
   already-running:
@@ -522,7 +522,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: Also check the mount. Don't delete any data.
   no-memory: [{text: "Check {node}'s free memory and its memory limits.", command: free -m; cat /sys/fs/cgroup/memory.max, reason: Don't delete any data.}]
   new-voter-missing:
-    - text: "The cluster has a leader again at {back.time}. Run this command, and check that each listed voter is running."
+    - text: "Run the command below, and check that each listed voter is running. The cluster got a leader again at {back.time}."
       command: etcdctl member list -w table
       reason: If a voter will never start, remove it. Next time, use `--learner` when you add a node.
     - text: "{?not_back}Repair {also}. When the cluster has a leader again, remove {new} and skip the next steps."
@@ -530,10 +530,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?not_back}If {new} isn't running, start it with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."
       is_fallback: true
       reason: Without a majority, you can't remove this node or change its address.
-    - text: "{?not_back}Do this only if there is still no leader after 5 minutes. Stop all nodes, and copy {node}'s data. Start {node} with `--force-new-cluster`. Use this flag for only one start."
+    - text: "{?not_back}Wait 5 minutes, and continue only if there is still no leader. Stop all nodes, and copy {node}'s data. Start {node} with `--force-new-cluster`. Use this flag for only one start."
       wipes: true
       command: *force
-      reason: "Risk: this flag removes all other nodes from the cluster. Add them again one by one, each with an empty data directory. Next time, use `--learner` when you add a node."
+      reason: "Risk: this flag removes all other nodes from the cluster. Later, add them again one by one, each with an empty data directory. Next time, use `--learner` when you add a node."
   many-elections:
     - text: Measure the network delay between the nodes.
       command: ping -c 20 OTHER_NODE
@@ -547,16 +547,16 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   revision-back: [*watchers]
   slow-disk:
     - &fsync
-      text: "Measure {node}'s disk."
+      text: "Measure the speed of {node}'s disk."
       command: curl -s CLIENT_URL/metrics | grep wal_fsync_duration
-      reason: 99 % of the disk writes must take less than 10 ms. The line with `le="0.008"` shows how many writes took at most 8 ms. The line with `_count` shows the number of all writes.
+      reason: The disk is fast enough if 99 % of the writes take less than 10 ms. The line with `le="0.008"` shows how many writes took at most 8 ms. The line with `_count` shows the number of all writes.
     - text: Let other programs use another disk, or give etcd its own SSD.
   slow-disks:
     - text: "Check what these nodes share: a disk, a storage system, or a job such as a backup."
       command: iostat -x 1 5
     - text: Check whether clients wrote much more than usual at this time.
   overloaded: &load
-    - {text: "Check whether {node} gets enough CPU time.", command: vmstat 1 5; cat /sys/fs/cgroup/cpu.stat, reason: "If `st` is above 0 or `nr_throttled` grows, programs have to wait for the CPU."}
+    - {text: "Check whether {node} gets enough CPU time.", command: vmstat 1 5; cat /sys/fs/cgroup/cpu.stat, reason: "Look at `st` and `nr_throttled` in the output. If `st` is above 0 or `nr_throttled` grows, programs must wait for the CPU."}
     - *fsync
   heartbeat-late: *load
   too-many-requests: *load
@@ -570,15 +570,15 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Turn on PreVote on all nodes.
       command: --pre-vote=true
       reason: >-
-        Then a node that was cut off can't make a leader step down. The flag exists in etcd 3.4 and newer.
-        Restart the followers one by one, and then the leader. Wait until each node is healthy before you restart the next node. Risk: the leader's restart causes a short election.
+        With PreVote, a node that was cut off can't make a leader step down. The flag exists in etcd 3.4 and newer.
+        Restart the followers one by one, and then the leader. Wait until each node is healthy before you restart the next node. Risk: each node needs a restart, and the leader's restart causes a short election.
     - text: "{?not_our_cut}Find out why {node} started elections."
       reason: "Check the network from the leader to {node}. Also check whether {node}'s CPU or disk was too busy."
   rolling-restart:
     - text: "If you want etcd {version}, install it on {unchanged}, too."
       reason: The cluster uses only the features of the oldest etcd version among its nodes.
-    - text: If you planned these restarts, they need no repair.
-      reason: "Otherwise find out who sent the signals: a person, an automatic update, or a liveness probe."
+    - text: Check whether your team planned these restarts. Planned restarts need no repair.
+      reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
   not-listening:
     - text: "{?too_few}{?new_address}The cluster needs a leader. Start the nodes that are down. If a node has moved, start it at its old address."
     - text: "Compare {node}'s `--listen-peer-urls` with {node}'s peer URL in the output of this command."
@@ -590,7 +590,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   snapshot-fails: &smaller
     - {text: "Check the bandwidth, and make the database smaller with `etcdctl compact` and `etcdctl defrag`.", reason: "Risk: a node doesn't answer during its `defrag`."}
   snapshot-slow: *smaller
-  learner-not-ready: [{text: "{node} became a voter at {promoted.time}, so you don't need to repair anything."}, {text: "{?still_learner}Check that the learner is running. Promote it when its `RAFT INDEX` is almost the same as the leader's.", command: etcdctl endpoint status --cluster -w table}]
+  learner-not-ready: [{text: "Don't change anything. {node} became a voter at {promoted.time}, so it needs no repair."}, {text: "{?still_learner}Check that the learner is running. Promote it when its `RAFT INDEX` is almost the same as the leader's.", command: etcdctl endpoint status --cluster -w table}]
   member-change-refused:
     - {text: "Wait 10 s, check all nodes, and try again.", command: etcdctl endpoint health --cluster, reason: Remove a broken node before you add a new one.}
   send-buffer-full: [{text: "Check that {peer} is running, and measure the network traffic.", command: sar -n DEV 1}]

@@ -40,13 +40,13 @@ advice:
   # After a reboot, `journalctl -k` shows only the new boot. `-t kernel` also shows the older ones.
   all-ended: [{text: "Look for one cause that affects all machines: a power failure, a shared host, or a script.", command: last -x reboot; journalctl -t kernel}]
   needed-voter-removed:
-    - text: "{?not_back}Start {down} with the old data."
-      reason: "A restart of {node} doesn't help. If the old data is lost for ever, restore a backup."
+    - text: "{?not_back}Start {down} with <down:its|their> old data."
+      reason: "A restart of {node} doesn't help, because {node} is no longer a voter. If the data of {down} is lost for ever, restore a backup."
     - text: "If you still need {node}, wait for a leader. Then add {node} again with an empty directory."
   majority-lost:
     - text: "{?commanded}Open this run with `raftlab debug`, and press `f` to go to the next fault."
       reason: "A command in `raftlab etcd up` stopped {commanded}."
-    - text: "{?back}If {still_down} <still_down:is|are> still down, start <still_down:it|them> with the old data."
+    - text: "{?back}If {still_down} <still_down:is|are> still down, start <still_down:it|them> with <still_down:its|their> old data."
     - text: "{?back}Find out who sent the signal to stop {signalled}: a person, an automatic update, or a liveness probe."
       reason: Stop a node only while all other nodes are healthy.
     - text: "{?back}Find out why {ended} stopped."
@@ -69,8 +69,8 @@ advice:
     - text: "If you didn't plan this stop, find out who stopped {node}: a person, systemd, or a liveness probe."
     - text: "{?enough}{?not_back}{?belongs}If {node} is still down, start it with its old data. Don't restart the other nodes."
   rolling-restart:
-    - text: If you planned these restarts, they need no repair.
-      reason: "Otherwise find out who sent the signals: a person, an automatic update, or a liveness probe."
+    - text: Check whether your team planned these restarts. Planned restarts need no repair.
+      reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
   paused: &paused
     - text: "Find out what paused {node}'s process or machine at {time} or earlier."
       command: journalctl -k
@@ -79,7 +79,7 @@ advice:
   paused-leader: *paused
   paused-follower: *paused
   paused-together:
-    - text: "Find out what {nodes} share, such as a host. Then find out what paused this shared part at {time} or earlier."
+    - text: "Find out what {nodes} share, such as a host. Look there for the cause of the pause at {time} or earlier."
       command: journalctl -k
       reason: Common causes are swapping, the signal STOP, and a migration or snapshot of the virtual machine.
   paused-voter: *paused
@@ -119,7 +119,7 @@ advice:
     - text: "If there is no leader, start each node that is down. The files also name the <unreached:node|nodes> {unreached}. Check <unreached:it|them> first, because {callers} could not reach <unreached:it|them>."
       reason: &keep-data "Don't delete the data of {others}. Perhaps this data contains the only copy of some entries."
     - {text: "{?all_reached}If there is no leader, start the nodes that are down.", reason: *keep-data}
-    - {text: "{?moved}Turn on PreVote, if your system has it.", reason: "Then a node raises the term only if a majority would vote for it. In etcd 3.4 and newer, the flag is `--pre-vote=true`."}
+    - {text: "{?moved}Turn on PreVote, if your system has it.", reason: "With PreVote, a node raises the term only if a majority would vote for it. In etcd 3.4 and newer, the flag is `--pre-vote=true`."}
     - text: "Find out why {node} got no entries."
       reason: A node misses entries while it is down or cut off. So check the node's log file and its network.
   votes-refused: [{text: "Also give raftlab the log files of {others}. These files show why the candidate didn't get the votes.", reason: Often the candidate's log is older than the voter's log.}]

@@ -41,17 +41,17 @@ swapped:
     first: "The process at {peer}'s address has the ID of {owner}."
     other: "The process at {other.peer}'s address has the ID of {other.owner}."
     panic: "The process with {panic}'s ID stops."
-    stop: [&begins "{?stop.is_signal}{stop} begins to stop.", "{?stop.seen}{stop} stops."]
+    stop: [&begins "{?stop.is_signal}{stop} starts to shut down.", "{?stop.seen}{stop} stops."]
 old-id:
   until: works-again
   sign: removed-still-running
   when: [starts_after_removal, was_added_again]
   headline: "{node} was removed and added again, so it got a new ID. But it started with its old ID."
   effect:
-    - "{?empty}{node} started without data, and used `--initial-cluster-state=new`. With this flag, etcd calculated the old ID again."
+    - "{?empty}{node} started without data, and used `--initial-cluster-state=new`. With this flag, etcd calculates the ID from the settings. The result was the old ID."
     - "The data directory of {node} still contained the old ID. The cluster refused this ID."
   steps:
-    asked: "{node} refuses a connection, because the other node expects the new ID."
+    asked: "{node} refuses a connection from a node that expects the new ID."
     empty: "{node} starts without data, but with its old ID."
     refused: "The cluster refuses {node}, and {node} stops itself."
     stop: [*begins, "{?stop.seen}{node} stops."]
@@ -65,7 +65,7 @@ wrong-id:
     - "The process at {node}'s address had the ID of {owner}."
   effect: "The files show this at {first.time}. The process used {owner}'s data or a copy of it, or the address was wrong."
   steps:
-    first: "The process has the ID of {owner}, so it refuses a connection for {node}."
+    first: "The process has the ID of {owner}. So it refuses a connection from a node that expects {node}."
     stop: &stops [*begins, "{?stop.seen}{?stop.is_crash}{node} seems to end suddenly.", "{?stop.seen}{node} stops."]
     panic: "A process with {owner}'s ID stops: it lacks entries that {owner} had confirmed."
 empty-majority:
@@ -93,7 +93,7 @@ empty-disk:
     - "{node} lost its data and could not start."
   together: "{nodes} found no data and could not start."
   effect: &start-fails
-    - "{node} fails at {first.time}. It starts again at {back.time}."
+    - "{node} fails at {first.time}. It restarts at {back.time}."
     - "{?no_reserve}{node} fails at {first.time}. If one more node fails, nobody can write."
     - "{node} fails at {first.time}."
   steps:
@@ -101,8 +101,8 @@ empty-disk:
     start: ["{?directory_flag}{node} restarts with an empty log.", "{node} restarts, but its disk is empty."]
     stop: *stops
     back: &works
-      - "{?added_again}Somebody has removed {node} and added it again. Now {node} starts, and the error doesn't appear."
-      - "{node} starts, and the error doesn't appear."
+      - "{?added_again}Somebody has removed {node} and added it again. Now {node} starts without the error."
+      - "{node} starts, this time without the error."
 old-data:
   until: works-again
   sign: entries-missing
@@ -139,7 +139,7 @@ damaged-files:
     <<: &fatal-steps
       first: ["{node} stops with `{error}`.", "{node} stops with `{text}`."]
       stop: *stops
-      last: "{count} lines in {node}'s log file show this error."
+      last: "In total, {count} lines in {node}'s log file show this error."
       back: *works
     first:
       - "{?bad_length}{node} stops with `{error}`. In its Raft log on disk (the WAL), a record has an impossible length."
@@ -183,7 +183,7 @@ no-space:
     removed: *disarmed
     restart: "{restart} restarts. A restart doesn't remove the alarm, even if the size limit is now higher."
     defragmented: "{defragmented} finishes a defragmentation. This doesn't remove the alarm."
-    last: ["{?removed}The alarm is back.", "{last} refuses writes, because the alarm is on."]
+    last: ["{?removed}The alarm is on again.", "{last} refuses writes, because the alarm is on."]
 disk-error:
   headline: ["{?full}{node}'s disk was full.", "{node} could not write to its disk."]
   together: "{nodes} could not write to their disks."
@@ -220,11 +220,11 @@ restore-mistake:
   headline:
     - "{?unsure}{node} was restored from a snapshot. The other nodes ignored it. They were not restored, or they were restored with different settings."
     - "{node} was restored from a snapshot, but the other nodes were not. So they ignored {node}."
-  effect: &mismatch ["{?one_moment}At {time}, the cluster IDs differ.", "From {time} on, the cluster IDs are different. This lasts until {end} or longer."]
+  effect: &mismatch ["{?one_moment}At {time}, the cluster IDs differ.", "From {time} until at least {end}, the cluster IDs are different."]
   steps: &mismatch-steps
     first: "{first} talks to a node with a different cluster ID. That node ignores {first}."
     start: "{node} starts from a restored snapshot."
-    back: "{node} has restarted. Now it is in the same cluster as another node again."
+    back: "{node} has restarted. Its cluster ID now matches the cluster ID of another node."
     stop: *stops
     last: "The nodes have logged this problem {times}."
 several-clusters:  # answer.py makes this kind from the traces of several clusters.
@@ -258,7 +258,7 @@ cluster-id-mismatch:
     - "{node} talked to nodes that had a different cluster ID."
   together: "{nodes} talked to nodes that had a different cluster ID."
   effect: *mismatch
-  steps: {<<: *mismatch-steps, defaults: "`{defaults}` starts with the default data directory.", start: *restarts}
+  steps: {<<: *mismatch-steps, defaults: "A node with the name `{defaults}` starts with the default data directory.", start: *restarts}
 stranger:
   until: works-again
   unless: [empty-majority, restored-differently, restore-mistake, new-instead-of-join, cluster-id-mismatch]
@@ -399,7 +399,7 @@ other-address:
   headline: "{node} started with the address {address}, but {first} tried to connect to it at {tried}."
   effect:
     - "This problem has ended. At {corrected.time}, somebody corrected the stored address."
-    - "The other nodes use the address that the cluster has stored. They don't use the address in a node's flags."
+    - "To reach a node, the other nodes use the address that the cluster has stored. They don't use the address in the node's flags."
   steps:
     first: "{first} can't connect to {node}: `{error}`."
     corrected: "The cluster stores the new address of {node}."
@@ -408,7 +408,7 @@ other-address:
 other-addresses:  # chains.py makes this kind from several cases of `other-address`.
   until: works-again
   headline: "{nodes} started with addresses that the cluster didn't know."
-  effect: "The other nodes use the address that the cluster has stored. They don't use the address in a node's flags."
+  effect: "To reach a node, the other nodes use the address that the cluster has stored. They don't use the address in the node's flags."
   steps:
     first: "{first} can't connect to {peer}: `{error}`."
     flags: "{flags} starts with the address {flags.url}."
@@ -603,7 +603,7 @@ restored-too-few:
   about: cluster
   when: [some_were_restored, no_leader_follows, waits_after_restore, no_cluster_id_differs]
   headline: "{nodes} started from a restored snapshot, but could not form a majority without {rest}."
-  effect: "The first start is at {time}. The restored cluster has {size} voters."
+  effect: "The first start with restored data is at {time}. The restored cluster has {size} voters."
   steps: {first: "{first} starts with the data of the snapshot.", asks: "{asks} asks for votes."}
 restored:
   unless: [different-snapshots, not-restored, restored-too-few]
@@ -611,7 +611,7 @@ restored:
   about: cluster
   when: [some_were_restored]
   headline: "{nodes} started from a restored snapshot."
-  effect: "The first start is at {time}. A restored node doesn't have the changes that were made after the snapshot."
+  effect: "The first start with restored data is at {time}. A restored node doesn't have the changes that were made after the snapshot."
   steps: {first: "{first} starts with the data of the snapshot."}
 
 # -- broken rules ------------------------------------------------------------------------------------------------
@@ -661,7 +661,7 @@ majority-lost:
     - "From {time} on, nobody could write for at least {length}.{?back}"
     - "From {time} on, nobody can write."
   steps:
-    first: ["{?unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} begins to stop. Without it, too few nodes are running.", "{node} stops. Now too few nodes are running."]
+    first: ["{?unseen}{node} stopped at this time or earlier. Too few nodes are running.", "{?first.is_signal}{node} starts to shut down. Without it, too few nodes are running.", "{node} stops. Now too few nodes are running."]
     stop: ["{?stop.unseen}{stop} stopped at this time or earlier.", *begins, "{stop} stops."]
     removed: "Somebody removes {removed} from the cluster."
     alone: "{alone} finds no majority."
@@ -721,7 +721,7 @@ paused:
     - "{?unsure}{node} was probably paused for {took}, so {new_leader} replaced it as the leader."
     - "{?unsure}{node} was probably paused for {took}."
     - "{node} was paused for {took}, so {new_leader} replaced it as the leader."
-    - "{node} was paused for {took}. {quiet} logged no election. Perhaps <quiet:this node was|these nodes were> paused, too."
+    - "{node} was paused for {took}. {quiet} logged no election, so perhaps {quiet} <quiet:was|were> paused, too."
     - "{node} was paused for {took}."
   effect: "From {time} to {end}, {node} sent no heartbeats. raftlab found no sign of a restart or a slow disk."
   steps:
@@ -756,7 +756,7 @@ not-listening:
   headline: ["{node} listened at {new_address}, but the cluster still had its old address.", "{node} was running, but its address refused connections."]
   together: ["{?new_address}{nodes} listened at new addresses, but the cluster still had their old addresses.", "{nodes} were running, but their addresses refused connections."]
   effect: "{others} could not connect to {node}."
-  steps: {first: *no-connection, runs: "{node} still writes to its log file.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
+  steps: {first: *no-connection, runs: "{node} writes to its log file, so it is running.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
 crashed:
   sign: down
   each: sign
@@ -775,7 +775,7 @@ killed:
     - "{?begins_later}{node} ended suddenly. Perhaps an older part of its log file shows why."
     - "{node} ended suddenly. raftlab can't tell why."
   effect: &down
-    - "{?unseen}{node} ended between {alive.time} and {time}. It restarts at {back.time}."
+    - "{?unseen}{node} ended between {alive.time} and {time}. It restarted at {back.time}."
     - "{?unseen}{node} ended between {alive.time} and {time}."
     - "{?unseen}{node} restarts at {back.time}. raftlab can't tell when it ended."
     - "{?unseen}{node} ended at {time} or earlier."
@@ -833,7 +833,7 @@ paused-follower:
   unless: [node]
   headline: "{node} was probably paused: it didn't answer, and it started no election."
   effect: "{first} notices this at {time}. {node} continues later, without a restart."
-  steps: {first: "{first} gets no answer from {node}.", last: "{last} gets no answer.", wakes: "{node} writes to its log file again."}
+  steps: {first: "{first} gets no answer from {node}.", last: "{last} gets no answer from {node}.", wakes: "{node} writes to its log file again."}
 paused-voter:
   sign: refused-lease
   each: sign
@@ -899,7 +899,7 @@ one-way-network:
     first: "{first} thinks that the cluster still has a leader, so it ignores {node}'s request."
     first_try: "{node} hears nothing from a leader, and asks for votes."
     last: "{last} ignores one more request from {node}."
-    back: &follows "{node} has a leader again: {back.peer}."
+    back: &follows ["{?leads_itself}{node} is now the leader.", "{node} has a leader again: {back.peer}."]
 local-address:
   about: cluster
   each: address
@@ -921,14 +921,14 @@ cut-off:
   headline:
     - "{?absent}{node} could not hear leader {leader}. The other nodes continued to work."
     - "{node} was cut off from the majority. The other nodes continued with leader {leader}."
-  effect: &no-leader ["{?nobody_leads}The cluster had no leader for {length}, from {time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} on, {node} finds no leader. This lasts until {end} or longer."]
+  effect: &no-leader ["{?nobody_leads}The cluster had no leader for {length}, from {time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} until at least {end}, {node} finds no leader."]
   steps: &search-steps
     first_try: ["{?one_try}{node} asks for votes. It gets no answer from {silent}.", "{?one_try}{node} asks for votes.", "{node} begins to ask for votes. It asks {tries}, and gets no answer from {silent}.", "{node} begins to ask for votes. It asks {tries}."]
     gave_up: *gives-up
     failed: "{node} can't connect to {failed.peer}: `{failed.error}`."
     back: *follows
     new_leader: *leads
-    last_try: "{node} asks again."
+    last_try: "{node} asks for votes again."
 new-voter-missing:
   until: works-again
   sign: search

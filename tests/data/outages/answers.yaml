@@ -107,7 +107,7 @@ pause2-34:
 pause2-35:
 - n1 and n2 were probably paused at the same time.
 hostpause-34:
-- n1 was paused for 11.9 s. n2 logged no election. Perhaps this node was paused, too.
+- n1 was paused for 11.9 s. n2 logged no election, so perhaps n2 was paused, too.
 slowfollowers-35:
 - The disks of n2 and n3 became slow at the same time.
 switch-35:
