@@ -150,7 +150,7 @@ def test_nodes_with_the_default_id_are_separate_clusters(start: str, tmp_path: P
 def test_a_file_with_only_the_usage_names_the_unknown_flag(tmp_path: Path) -> None:
     (tmp_path / "a.log").write_text("flag provided but not defined: -new\nUsage:\n", "utf-8")
 
-    with pytest.raises(TraceError, match="no flag `--new`"):
+    with pytest.raises(TraceError, match="know the flag `--new`"):
         open_traces([str(tmp_path)])
 
 

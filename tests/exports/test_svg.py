@@ -157,12 +157,12 @@ def test_too_much_is_refused_with_what_would_do(monkeypatch: pytest.MonkeyPatch)
     timeline = run("leader-crash")
 
     monkeypatch.setattr(svg, "MOST_ROWS", 30)
-    with pytest.raises(TraceError, match=r"rows, but .* only 30. Choose fewer .* --from 0 --to \d+$") as found:
+    with pytest.raises(TraceError, match=r"rows, but .* only 30 rows. Choose fewer .* --from 0 --to \d+$") as found:
         space_time_svg(timeline, 0, 1_500)
     last = int(str(found.value).rpartition(" ")[2])
     assert space_time_svg(timeline, 0, last + 1), "what it advises can be drawn"
     monkeypatch.setattr(svg, "MOST_EVENTS", 100)
-    with pytest.raises(TraceError, match=r"1,500 events are too many .* only 100\. Choose fewer"):
+    with pytest.raises(TraceError, match=r"1,500 events are too many .* only 100 events\. Choose fewer"):
         space_time_svg(timeline, 0, 1_500)
 
 

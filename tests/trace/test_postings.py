@@ -126,6 +126,9 @@ def test_a_timeline_that_is_appended_to_and_its_forks(timeline: Timeline) -> Non
     assert lists_in(live.posted) == lists_of(EVENTS[:1400])
 
 
+FIVE_KINDS = ("BecameCandidate", "BecameFollower", "BecameLeader", "NodeCrashed", "NodePaused")
+
+
 @pytest.mark.parametrize(
     ("text", "required"),
     [
@@ -135,23 +138,26 @@ def test_a_timeline_that_is_appended_to_and_its_forks(timeline: Timeline) -> Non
         ('message == "AppendEntries" and 3 in event_terms', [("message:AppendEntries",), ("term:3",)]),
         ("event.term == 3", [("term:3",)]),
         ("node == None", [("node:None",)]),
-        ('kind in ("A", "B")', [("A", "B")]),
-        ('kind == "A" or node in ["n1", "n2"]', [("A", "node:n1", "node:n2")]),
-        ('kind == "A" and node == "n1" or kind == "B"', [("A", "B"), ("node:n1", "B")]),
+        ('kind in ("NodePaused", "NodeCrashed")', [("NodePaused", "NodeCrashed")]),
+        ('kind == "NodePaused" or node in ["n1", "n2"]', [("NodePaused", "node:n1", "node:n2")]),
+        (
+            'kind == "NodePaused" and node == "n1" or kind == "NodeCrashed"',
+            [("NodePaused", "NodeCrashed"), ("node:n1", "NodeCrashed")],
+        ),
         # So many ways to choose one of each are not written out.
-        (" or ".join(f'(kind == "K{it}" and node == "n{it}")' for it in range(5)), [("K0", "K1", "K2", "K3", "K4")]),
-        ('kind == "A" or n1.term > 3', []),
+        (" or ".join(f'(kind == "{it}" and node == "{it}")' for it in FIVE_KINDS), [FIVE_KINDS]),
+        ('kind == "NodePaused" or n1.term > 3', []),
         ("message == None", []),
         ("True in event_terms", []),
         ("event.index == 3", []),
         ("n1.term == 3", []),
         ("event.message.term == 3", []),
         ("3 in leaders", []),
-        ('not kind == "A"', []),
-        ('kind != "A"', []),
-        ('kind == "A" == True', []),
+        ('not kind == "NodePaused"', []),
+        ('kind != "NodePaused"', []),
+        ('kind == "NodePaused" == True', []),
         ('n1.role == "leader"', []),
-        ('kind in ("A", 3)', []),
+        ('kind in ("NodePaused", 3)', []),
     ],
 )
 def test_what_a_predicate_requires(text: str, required: list[tuple[str, ...]]) -> None:
@@ -163,7 +169,7 @@ ATOMS = st.sampled_from(
         'kind == "MessageSent"', 'kind in ("BecameLeader", "BecameCandidate", "VoteGranted")', 'node == "n2"',
         'node in ["n1", "n3"]', "node == None", 'message == "AppendEntries"', "message == None", "event.term == 2",
         '"RequestVote" == message', "1 in event_terms", "len(event_terms) == 0", 'rule == "grant_vote"',
-        'kind == "CommitAdvanced"', "event.index > 3", 'kind == "Nonsense"', "at > 1",
+        'kind == "CommitAdvanced"', "event.index > 3", 'kind == "DiskChanged"', "at > 1",
     ]
 )  # fmt: skip
 PREDICATES = st.recursive(

@@ -208,7 +208,7 @@ for name in ("f", "f/n1.log"):
 """)
 
     assert result.stderr == ""
-    assert ["Permission denied" in line for line in result.stdout.splitlines()] == [True, True]
+    assert ["Permission denied" in it for it in result.stdout.replace("\n  ", " ").splitlines()] == [True, True]
 
 
 def refuse(*_: object) -> None:
@@ -308,7 +308,7 @@ def test_following_goes_on_after_a_log_of_another_system_is_removed() -> None:
     write(0, 800)
     following = follow("f")
     Path("f/other.log").write_text('2024-01-02T03:04:05.678Z [INFO]  raft: entering candidate state: node="a" term=2\n')
-    with pytest.raises(TraceError, match="mixed"):
+    with pytest.raises(TraceError, match="can mix only"):
         following.look()
 
     Path("f/other.log").unlink()

@@ -72,10 +72,10 @@ def test_playing_stops_at_a_question_until_the_reader_answers():
     reader = Reader("#/watch/figure-8")
     reader.use("Play")
     reader.wait()
-    assert "counts copies only" not in reader.view.text
+    assert "must first copy" not in reader.view.text
     reader.use("Yes.")
     assert values(reader, "data-look") == ["wrong", "right"]
-    assert "counts copies only" in reader.view.text
+    assert "must first copy" in reader.view.text
     reader.use("Next")
     assert "Is it committed?" not in reader.view.text
 
