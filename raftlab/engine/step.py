@@ -60,7 +60,7 @@ class Step:
         self.chance = chance
         self.emit: Callable[[Event], int] = world.emit
         self.send_to: Callable[[Step, str, Message, str], None] = world.send
-        self.timer: Callable[[Step, str, int, str | None, bool], None] = world.set_timer
+        self.timer: Callable[[Step, str, int, str, bool], None] = world.set_timer
         self.fsync: Callable[[Step], None] = world.start_fsync
 
     def enter(self, node: Node, now_us: int, cause: int | None) -> None:

@@ -162,7 +162,7 @@ def test_too_much_is_refused_with_what_would_do(monkeypatch: pytest.MonkeyPatch)
     last = int(str(found.value).rpartition(" ")[2])
     assert space_time_svg(timeline, 0, last + 1), "what it advises can be drawn"
     monkeypatch.setattr(svg, "MOST_EVENTS", 100)
-    with pytest.raises(TraceError, match=r"1,500 events are too many .* only 100 events\. Choose fewer"):
+    with pytest.raises(TraceError, match=r"1,500 events are too many\. .* only 100 events\. Choose fewer"):
         space_time_svg(timeline, 0, 1_500)
 
 
