@@ -14,18 +14,21 @@ _NO_LONGER_LEADS: Final = ("down", "search", "follower", "removed", "removed-sti
 SENTENCES: Final = (
     tr(
         "{?too_few}{?shutdown}The files end with a shutdown. "
-        "Just before it, nobody can write: {down} <down:is|are> down."
+        "Just before the shutdown, nobody can write: {down} <down:is|are> down."
     ),
     tr("{?too_few}At the end of these files, nobody can write: {down} <down:is|are> down."),
     tr(
         "{?too_few}{?searching}{?shutdown}The files end with a shutdown. "
-        "Just before it, no leader has a majority, so nobody can write."
+        "Just before the shutdown, no leader has a majority, so nobody can write."
     ),
     tr("{?too_few}{?searching}At the end of these files, nobody can write: no leader has a majority."),
-    tr("{?shutdown}The files end with a shutdown. Just before it, {searching} <searching:knows|know> no leader."),
+    tr(
+        "{?shutdown}The files end with a shutdown. Just before the shutdown, "
+        "{searching} <searching:knows|know> no leader."
+    ),
     tr("At the end of these files, {searching} <searching:knows|know> no leader."),
     tr("At the end of these files, a node of another cluster answers at {replaced}'s address."),
-    tr("{?shutdown}The files end with a shutdown. Just before it, {down} <down:is|are> down."),
+    tr("{?shutdown}The files end with a shutdown. Just before the shutdown, {down} <down:is|are> down."),
     tr("At the end of these files, {down} <down:is|are> down."),
     tr("{?no_leader}{?lost_elections}raftlab can't tell whether another node is the leader at the end."),
     tr("{?no_leader}raftlab can't tell whether the cluster has a leader at the end."),

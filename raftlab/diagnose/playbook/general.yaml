@@ -36,7 +36,7 @@ advice:
   lookup-fails: *dns
   local-address:
     - text: If the voter still has this address, change it. The other nodes must be able to reach the new address.
-      reason: "The cluster has stored the old address. So remove the voter, and add it again. Risk: this works only if the other voters are a majority."
+      reason: "The list of voters contains each voter's address. To change an address, remove the voter and add it again. Risk: this works only if the other voters are a majority."
   # After a reboot, `journalctl -k` shows only the new boot. `-t kernel` also shows the older ones.
   all-ended: [{text: "Look for one cause that affects all machines: a power failure, a shared host, or a script.", command: last -x reboot; journalctl -t kernel}]
   needed-voter-removed:

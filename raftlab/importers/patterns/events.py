@@ -66,7 +66,10 @@ def read_with(format_: Format, sources: Sequence[Source], progress: Progress | N
             log.add(number, clean_lines(source, report, progress))
     maker = _EventMaker(log)
     trace = maker.run()
-    lacks = tr("these patterns find no event (skipped: {reasons})", reasons=reports[0].reasons())
+    lacks = tr(
+        "these patterns find no event. Compare them with a log line. raftlab skipped {reasons}",
+        reasons=reports[0].reasons(),
+    )
     if format_.samples:
         lacks = tr(
             "this file has no lines about Raft. {name} has lines such as `{sample}`",

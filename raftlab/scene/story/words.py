@@ -92,7 +92,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "log.again": (
         10,
         tr("{node} stores {what} again, now as entry {index}."),
-        tr("That is a mistake: the node's snapshot already includes the same entry as entry {old}."),
+        tr("That is a mistake: the node's snapshot already has this entry, at index {old}."),
     ),
     "log.catchup": (
         7,
