@@ -74,6 +74,7 @@ def start_read(step: Step, context: str, key: str, client: str, sequence: int, o
     if node.clock(step.now_us - 2) == since_us and not (rules.lease_holds(step) or rules.is_quorum(step, [node.name])):
         # A very slow clock can show the same time before and after the read arrives.
         # So only an answer to a message with a later clock time proves that the node still led.
+        # The test looks back 2 µs. In this time, each clock with at least half the normal speed moves on.
         since_us += 1
     lease = _has_lease(step)
     after_transfer = lease is False and node.lease_broken

@@ -193,7 +193,7 @@ class FileStore:
             find, start = self._ahead.find, self._start
             place = end - start
             while lines < wanted and (at := find(b"\n", place)) >= 0:
-                if at > place:
+                if at > place + 1:  # An empty line from Windows still has one byte.
                     lines += 1
                 elif (empty := empty + 1) > _MOST_EMPTY:
                     words = tr("this trace has too many empty lines. Record the trace again")
@@ -202,7 +202,7 @@ class FileStore:
             end = start + place
             if lines == wanted or (at := self._line_end(end)) < 0:
                 break
-            lines += at > end
+            lines += at > end + 1
             end = at + 1
         return lines, end
 
@@ -311,14 +311,14 @@ class FileStore:
         try:
             events = decode_block(data)  # `decode_block` skips empty lines.
             # If the file has grown, there can be more than `count` events. But no line can have two events.
-            if len(events) == count or count < len(events) == sum(map(bool, data.split(b"\n"))):
+            if len(events) == count or count < len(events) == len(_lines_in(data)):
                 return events
         except JSON_ERRORS:
             pass
         first = 1 + sum(self._file.read(at, min(start, at + _CHUNK)).count(b"\n") for at in range(0, start, _CHUNK))
         for number, text in enumerate(data.split(b"\n"), first):
             try:
-                if text:
+                if text.strip(b"\r"):
                     decode_event(text)
             except JSON_ERRORS as error:
                 raise TraceError(
@@ -333,11 +333,16 @@ class FileStore:
         number, place = divmod(position, BLOCK)
         if not 0 <= position < self._length:
             return None
-        lines = self._file.read(*self._span(number)).split(b"\n")
+        lines = _lines_in(self._file.read(*self._span(number)))
         try:
-            return decode_origin([line for line in lines if line][place])
+            return decode_origin(lines[place])
         except (IndexError, *JSON_ERRORS):
             raise self._changed() from None
 
     def close(self) -> None:
         self._file.close()
+
+
+def _lines_in(data: bytes) -> list[bytes]:
+    """Return the lines that aren't empty."""
+    return [line for line in data.split(b"\n") if len(line) > 1]

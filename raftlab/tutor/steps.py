@@ -38,8 +38,10 @@ class Step(Struct, frozen=True, kw_only=True):
     reach any of the `fails`.
 
     `allow` names the commands that the learner can use. `parameters` names what the command `set` can change. With
-    `experiment`, the learner gives only one command, and then the clusters run until there is a verdict. After the
-    command `tested_by`, the picture doesn't pause before the try fails.
+    `experiment`, the learner gives only one command, and then the clusters run until there is a verdict.
+
+    Normally, the picture pauses shortly before a try would fail, so the learner can still prevent the failure.
+    `tested_by` names the command that ends a try, such as `propose`. After this command, there is no such pause.
 
     `beats` are moments that the picture must show, in this order. Their times count from the start of the step.
 

@@ -484,3 +484,12 @@ def test_setting_the_same_value_again_does_not_delay_check_quorum() -> None:
     played = play(f"{{nodes: 3, until: 2s, parameters: {{check-quorum: true}}, script: [{script}{again}]}}")
 
     assert played.all(e.BecameFollower, 1, 1.31, rule="check_quorum")
+
+
+def test_many_other_requests_do_not_end_a_retry() -> None:
+    script = "{at: 0s, timer: {node: n1, after: 10ms}}, {at: 1s, partition: [[n1], [n2, n3]]}"
+    script += ", {at: 1s, propose: {text: x=1, retry: 1s}}" + ", {at: 1001ms, propose: {text: y=1, node: n1}}" * 70
+
+    played = play(f"{{nodes: 3, until: 3s, script: [{script}]}}")
+
+    assert len(played.all(e.ClientAsked, text="x=1")) > 1

@@ -350,3 +350,12 @@ def test_a_flood_of_empty_lines_is_refused(tmp_path: Path) -> None:
 
     with pytest.raises(TraceError, match="empty lines"):
         opened(tmp_path / "a.trace.gz")
+
+
+def test_an_empty_line_with_a_windows_line_break_is_passed_over(tmp_path: Path) -> None:
+    path = tmp_path / "edited.trace"
+    path.write_bytes((HEADER + b"\n" + BODY + b"\n").replace(b"\n", b"\r\n"))
+
+    timeline = opened(path)
+
+    assert (list(timeline), timeline.cut_short, timeline.origin(1)) == (EVENTS, "", None)

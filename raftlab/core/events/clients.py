@@ -34,9 +34,12 @@ class ClientAsked(Event, frozen=True, gc=False):
         client = cluster.clients.get(self.client) or Client()
         request = Request(self.sequence, self.text, self.reads, self.retry_us, self.sent_by or self.node)
         others = tuple(it for it in client.outstanding if it.sequence != self.sequence)
+        if len(others) >= 64:  # Forget the oldest request, to limit the memory. But a retry still needs its request.
+            oldest = next((it for it in others if it.retry_us is None), others[0])
+            others = tuple(it for it in others if it is not oldest)
         cluster.clients[self.client] = Client(
             max(client.sequence, self.sequence),
-            (*others, request)[-64:],
+            (*others, request),
             client.retry_due_us,
             client.workload,
             client.next_due_us if self.next_due_us is None else self.next_due_us,
