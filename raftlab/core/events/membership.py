@@ -28,7 +28,7 @@ class ConfigChanged(Event, frozen=True, gc=False):
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]
         if "quorum" in node.timers and node.config is not UNKNOWN:
-            # A new voter has had no time to answer. So CheckQuorum counts it as active once, as in etcd.
+            # A new voter has had no time to answer. So CheckQuorum counts it as active once.
             node.active_us.update({name: self.at_us for name in self.config.voters if name not in node.config.voters})
         node.config, node.config_index = self.config, self.index
 

@@ -265,8 +265,8 @@ ELECTIONS: tuple[Rule, ...] = (
         tr(
             "A node doesn't vote while it is the leader, or while it gets messages from a leader. During this time, "
             "it also doesn't adopt a candidate's term. The only exception is an election for a leadership transfer. "
-            "This rule is on if you use `vote-heeds-leader`, CheckQuorum or `read-mode: lease`. If you use only "
-            "`pre-vote-heeds-leader`, the rule applies only to PreVote requests. A read lease is safe only with this "
+            "CheckQuorum and `read-mode: lease` turn this rule on. `vote-heeds-leader` turns it on only for real "
+            "vote requests, and `pre-vote-heeds-leader` only for PreVote requests. A read lease is safe only with this "
             "rule. Without the rule, a leader could answer a read with an old value. With `read-mode: lease`, a "
             "restarted node doesn't vote until the shortest election timeout has passed. The node waits because it "
             "might have answered a leader just before the restart. That leader's read lease might still be valid. In "
