@@ -28,6 +28,8 @@ if TYPE_CHECKING:
     from raftlab.core.scenario import Scenario
     from raftlab.sim import Simulation
 
+_LONGEST_GAP_US = 60_000_000
+
 
 @contextmanager
 def continuing(timeline: Timeline) -> Iterator[None]:
@@ -196,6 +198,8 @@ class Lane:
             simulation = Simulation.resume(
                 old.state(start - 1), timeline.append, done=done, checker=checker, scripted=self.scripted
             )
+            if old.is_from_file and done and done[-1].at_us > simulation.cluster.now_us + _LONGEST_GAP_US:
+                raise ValueError(done[-1])  # The event's time is damaged. Simulating up to it could take hours.
         self.timeline = timeline
         timeline.follow(simulation.cluster)
         self.live = Simulated(simulation)

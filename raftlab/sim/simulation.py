@@ -139,7 +139,8 @@ class Simulation:
             if type(first) is ClusterCreated:
                 simulation._create(first)
             elif type(first) is CommandGiven and not first.scripted:
-                simulation.run(first.at_us - 1)  # The command came before other items with the same time.
+                # The command came before other items with the same time. The limit protects from a damaged time.
+                simulation.run_limited(first.at_us - 1, cluster.position + 100_000)
                 simulation._carry_out(first.command, first.at_us, scripted=False)
             elif type(first) is CommandGiven and not scripted:  # Without the script, this command isn't in the heap.
                 simulation._carry_out(first.command, first.at_us, scripted=True)

@@ -50,6 +50,8 @@ class Follow:
 
     def _read(self) -> Opened | None:
         try:
+            if self._following.ours and isinstance(failure := self._screen.session.timeline.failure, TraceError):
+                raise failure
             found = self._following.look()
         except TraceError as error:
             self.words = (

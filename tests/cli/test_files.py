@@ -6,6 +6,7 @@ import errno
 import gzip
 import io
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -14,6 +15,8 @@ from pathlib import Path
 
 import pytest
 
+from raftlab.core.errors import RaftlabError
+from raftlab.session import Lane, open_traces
 from raftlab.trace import Timeline
 from tests.cli.test_contract import LOGS, raftlab
 
@@ -265,3 +268,16 @@ def test_a_diagnosis_with_findings_says_that_its_trace_is_cut(tmp_path: Path) ->
     path.write_bytes(b"".join(path.read_bytes().splitlines(keepends=True)[:1000]))
 
     assert "The files are incomplete or damaged." in raftlab("diagnose", str(path), "--format", "markdown").stdout
+
+
+@pytest.mark.parametrize("kind", ["TimerFired", "MessageSent"])
+def test_a_trace_with_a_damaged_last_time_is_not_continued(kind: str, tmp_path: Path) -> None:
+    path = tmp_path / "run.trace"
+    raftlab("run", "leader-crash", "--until", "1s", "-o", str(path))
+    header, *lines = path.read_text().splitlines(keepends=True)
+    last = next(it for it in reversed(range(len(lines))) if f'"kind":"{kind}"' in lines[it])
+    lines[last] = re.sub(r'"at_us":\d+', '"at_us":300000000', lines[last], count=1)
+    path.write_text("".join([header, *lines[: last + 1]]))
+
+    with pytest.raises(RaftlabError, match="can't continue this trace"):
+        Lane.forked(open_traces([str(path)]).timeline, last, "")

@@ -266,3 +266,18 @@ async def test_the_title_says_without_a_key_that_following_has_stopped(tmp_path:
         await pilot.pause()
 
         assert "no longer following" in words_on(app)
+
+
+async def test_the_title_says_that_following_has_stopped_after_a_failure_in_loading(tmp_path: Path) -> None:
+    path = str(tmp_path / "run.trace")
+    CliRunner().invoke(main, ["run", "leader-crash", "--until", "1s", "-o", path])
+    opened = open_traces([path])
+    screen = debug_screen(opened, [path], following=Following([path], None, opened))
+    async with showing(lambda: screen, WIDE) as (app, pilot):
+        screen.session.timeline.load()
+        screen.session.timeline.failure = TraceError("the file has changed")
+
+        screen._follow.look()
+        await pilot.pause()
+
+        assert "no longer following" in words_on(app)
