@@ -190,7 +190,7 @@
   new: found.append(tuple(f"message:{name}" for name in sorted(self.messages)))
   why: The filter or breakpoint `message AppendEntries` misses the events at which such a message is lost.
 - file: raftlab/session/lesson_play.py
-  old: "played.kept = True\n        self._silent = silent"
+  old: "played.result_saved = True\n        self._silent = silent"
   new: self._silent = silent
   why: 'A learner goes back to a solved step (1 point), leaves, and opens the lesson again: raftlab solves the step by itself and records 3 points for it.'
 - file: raftlab/session/played_step.py
@@ -218,8 +218,8 @@
   new: 'if text.isdecimal() and 1 <= int(text) < len(self.options):'
   why: The number of the last option isn't accepted as an answer.
 - file: raftlab/tutor/text_file.py
-  old: fenced ^= line.lstrip().startswith("```")
-  new: fenced = line.lstrip().startswith("```")
+  old: fence = fence_after(line, fence)
+  new: fence = fence_after(line, "")
   why: A comment such as `# start three nodes` in a code block of a lesson's text is taken for a heading, and the lesson is refused.
 - file: raftlab/tutor/script.py
   old: self._wait_until_us = self._expected = None
@@ -242,6 +242,6 @@
   new: queries[name] = self._query(value, focus)
   why: 'A goal of two clusters: the nodes in each query are checked against the cluster in focus, so a goal about n5 of the larger cluster is refused.'
 - file: raftlab/tutor/library.py
-  old: STRUCTURE), _name_of(folder),
-  new: STRUCTURE), name,
+  old: "    name = _name_of(folder)\n"
+  new: ""
   why: A lesson that is opened by its folder gets the path as its name, so its progress is not that of the lesson, and differs for `x` and `./x`.
