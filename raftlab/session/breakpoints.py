@@ -249,7 +249,7 @@ def checked_query(text: str, nodes: Collection[str]) -> Query:
     try:
         query = Query(text, describe)
     except QueryError as error:
-        raise QueryError(f"{error}. {examples}") from None
+        raise QueryError(f"{error} {examples}" if str(error)[-1] in ".?。？" else f"{error}. {examples}") from None
     unknown = query.unknown_names(nodes) + query.unknown_quoted_nodes(nodes)
     if unknown and nodes:
         there = ", ".join(nodes)

@@ -54,6 +54,7 @@ from raftlab.core.events import (
     WatchStarted,
 )
 from raftlab.core.log import UNKNOWN
+from raftlab.core.messages import Proposal
 from raftlab.core.model import (
     CRASHED,
     LEADER,
@@ -148,6 +149,10 @@ def check(cluster: Cluster, command: AnyCommand, now_us: int = 0) -> None:
                 flight=command.flight,
             )
         )
+    if isinstance(command, DuplicateMessage):
+        message = cluster.flights[command.flight].message
+        if isinstance(message, Proposal) and not message.session:
+            raise CommandError(stored("the leader would store this command twice. Give the client a `retry`"))
     if isinstance(command, Read) and (wrong := wrong_key(command.key)):
         raise CommandError(wrong)
     if isinstance(command, SetParameters):

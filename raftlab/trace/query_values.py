@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import QueryError
 from raftlab.core.events import KINDS
+from raftlab.core.messages import Message
 from raftlab.core.model import Role, Status
 from raftlab.language import sentences, tr
 
@@ -20,7 +21,12 @@ _WORDS: Final = {
     "status": [it.value for it in Status],
     "progress": ["probe", "replicate", "snapshot"],
 }
-_KINDS: Final = {it.__name__.lower(): it.__name__ for it in KINDS}
+_CLASSES: Final = {
+    "kind": (KINDS, tr("there is no kind of event {value!r}.")),
+    "message": (Message.__subclasses__(), tr("there is no kind of message {value!r}.")),
+}
+"""The value of these fields is the name of a class. Each field has its classes, and the error for another name."""
+_NEED_A_CALL: Final = frozenset({"log_has", "log_term", "match_index", "next_index", "progress"})
 _TEXTS: Final = frozenset({"value", "entry"})
 _NUMBERS: Final = frozenset({
     "term", "commit", "quorum", "applied", "last_index", "last_term", "snapshot_index", "disk_index", "config_index",
@@ -30,15 +36,18 @@ _FLAGS: Final = frozenset({"up", "leads", "cut", "logs_equal"})
 _NODES: Final = frozenset({"node", "leader", "vote", "name", "transfer_to"})
 _NODE_LISTS: Final = frozenset({"nodes", "leaders", "config", "outgoing", "learners"})
 _NAMES: Final = frozenset(
-    {"term", "commit", "quorum", "leader", "leaders", "nodes", "node", "seconds", "cut", "logs_equal", "kind"}
+    {"term", "commit", "quorum", "leader", "leaders", "nodes", "node", "seconds", "cut", "logs_equal", *_CLASSES}
 )
 """A query can use these names alone, without a prefix such as `n1.`."""
 
 
 def check_values(tree: ast.AST) -> None:
     """Raise QueryError if the query compares a field with an impossible value, or uses a single value as a list."""
-    for call in ast.walk(tree):
-        match call:
+    called = {it.func for it in ast.walk(tree) if isinstance(it, ast.Call)}
+    for found in ast.walk(tree):
+        match found:
+            case ast.Attribute() if found not in called and _field(found) in _NEED_A_CALL:
+                raise QueryError(tr("`{part}` is a function. Add a value in brackets", part=ast.unparse(found)))
             case ast.Call(args=[ast.Name(name)]) if name in _loop_variables(tree):
                 pass
             case ast.Call(ast.Name(name), [one]) if name != "abs" and _field(one) in _NUMBERS | _FLAGS:
@@ -50,10 +59,8 @@ def check_values(tree: ast.AST) -> None:
             problem = tr(
                 "`{part}` is never {value!r}. Use one of these values: {words}", part=part, value=value, words=words
             )
-        elif field == "kind" and isinstance(value, str) and value not in _KINDS.values():
-            close = get_close_matches(value.lower(), _KINDS, 1)
-            guess = tr("Did you mean `{name}`?", name=_KINDS[close[0]]) if close else ""
-            problem = sentences(tr("there is no kind of event {value!r}.", value=value), guess)
+        elif field in _CLASSES and isinstance(value, str) and (unknown := _unknown_class(field, value)):
+            problem = unknown
         elif field in _TEXTS and not isinstance(value, str):
             problem = tr(
                 '`{part}` is a text, not a number. Write "{value}", including the quotes', part=part, value=value
@@ -67,6 +74,16 @@ def check_values(tree: ast.AST) -> None:
         else:
             continue
         raise QueryError(problem)
+
+
+def _unknown_class(field: str, name: str) -> str:
+    """Return the error for an unknown kind of event or message, or "" if this kind exists."""
+    classes, problem = _CLASSES[field]
+    names = {it.__name__.lower(): it.__name__ for it in classes}
+    if name in names.values():
+        return ""
+    close = get_close_matches(name.lower(), names, 1)
+    return sentences(problem.format(value=name), tr("Did you mean `{name}`?", name=names[close[0]]) if close else "")
 
 
 def quoted_nodes(tree: ast.AST) -> list[str]:

@@ -258,10 +258,10 @@ class FileStore:
         if self._file.damage:
             return self._file.damage
         left = self._file.size - self._end
-        ends_in_a_line = left > 0 and self._file.read(self._end, self._end + _FEW).strip(b"\n")
-        if ends_in_a_line and not self._whole_length:
+        ends_in_a_line = left > 0 and self._file.read(self._end, self._end + _FEW).strip()
+        if ends_in_a_line and self._length >= self._whole_length:
             return stored("the trace is incomplete: its end is missing")
-        if ends_in_a_line or self._length < self._whole_length:
+        if self._length < self._whole_length:
             return stored(
                 "the trace is incomplete: it has only {count} of {total} events",
                 count=self._length,

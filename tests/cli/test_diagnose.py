@@ -41,14 +41,14 @@ def test_the_text_is_the_one_in_the_documentation(monkeypatch: pytest.MonkeyPatc
     lines = raftlab("diagnose", *LOGS).stdout.splitlines()
     assert "\n".join(lines[:10]) in (DATA.parents[3] / "docs" / "debugging.md").read_text("utf-8")
     assert lines[10:12] == [
-        "    Risk: each node needs a restart, and the leader's restart causes a short election.",
+        "    Risk: the restarts cause one short election.",
         "      --pre-vote=true",
     ]
 
 
 def test_markdown() -> None:
     text = raftlab("diagnose", *LOGS, "--format", "markdown").stdout
-    assert text.startswith("# n1 returned to the cluster and made the leader step down.\n")
+    assert text.startswith("# n1 returned and made the leader step down.\n")
     assert "\n4. 19:50:42 n2 leads term 8. (`n2.log:187`)\n\n**Do this first:** Turn on PreVote" in text
 
 

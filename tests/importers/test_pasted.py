@@ -89,4 +89,4 @@ def test_an_incomplete_file_cannot_prove_health(damage: Callable[[bytes], bytes]
     timeline = open_traces([str(tmp_path / "a.txt")], None).timeline
 
     assert "a.txt" in timeline.cut_short
-    assert "a part of the files is missing" in diagnose(timeline).headline
+    assert "the files are incomplete or damaged" in diagnose(timeline).headline

@@ -493,3 +493,12 @@ def test_many_other_requests_do_not_end_a_retry() -> None:
     played = play(f"{{nodes: 3, until: 3s, script: [{script}]}}")
 
     assert len(played.all(e.ClientAsked, text="x=1")) > 1
+
+
+def test_a_forwarded_command_without_a_session_is_not_repeated() -> None:
+    start = "{nodes: 3, until: 2s, parameters: {forward-proposals: true}, script: ["
+    start += "{at: 0s, timer: {node: n1, after: 20ms}}, {at: 1s, propose: {text: add x 1, node: n2}}"
+    events = play(start + "]}").events
+    sent = next(at for at, it in enumerate(events) if type(getattr(it, "message", None)).__name__ == "Proposal")
+
+    assert not play(start + f", {{at: 1001ms, duplicate: {sent}}}]}}").all(e.MessageDuplicated)

@@ -359,3 +359,10 @@ def test_an_empty_line_with_a_windows_line_break_is_passed_over(tmp_path: Path) 
     timeline = opened(path)
 
     assert (list(timeline), timeline.cut_short, timeline.origin(1)) == (EVENTS, "", None)
+
+
+def test_a_space_after_the_last_line_does_not_make_a_trace_incomplete(tmp_path: Path) -> None:
+    path = tmp_path / "edited.trace"
+    path.write_bytes(HEADER + BODY + b" ")
+
+    assert opened(path).cut_short == ""

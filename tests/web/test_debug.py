@@ -35,7 +35,7 @@ from tests.web.reader import Reader
 LOGS = sorted(data_path("lessons", "22-a-real-outage", "outage").glob("*.gz"))
 OUTAGES = Path(__file__).parents[1] / "data" / "outages"
 DROP = "Drop your log files here"
-HEADLINE = "n1 returned to the cluster and made the leader step down."
+HEADLINE = "n1 returned and made the leader step down."
 
 
 def dropped(*paths):

@@ -291,9 +291,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "dissertation 6.2",
         tr(
             "With CheckQuorum, a leader regularly checks which followers have answered. The time between two checks "
-            "is one election timeout. If no majority has answered in this time, the leader steps down. A voter that "
-            "has just joined needs time to answer. So at the first check after it joins, the leader assumes that this "
-            "voter has answered."
+            "is the shortest election timeout. If no majority has answered in this time, the leader steps down. A "
+            "voter that has just joined needs time to answer. So the leader counts the moment of joining as an answer."
         ),
         "Liveness",
         (

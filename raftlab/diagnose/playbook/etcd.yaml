@@ -571,7 +571,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: --pre-vote=true
       reason: >-
         With PreVote, a node that was cut off can't make a leader step down. The flag exists in etcd 3.4 and newer.
-        Restart the followers one by one, and then the leader. Wait until each node is healthy before you restart the next node. Risk: each node needs a restart, and the leader's restart causes a short election.
+        Restart one node at a time, and wait until it is healthy. Restart the leader last. Risk: the restarts cause one short election.
     - text: "{?not_our_cut}Find out why {node} started elections."
       reason: "Check the network from the leader to {node}. Also check whether {node}'s CPU or disk was too busy."
   rolling-restart:

@@ -859,7 +859,7 @@ returning-node:
   when: [term_has_no_leader, writer_leads, note_earlier_trouble]
   unless: [slow-disk, paused, paused-leader, paused-follower, majority-lost]
   headline:
-    - "{?away}{node} returned to the cluster and made the leader step down."
+    - "{?away}{node} returned and made the leader step down."
     - "{?heard}{node} started elections although the cluster had a leader. {node}'s higher term made the leader step down."
     - "{node} had a higher term and made the leader step down."
   effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role as the leader at {first.time}."]
