@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 ENDING: Final = ".notes.yaml"
-_JOINERS: Final = "\u200c\u200d"
+JOINERS: Final = "\u200c\u200d"
 """These characters are invisible, but languages such as Persian need them for correct spelling."""
 _NEAR: Final = 256
 """To find a note's event again, raftlab checks this many events before and after the note's time."""
@@ -466,5 +466,5 @@ def _written(notes: list[Note]) -> bytes:  # not for people
 
 def _plain(text: str) -> str:
     """Return the text in one line, without characters that are unsafe for a terminal or YAML."""
-    safe = "".join(letter for letter in text if letter.isprintable() or letter.isspace() or letter in _JOINERS)
+    safe = "".join(letter for letter in text if letter.isprintable() or letter.isspace() or letter in JOINERS)
     return " ".join(safe.split())

@@ -8,11 +8,13 @@ from typing import TYPE_CHECKING, ClassVar
 from textual.app import ComposeResult
 from textual.binding import BindingType
 from textual.containers import Horizontal, Vertical
+from textual.events import Key
 from textual.suggester import Suggester
 from textual.widgets import Input, Label
 
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
+from raftlab.session.notes import JOINERS
 from raftlab.tui.keys import hidden
 from raftlab.tui.modal import Window
 
@@ -57,6 +59,10 @@ class Prompt(Window[str]):
             with Horizontal():
                 yield Label(f"{self._label} ", id="prompt-label", markup=False)
                 yield self._field
+
+    def on_key(self, event: Key) -> None:
+        if event.character and event.character in JOINERS:  # Textual's field ignores invisible characters.
+            self._field.insert_text_at_cursor(event.character)
 
     def on_input_changed(self, event: Input.Changed) -> None:
         """Show suggestions for the next word."""

@@ -7,7 +7,7 @@ from operator import attrgetter
 from pathlib import Path
 
 import pytest
-from textual.events import Paste
+from textual.events import Key, Paste
 
 from raftlab.session import Opened, open_scenario
 from raftlab.session.notes import Note, Notes
@@ -304,3 +304,12 @@ async def test_a_note_says_when_it_is_from_another_run(noted: Callable[[], Debug
         await pilot.press("a", "x", "enter")
 
     assert sorted(it.text for it in Notes(tmp_path / "run.trace")) == ["why?", "x"]
+
+
+async def test_a_typed_joiner_stays_in_the_note(noted: Callable[[], DebugScreen], tmp_path: Path) -> None:
+    async with showing(noted) as (app, pilot):
+        await pilot.press("n", "a", "x")
+        app.post_message(Key("zero_width_non_joiner", "\u200c"))
+        await pilot.press("y", "enter")
+
+    assert [it.text for it in notes_in(tmp_path)] == ["x\u200cy"]
