@@ -42,7 +42,7 @@ _NAMES: Final = frozenset(
 
 
 def check_values(tree: ast.AST) -> None:
-    """Raise QueryError if the query compares a field with an impossible value, or uses a single value as a list."""
+    """Raise QueryError for some common mistakes, such as a misspelled role. Other impossible conditions pass."""
     called = {it.func for it in ast.walk(tree) if isinstance(it, ast.Call)}
     for found in ast.walk(tree):
         match found:

@@ -236,7 +236,9 @@ class StepFields:
         """Read the ways to fail a task from the YAML key `name`. Each way has a name and a condition."""
         found = self._fields[name].pairs() if name in self._fields else {}
         for fail, value in found.items():
-            if not NAME.fullmatch(fail) or fail in (LATE, NOT_YET):
+            if fail in (LATE, NOT_YET):
+                (value.key or value).wrong(tr("raftlab already uses the name {fail!r}. Choose another name", fail=fail))
+            elif not NAME.fullmatch(fail):
                 (value.key or value).wrong(
                     tr("a failure's name must be lower-case words with hyphens, not {fail!r}", fail=fail)
                 )

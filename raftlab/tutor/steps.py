@@ -389,8 +389,11 @@ class ActStep(Step, frozen=True, kw_only=True):
         fails = fields.fails("fail")
         wrong = fields.wrong_paths("wrong", (*(fail.name for fail in fails), LATE, NOT_YET))
         parameters = fields["parameters"].items() if "parameters" in fields else ()
+        allow = tuple(item.choice(fields.commands) for item in fields["allow"].items())
+        if not allow:
+            fields["allow"].wrong(tr("a task needs at least one command, such as [crash]"))
         return {
-            "allow": tuple(item.choice(fields.commands) for item in fields["allow"].items()),
+            "allow": allow,
             "goal": fields.goal("goal"),
             "fails": fails,
             "offer": fields["offer"].texts() if "offer" in fields else (),
