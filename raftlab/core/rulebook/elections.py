@@ -292,7 +292,8 @@ ELECTIONS: tuple[Rule, ...] = (
         tr(
             "With CheckQuorum, a leader regularly checks which followers have answered. The time between two checks "
             "is the shortest election timeout. If no majority has answered in this time, the leader steps down. A "
-            "voter that has just joined needs time to answer. So the leader counts the moment of joining as an answer."
+            "voter that has just joined needs time to answer. So the leader counts the moment of joining as an answer. "
+            "A leader that is a voter also counts itself."
         ),
         "Liveness",
         (
