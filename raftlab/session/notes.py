@@ -379,7 +379,7 @@ def _free(position: int, taken: Container[int]) -> int:
 
 
 def _place_of(note: Note, timeline: Timeline) -> int:
-    """Return the position of a note's event. If the event is gone, return the last event up to its time, or -1."""
+    """Return the position of a note's event. If a log lacks the event, use the last event before it, or -1."""
     if timeline.header.unit == "us" and note.at_us > timeline.end_us:
         # The note's time is after this simulation's end, so it is from another run. This test is only for
         # simulations, because a clock correction can move the times of real logs.
@@ -388,6 +388,8 @@ def _place_of(note: Note, timeline: Timeline) -> int:
     if note.what:
         near = range(max(0, place - _NEAR), min(len(timeline), place + _NEAR))
         same = [at for at in near if fits(note, timeline, at)]
+        if not same and timeline.header.source == "raftlab":
+            return -1  # The note is from another run, so no position would be better than its own.
         place = min(
             same, key=lambda at: (abs(timeline.time_of(at) - note.at_us), abs(at - note.position)), default=place
         )

@@ -466,3 +466,10 @@ def test_a_note_returns_if_another_debugger_has_replaced_a_damaged_file(trace: P
     second.put(4, 40, "fourth")
 
     assert [note.text for note in Notes(trace)] == ["from A / from B", "only B", "third", "fourth"]
+
+
+def test_a_note_from_another_simulation_does_not_move(trace: Path) -> None:
+    timeline, notes = stories.timeline(), Notes(trace)
+    notes.put(3, timeline.time_of(60), "another run", "BecameLeader s1")
+
+    assert notes.settle(timeline) == 0
