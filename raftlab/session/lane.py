@@ -159,7 +159,8 @@ class Lane:
         """Run a command at the current position. Drop the later events, and continue the simulation from here.
 
         Raises:
-            CommandError: the command isn't possible, or the timeline is imported. The run stays as it was.
+            CommandError: the command isn't possible, or the timeline is imported. The position stays, and no event is
+                dropped. But a live run may already have continued up to `at_us`.
         """
         before = (self.timeline, self.live, self.position)
         if not (self.live is not None and self.at_end):

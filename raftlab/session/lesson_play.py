@@ -271,7 +271,7 @@ class LessonPlay:
         return self._current.start
 
     def reset(self) -> None:
-        """Begin the step again. Earlier wrong tries and hints still cost points."""
+        """Begin the step again. Wrong tries and hints since the lesson was opened still cost points."""
         self._current.restart(self.session)
 
     # -- what the learner does -------------------------------------------------------------------------------

@@ -379,7 +379,10 @@ def _free(position: int, taken: Container[int]) -> int:
 
 
 def _place_of(note: Note, timeline: Timeline) -> int:
-    """Return the position of a note's event. If a log lacks the event, use the last event before it, or -1."""
+    """Return the position of a note's event, or -1 if the note should stay where it is.
+
+    If real logs no longer have the event, return the position of the last event up to the note's time.
+    """
     if timeline.header.unit == "us" and note.at_us > timeline.end_us:
         # The note's time is after this simulation's end, so it is from another run. This test is only for
         # simulations, because a clock correction can move the times of real logs.

@@ -470,6 +470,6 @@ def test_a_note_returns_if_another_debugger_has_replaced_a_damaged_file(trace: P
 
 def test_a_note_from_another_simulation_does_not_move(trace: Path) -> None:
     timeline, notes = stories.timeline(), Notes(trace)
-    notes.put(3, timeline.time_of(60), "another run", "BecameLeader s1")
+    notes.put(3, timeline.time_of(30), "another run", "BecameLeader s1")
 
     assert notes.settle(timeline) == 0
