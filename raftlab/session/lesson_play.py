@@ -271,7 +271,7 @@ class LessonPlay:
         return self._current.start
 
     def reset(self) -> None:
-        """Begin the step again. Wrong tries and hints since the lesson was opened still cost points."""
+        """Begin the step again. This doesn't give back the points that wrong tries and hints have cost."""
         self._current.restart(self.session)
 
     # -- what the learner does -------------------------------------------------------------------------------
@@ -411,7 +411,10 @@ class LessonPlay:
         at = next((ids.index(it) for it in (wanted, record.at) if it in ids), 0)
         if record.done and at == last and wanted is None:
             return  # The learner has finished this lesson, so start it from the beginning.
-        self._solve_up_to(max(at, min(last, sum(1 for _ in takewhile(record.steps.__contains__, ids)))))
+        first_open = min(last, sum(1 for _ in takewhile(record.steps.__contains__, ids)))
+        if wanted is None and self.lesson.steps[first_open].taught_in and record.steps.keys() & ids[first_open + 1 :]:
+            at = min(at, first_open)  # The teacher has added an exam question. Don't solve it for the learner.
+        self._solve_up_to(max(at, first_open))
         if at <= self.reached:
             self.go(at)
 

@@ -4,8 +4,8 @@ The file is TRACE.notes.yaml, beside the trace's first file. If raftlab can't wr
 data directory. If both files have a note for an event, the newer file wins. raftlab ignores the file beside the trace
 if this file is read-only and older. So deleted notes stay deleted.
 
-No note gets lost. raftlab writes a file completely or not at all, and keeps the notes of other raftlab processes. It
-renames a damaged file, and never overwrites it.
+raftlab writes a file completely or not at all, and keeps the notes of other raftlab processes. It renames a damaged
+file, and never overwrites it. If a saved note is missing from a valid file, raftlab assumes that somebody deleted it.
 
 Positions count from 0. An event's position can change, for example when the user opens more log files. So a note also
 stores the time and the kind of its event, and raftlab uses them to find the event again. In a file, notes for two

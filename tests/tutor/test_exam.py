@@ -16,7 +16,7 @@ from raftlab.session.lesson_play import LessonPlay
 from raftlab.tui.learn import LearnScreen
 from raftlab.tutor import Progress, open_lesson
 from raftlab.tutor.exam import questions, result_sheet
-from raftlab.tutor.progress import FirstTry
+from raftlab.tutor.progress import FirstTry, StepRecord
 from tests.tui.screens import SMALL, showing
 from tests.tutor.small import STRUCTURE, play, small
 
@@ -141,3 +141,14 @@ def test_only_a_right_first_try_fills_its_box(answer: str, look: str) -> None:
 
     it.progress.note_try("small", "crash-one", FirstTry("goes-on", True))
     assert result_sheet(it.lesson, record).rows[0][0].look == ("muted" if look == "filled" else "strong")
+
+
+def test_a_question_that_the_teacher_has_added_is_not_solved_for_the_learner() -> None:
+    lesson, words = open_lesson("final-exam")
+    added = next(place for place, it in enumerate(lesson.steps) if it.taught_in)
+    progress = Progress()
+    for step in (*lesson.steps[:added], lesson.steps[added + 1]):
+        progress.finish_step(lesson.name, step.id, StepRecord())
+    progress.move_to(lesson.name, lesson.steps[added + 2].id)
+
+    assert LessonPlay(lesson, words, progress).index == added
