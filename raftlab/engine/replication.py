@@ -50,6 +50,9 @@ def replicate_in_window(step: Step, peer: str, rule: str) -> None:
 
     The leader raises nextIndex as soon as it sends entries. But a follower in the state "probe" gets only one message.
     If that message is lost, the leader tries again after the next heartbeat.
+
+    `rule` is the reason for sending. It decides what happens if no entries can be sent. A heartbeat always sends an
+    empty message. "replicate" sends nothing. Each other reason sends an empty message only if the window isn't full.
     """
     node, parameters = step.node, step.cluster.parameters
     log, progress = node.log, node.progress[peer]
@@ -74,7 +77,7 @@ def replicate_in_window(step: Step, peer: str, rule: str) -> None:
             inflight = (last,)
             believe(step, "replicate", peer, progress.match_index, before + 1, last, "probe", inflight)
         send_entries(step, peer, rule, before, entries)
-        progress, beat, rule = node.progress[peer], False, "replicate"
+        progress, beat, rule = node.progress[peer], False, "replicate"  # Send more messages only for more entries.
 
 
 def send_entries(step: Step, peer: str, rule: str, before: int, entries: tuple[Entry, ...]) -> None:

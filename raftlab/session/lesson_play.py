@@ -411,10 +411,10 @@ class LessonPlay:
         at = next((ids.index(it) for it in (wanted, record.at) if it in ids), 0)
         if record.done and at == last and wanted is None:
             return  # The learner has finished this lesson, so start it from the beginning.
-        first_open = min(last, sum(1 for _ in takewhile(record.steps.__contains__, ids)))
-        if wanted is None and self.lesson.steps[first_open].taught_in and record.steps.keys() & ids[first_open + 1 :]:
-            at = min(at, first_open)  # The teacher has added an exam question. Don't solve it for the learner.
-        self._solve_up_to(max(at, first_open))
+        if wanted is None and record.steps:  # The teacher may have added an exam question. Don't solve it.
+            exam = [place for place, it in enumerate(self.lesson.steps) if it.taught_in and it.id not in record.steps]
+            at = min([at, *exam])
+        self._solve_up_to(max(at, min(last, sum(1 for _ in takewhile(record.steps.__contains__, ids)))))
         if at <= self.reached:
             self.go(at)
 

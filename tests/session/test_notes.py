@@ -195,7 +195,10 @@ def test_notes_are_found_again_by_their_time_when_the_trace_is_read_differently(
     assert notes.settle(timeline) == 1
     assert [(note.position, note.text) for note in notes] == [(10, "stays"), (at, "the leader")]
     notes.put(11, timeline.time_of(11), "more")
-    assert [note.position for note in Notes(trace)] == [10, 11, at]
+    assert [note.position for note in notes] == [10, 11, at]
+    notes.put(at, timeline.time_of(at), "changed")
+    assert Notes(trace).at(at - 20).text == "changed", "the file keeps the first position"
+    assert len(Notes(trace)) == 3
 
 
 def test_notes_ahead_of_what_is_loaded_wait(trace: Path) -> None:
@@ -305,7 +308,7 @@ def test_neighbours_move_together_and_no_note_replaces_another(
     notes.settle(timeline)
     notes.put(0, 0, "c")
 
-    assert {note.text: note.position for note in Notes(trace)} == {"a": places[0], "b": places[1], "c": 0}
+    assert {note.text: note.position for note in notes} == {"a": places[0], "b": places[1], "c": 0}
 
 
 def test_a_trace_with_a_very_long_name_can_have_notes(trace: Path) -> None:
@@ -473,3 +476,36 @@ def test_a_note_from_another_simulation_does_not_move(trace: Path) -> None:
     notes.put(3, timeline.time_of(30), "another run", "BecameLeader s1")
 
     assert notes.settle(timeline) == 0
+
+
+def test_a_new_note_does_not_replace_a_note_that_is_shown_elsewhere(trace: Path) -> None:
+    notes = Notes(trace)
+    notes.put(5, 50, "first", "A n1")
+    notes.put(5, 60, "other event", "B n1")
+
+    notes.put(5, 50, "second", "A n1")
+
+    assert sorted(it.text for it in Notes(trace)) == ["first / second", "other event"]
+    assert (notes.at(5).text, len(notes)) == ("first / second", 2)
+
+
+@settings(max_examples=40, deadline=None)
+@given(st.lists(st.tuples(st.integers(0, 1), st.sampled_from(["put", "remove", "settle"]), st.integers(0, 2))))
+def test_only_a_text_that_its_user_could_see_disappears(actions: list[tuple[int, str, int]]) -> None:
+    import tempfile
+
+    with tempfile.TemporaryDirectory() as directory:
+        trace, timeline, texts = Path(directory) / "t", stories.timeline(), set[str]()
+        debuggers = Notes(trace), Notes(trace)
+        for number, (who, action, at) in enumerate(actions):
+            notes, old = debuggers[who], debuggers[who].at(at + 18)
+            if action == "settle":
+                notes.settle(timeline)
+                continue
+            texts -= set(old.text.split(" / ") if old else ())
+            if action == "put":
+                texts.add(str(number))
+                notes.put(at + 18, timeline.time_of(20 + who), str(number), what_of(timeline.event(20 + who * at)))
+            else:
+                notes.remove(at + 18)
+            assert texts <= {text for it in Notes(trace) for text in it.text.split(" / ")}

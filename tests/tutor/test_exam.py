@@ -147,7 +147,7 @@ def test_a_question_that_the_teacher_has_added_is_not_solved_for_the_learner() -
     lesson, words = open_lesson("final-exam")
     added = next(place for place, it in enumerate(lesson.steps) if it.taught_in)
     progress = Progress()
-    for step in (*lesson.steps[:added], lesson.steps[added + 1]):
+    for step in lesson.steps[:added]:
         progress.finish_step(lesson.name, step.id, StepRecord())
     progress.move_to(lesson.name, lesson.steps[added + 2].id)
 
