@@ -34,7 +34,7 @@ _MANY_LINES: Final = 1_000_000
 _MOST_TIMES: Final = 200
 
 _FULL: Final = (errno.ENOSPC, errno.EDQUOT)
-_NOTES: Final = re.compile(r"\.notes\.yaml(\.(edited|damaged)-\d+)?$")
+_NOTES: Final = re.compile(r"\.notes\.yaml(\.(edited|damaged|deleted)-\d+)?$")
 _TEMPORARY_MARK: Final = ".raftlab-temporary"
 
 

@@ -1,11 +1,17 @@
 """Keep bookmarks and notes on the events of a trace in a small YAML file.
 
 The file is TRACE.notes.yaml, beside the trace's first file. If raftlab can't write in that folder, it uses the user's
-data directory. If both files have a note for an event, the newer file wins. raftlab ignores the file beside the trace
-if this file is read-only and older. So deleted notes stay deleted.
+data directory. If both files exist, the debugger opens with these notes:
+
+    the file beside the trace is    the debugger uses
+    older and read-only             only the user's file, so deleted notes stay deleted
+    older and writable              both files; for a note that is in both, the text from the user's file
+    newer                           both files; for a note that is in both, both texts
+
+A damaged file counts as missing. Saving writes each of the two files that exists and is writable.
 
 raftlab writes a file completely or not at all, and keeps the notes of other raftlab processes. It renames a damaged
-file, and never overwrites it. If a saved note is missing from a valid file, raftlab assumes that somebody deleted it.
+file, and never overwrites it. If somebody else deletes a note from a writable file, the next save makes a backup.
 
 A note in a file keeps the position that its event had when the user wrote the note. So its `key` never changes, and
 `merged` can combine the notes of two debuggers. But an event's position can change, for example when the user opens
@@ -17,7 +23,6 @@ from __future__ import annotations
 import errno
 import hashlib
 import os
-import shutil
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
@@ -26,7 +31,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.errors import TraceError
-from raftlab.files import change_file, free_name, read_text_file, set_aside
+from raftlab.files import change_file, free_name, read_text_file, set_aside, whole_file
 from raftlab.language import tr
 
 if TYPE_CHECKING:
@@ -127,7 +132,10 @@ class _File:
             nonlocal ours, told
             if content is not None:
                 theirs, told = self._read_and_back_up(content)
-                ours = merged(self.base, ours, theirs)
+                old, ours = ours, merged(self.base, ours, theirs)
+                if gone := {key: it for key, it in old.items() if it.text and key not in ours}:
+                    text = tr("Somebody else has deleted notes. raftlab keeps them in {copy}")
+                    told = text.format(copy=self._back_up(_written(gone), "deleted"))
             return _written(ours)
 
         change_file(self.path, change)  # This locks the folder, so other debuggers wait.
@@ -143,9 +151,16 @@ class _File:
             return self.base, text.format(name=self.path.name, copy=set_aside(self.path).name)
         if content == _written(found):
             return found, ""
-        copy = Path(shutil.copy(self.path, free_name(self.path, "edited")))
         text = tr("Somebody has edited {name}. raftlab keeps the edited version in {copy}")
-        return found, text.format(name=self.path.name, copy=copy.name)
+        return found, text.format(name=self.path.name, copy=self._back_up(content, "edited"))
+
+    def _back_up(self, content: bytes, ending: str) -> str:
+        """Write a backup with the permissions of this file, and return the backup's name."""
+        backup = free_name(self.path, ending)
+        with whole_file(backup) as file:
+            os.chmod(file.name, self.path.stat().st_mode & 0o777)
+            file.write(content)
+        return backup.name
 
 
 class Notes:
@@ -179,7 +194,10 @@ class Notes:
                 self.problem = str(error)
         if readable == [beside, apart] and _is_read_only(beside.path):
             self.where, readable = apart.path, [apart]
-        self._take({key: note for file in readable for key, note in file.base.items()})
+        if readable == [apart, beside]:  # The file beside the trace is newer, but it can lack our last changes.
+            self._take(merged({}, beside.base, apart.base))
+        else:
+            self._take({key: note for file in readable for key, note in file.base.items()})
 
     # -- looking ---------------------------------------------------------------------------------------------
 

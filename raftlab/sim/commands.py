@@ -3,7 +3,7 @@
 `check` finds impossible commands, such as the crash of a crashed node. If a person gives such a command, raftlab raises
 an error. In a scenario's script, the command does nothing, and its CommandGiven event says why.
 
-`_why_useless` finds commands that are allowed but have no effect now, such as a transfer to the current leader. Such a
+`_why_useless` finds some allowed commands that have no effect now, such as a transfer to the current leader. Such a
 command never raises an error. Its CommandGiven event says why nothing happens.
 """
 

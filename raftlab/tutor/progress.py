@@ -18,7 +18,16 @@ from msgspec import Meta, Struct
 from msgspec.structs import replace
 
 from raftlab.core.errors import LessonError
-from raftlab.files import JSON_ERRORS, change_file, locked, read_saved_file, read_text_file, set_aside, whole_file
+from raftlab.files import (
+    JSON_ERRORS,
+    change_file,
+    free_name,
+    locked,
+    read_saved_file,
+    read_text_file,
+    set_aside,
+    whole_file,
+)
 from raftlab.language import tr
 from raftlab.tutor.library import own_course
 
@@ -140,6 +149,7 @@ class Progress:
                     path=path,
                     reason=error.strerror,
                 )
+            self._next_backup = free_name(path, "damaged")
 
     @classmethod
     def open(cls) -> Progress:
@@ -227,8 +237,12 @@ class Progress:
             return
 
         def merge(document: bytes | None) -> bytes:
+            known, was_damaged = self.lessons, self._next_backup != free_name(path, "damaged")
             if document is not None:
                 self._take(path, document)
+            if was_damaged:  # Another raftlab has replaced the damaged file. The new file lacks our records.
+                for name, record in known.items():
+                    self.lesson(name).add(record)
             for lesson, change in self._unsaved:
                 change(self.lesson(lesson))
             return write_records(self.lessons)
@@ -241,6 +255,7 @@ class Progress:
             )
         else:
             self._unsaved.clear()
+            self._next_backup = free_name(path, "damaged")
             if self.notice == self._save_problem:
                 self.notice = ""
 

@@ -10,6 +10,7 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from raftlab.core.errors import TraceError
+from raftlab.files import is_notes
 from raftlab.session.notes import Note, Notes, apart_of, beside_of, what_of
 from raftlab.trace import Timeline
 from tests import stories
@@ -509,3 +510,26 @@ def test_only_a_text_that_its_user_could_see_disappears(actions: list[tuple[int,
             else:
                 notes.remove(at + 18)
             assert texts <= {text for it in Notes(trace) for text in it.text.split(" / ")}
+
+
+def test_a_text_that_has_disappeared_from_the_file_gets_a_backup(trace: Path) -> None:
+    ann, bob = Notes(trace), Notes(trace)
+    ann.put(1, 10, "one")
+    beside_of(trace).unlink()
+    bob.put(2, 20, "two")
+
+    assert "n1.log.notes.yaml.deleted-1" in ann.put(3, 30, "three")
+    assert '"one"' in beside_of(trace).with_suffix(".yaml.deleted-1").read_text()
+    assert is_notes(beside_of(trace).with_suffix(".yaml.deleted-1"))
+    assert ann.put(4, 40) == ""
+
+
+def test_a_text_in_the_users_directory_survives_a_newer_file_beside_the_trace(trace: Path) -> None:
+    Notes(trace).put(1, 10, "old")
+    apart_of(trace).parent.mkdir(parents=True)
+    apart_of(trace).write_text(beside_of(trace).read_text().replace('"old"', '"mine"'))
+    os.utime(apart_of(trace), (1, 1))
+
+    Notes(trace).put(2, 20)
+
+    assert Notes(trace).at(1).text == "mine / old"

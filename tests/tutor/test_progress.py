@@ -214,3 +214,18 @@ def test_an_import_into_a_damaged_progress_file_succeeds(tmp_path: Path, monkeyp
     result = CliRunner().invoke(main, ["progress", "import", str(tmp_path / "good.json")])
 
     assert (result.exit_code, "was damaged" in result.stderr, "has added" in result.stdout) == (0, True, True)
+
+
+def test_progress_returns_if_another_learner_has_replaced_a_damaged_file(tmp_path: Path) -> None:
+    path = tmp_path / "progress.json"
+    ann, bob = Progress(path), Progress(path)
+    ann.finish_step("a", "one", StepRecord())
+    path.write_text("{")
+
+    bob.move_to("a", "other")
+    ann.move_to("a", "two")
+
+    assert list(Progress(path).lesson("a").steps) == ["one"]
+    Progress(path).reset(["a"])
+    ann.move_to("b", "one")
+    assert not Progress(path).lesson("a").steps
