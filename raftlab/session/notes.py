@@ -1,13 +1,8 @@
 """Keep bookmarks and notes on the events of a trace in a small YAML file.
 
 The file is TRACE.notes.yaml, beside the trace's first file. If raftlab can't write in that folder, it uses the user's
-data directory. If both files exist, the debugger opens with these notes:
-
-    the file beside the trace is    the debugger uses
-    older and read-only             only the user's file, so deleted notes stay deleted
-    older and writable              both files; for a note that is in both, the text from the user's file
-    newer                           both files; for a note that is in both, both texts
-
+data directory. If both files exist, the debugger opens with the notes and texts of both. There is one exception: it
+ignores the file beside the trace if this file is read-only and older. So deleted notes stay deleted.
 A damaged file counts as missing. Saving writes each of the two files that exists and is writable.
 
 raftlab writes a file completely or not at all, and keeps the notes of other raftlab processes. It renames a damaged
@@ -101,11 +96,15 @@ def _joined(old: Note | None, our: Note, their: Note) -> Note:
 
 
 class _File:
-    """A file of notes. `base` has the notes that the file had when raftlab last read or wrote it."""
+    """A file of notes. `base` has the notes that the file had when raftlab last read or wrote it.
+
+    If raftlab makes a backup of the file, `news` gets a message for the user.
+    """
 
     def __init__(self, path: Path) -> None:
         self.path = path
         self.base: NoteSet = {}
+        self.news: list[str] = []
         self._next_backup = free_name(path, "damaged")
 
     def follow(self, ours: NoteSet) -> NoteSet:
@@ -115,8 +114,8 @@ class _File:
             ours, self.base = merged(self.base, ours, theirs), theirs
         return ours
 
-    def save(self, ours: NoteSet) -> tuple[NoteSet, str]:
-        """Merge our notes into the file. Return the saved notes, and a message for the user or "".
+    def save(self, ours: NoteSet) -> NoteSet:
+        """Merge our notes into the file, and return the saved notes.
 
         Raises:
             OSError: raftlab can't write the file.
@@ -126,33 +125,33 @@ class _File:
             raise OSError(errno.EINVAL, tr("this is not a normal file"))
         if self._next_backup != free_name(self.path, "damaged"):
             self.base = {}  # Another debugger has replaced a damaged file. So a missing note wasn't deleted on purpose.
-        told = ""
 
         def change(content: bytes | None) -> bytes:
-            nonlocal ours, told
+            nonlocal ours
             if content is not None:
-                theirs, told = self._read_and_back_up(content)
+                theirs = self._read_and_back_up(content)
                 old, ours = ours, merged(self.base, ours, theirs)
                 if gone := {key: it for key, it in old.items() if it.text and key not in ours}:
                     text = tr("Somebody else has deleted notes. raftlab keeps them in {copy}")
-                    told = text.format(copy=self._back_up(_written(gone), "deleted"))
+                    self.news.append(text.format(copy=self._back_up(_written(gone), "deleted")))
             return _written(ours)
 
         change_file(self.path, change)  # This locks the folder, so other debuggers wait.
         self.base, self._next_backup = ours, free_name(self.path, "damaged")
-        return ours, told
+        return ours
 
-    def _read_and_back_up(self, content: bytes) -> tuple[NoteSet, str]:
-        """Return the file's notes and a message. Keep a backup if saving would destroy what a person has typed."""
+    def _read_and_back_up(self, content: bytes) -> NoteSet:
+        """Return the file's notes. Keep a backup if saving would destroy what a person has typed."""
         try:
             found = _read(self.path)
         except TraceError:
             text = tr("{name} is damaged. raftlab keeps the damaged file as {copy}")
-            return self.base, text.format(name=self.path.name, copy=set_aside(self.path).name)
-        if content == _written(found):
-            return found, ""
-        text = tr("Somebody has edited {name}. raftlab keeps the edited version in {copy}")
-        return found, text.format(name=self.path.name, copy=self._back_up(content, "edited"))
+            self.news.append(text.format(name=self.path.name, copy=set_aside(self.path).name))
+            return self.base
+        if content != _written(found):
+            text = tr("Somebody has edited {name}. raftlab keeps the edited version in {copy}")
+            self.news.append(text.format(name=self.path.name, copy=self._back_up(content, "edited")))
+        return found
 
     def _back_up(self, content: bytes, ending: str) -> str:
         """Write a backup with the permissions of this file, and return the backup's name."""
@@ -169,7 +168,7 @@ class Notes:
     Args:
         trace: the trace's first file. With None, the notes are lost when the user leaves the debugger.
 
-    `problem` says why raftlab couldn't read a file of notes. raftlab never overwrites such a file. New notes go into
+    `problem` says why raftlab couldn't read a file of notes. The next save renames such a file. New notes go into
     the file `where`.
     """
 
@@ -193,11 +192,10 @@ class Notes:
             except TraceError as error:
                 self.problem = str(error)
         if readable == [beside, apart] and _is_read_only(beside.path):
-            self.where, readable = apart.path, [apart]
-        if readable == [apart, beside]:  # The file beside the trace is newer, but it can lack our last changes.
-            self._take(merged({}, beside.base, apart.base))
+            self.where = apart.path
+            self._take(apart.base)
         else:
-            self._take({key: note for file in readable for key, note in file.base.items()})
+            self._take(merged({}, beside.base, apart.base))
 
     # -- looking ---------------------------------------------------------------------------------------------
 
@@ -298,38 +296,34 @@ class Notes:
                 self._take(file.follow(self._notes))
         beside, apart = self._files
         try:
-            told = self._write(beside) if self.where == beside.path else self._write_apart()
+            self._take((beside if self.where == beside.path else apart).save(self._notes))
         except OSError:
-            self._write_apart()
-            if os.path.lexists(path := beside.path):
-                told = tr("raftlab can't write {name}. Your notes are in {where}", name=path.name, where=self.where)
-            else:
-                told = tr(
-                    "raftlab can't write in {parent}. Your notes are in {where}", parent=path.parent, where=self.where
-                )
+            self._save_apart()
         other = apart if self.where == beside.path else beside
         with suppress(OSError):  # The next save tries again.
             if os.path.isfile(other.path) and not _is_read_only(other.path):
-                self._write(other)  # Without this, a deleted note would come back from the other file.
+                self._take(other.save(self._notes))  # Without this, a deleted note would come back from this file.
             self._is_saved = True
-        return told
+        if any(it.news and str(it.path) in self.problem for it in self._files):
+            self.problem = ""  # The damaged file now has another name.
+        news, beside.news, apart.news = beside.news + apart.news, [], []
+        return " · ".join(news)
 
-    def _write_apart(self) -> str:
-        """Write to the user's directory. From now on, new notes go there."""
-        apart = self._files[1]
+    def _save_apart(self) -> None:
+        """Save in the user's directory, because raftlab can't write beside the trace. New notes then go there, too."""
+        beside, apart = self._files
         try:
-            told = self._write(apart)
+            self._take(apart.save(self._notes))
         except OSError as error:
             raise TraceError(tr("raftlab can't write the notes: {reason}", reason=error.strerror)) from None
-        self.where = apart.path
-        return told
-
-    def _write(self, file: _File) -> str:
-        notes, told = file.save(self._notes)
-        self._take(notes)
-        if str(file.path) in self.problem:
-            self.problem = ""  # The damaged file now has another name.
-        return told
+        self.where, path = apart.path, beside.path
+        if os.path.lexists(path):
+            text = tr("raftlab can't write {name}. Your notes are in {where}", name=path.name, where=self.where)
+        else:
+            text = tr(
+                "raftlab can't write in {parent}. Your notes are in {where}", parent=path.parent, where=self.where
+            )
+        apart.news.append(text)
 
 
 def what_of(event: Event) -> str:

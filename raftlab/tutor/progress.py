@@ -282,7 +282,7 @@ class Progress:
         except JSON_ERRORS as error:
             aside = set_aside(path)
             self.notice = tr(
-                "{path} was damaged ({error}). raftlab keeps the damaged file as {name}, and begins a new file",
+                "{path} was damaged ({error}). raftlab keeps the damaged file as {name}",
                 path=path,
                 error=error,
                 name=aside.name,

@@ -429,7 +429,7 @@ def test_changes_win_over_an_older_read_only_file(trace: Path, monkeypatch: pyte
     Notes(trace).put(3, 3, "later")
     assert [it.text for it in Notes(trace)] == ["NEW", "stays", "later"]
     monkeypatch.setattr(os, "access", lambda *_, **more: True)
-    assert Notes(trace).at(0) == Note(0, 0, "NEW")
+    assert Notes(trace).at(0) == Note(0, 0, "NEW / old"), "raftlab can't know who has written which text"
 
 
 @pytest.mark.parametrize("is_open", [False, True])
@@ -533,3 +533,13 @@ def test_a_text_in_the_users_directory_survives_a_newer_file_beside_the_trace(tr
     Notes(trace).put(2, 20)
 
     assert Notes(trace).at(1).text == "mine / old"
+
+
+def test_a_renamed_file_is_named_even_if_the_disk_is_full(trace: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    beside_of(trace).write_text("notes: [")
+    notes = Notes(trace)
+    read_only(monkeypatch, trace.parent)
+
+    told = notes.put(1, 10, "new")
+
+    assert ("damaged-1" in told, "Your notes are in" in told, notes.problem) == (True, True, "")

@@ -115,7 +115,7 @@ async def test_a_damaged_notes_file_is_told_when_the_trace_is_opened(
 
         shown = words_in(app, "#detail").replace("\n", "").replace(" ", "")
         assert "run.trace.notes.yaml:2:13" in shown
-        assert "raftlabwon'tchangethisfile" in shown
+        assert "raftlabrenamesthisfile" in shown
 
 
 async def test_a_run_without_a_file_says_how_long_its_notes_are_kept() -> None:

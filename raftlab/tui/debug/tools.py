@@ -395,7 +395,16 @@ def note_lines(view: View) -> list[Line]:
         ),
     )
     if notes.problem:
-        lines.append((Said(followed_by(notes.problem, tr("raftlab won't change this file")), "bad_text"),))
+        lines.append(
+            (
+                Said(
+                    followed_by(
+                        notes.problem, tr("If you write a note, raftlab renames this file and begins a new one")
+                    ),
+                    "bad_text",
+                ),
+            )
+        )
     where = (
         tr("You lose these notes when you leave.")
         if notes.where is None
