@@ -21,9 +21,8 @@ WORDS_MS: Final = 100
 
 
 def prepare() -> None:
-    """Import the modules of the home page. The browser then saves Python's memory, so later visits start faster."""
-    for name in ("web.pages.home", "sim", "core.invariants"):  # `Lane` would import the last two only when it begins.
-        import_module(f"raftlab.{name}")
+    """Prepare the home page. The browser then saves Python's memory, so later visits start faster."""
+    import_module("raftlab.web.pages.home").prepare()
     random.seed()  # Otherwise the saved memory would give each visit the same random numbers.
 
 

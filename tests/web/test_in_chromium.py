@@ -91,12 +91,17 @@ def test_a_later_visit_starts_from_the_kept_memory_unless_it_is_damaged(chromium
         )
         page.get_by_text("Do this first").wait_for()
 
-        page.evaluate("""async () => {
-          const cache = await caches.open((await caches.keys())[0]);
-          await cache.put((await cache.keys()).find(it => it.url.includes("memory")), new Response("damaged"));
-        }""")
-        assert not come_again()
-        assert come_again()
+        for name, damage in (("memory", "write({type: 'write', position: 4, data: 'bad'})"), ("", "truncate(9999)")):
+            page.evaluate(f"""async () => {{
+              const [folder] = await Array.fromAsync((await navigator.storage.getDirectory()).values());
+              for await (const file of folder.values()) if (file.name.includes("{name}")) {{
+                const stream = await file.createWritable({{keepExistingData: true}});
+                await stream.{damage};
+                await stream.close();
+              }}
+            }}""")
+            assert not come_again()
+            assert come_again()
 
 
 @pytest.fixture(scope="module")

@@ -23,6 +23,23 @@ _FIRST_COMMANDS_US: Final = (300_000, 310_000, 320_000, 390_000)
 """The times of the first commands. Only the last command is animated. The others fill the logs."""
 _MOST_ALONE: Final = 20
 """If the visitor doesn't click, the cluster pauses after this many commands. That saves the battery."""
+_prepared: list[Player] = []
+
+
+def prepare() -> None:
+    """Simulate the cluster's first commands now, so that the page opens faster later."""
+    if not _prepared:
+        _prepared.append(player := _new_player())
+        player.scene()  # The player remembers what it computes for this scene.
+
+
+def _new_player() -> Player:
+    script = tuple(Scheduled(at_us, _command(number)) for number, at_us in enumerate(_FIRST_COMMANDS_US, 1))
+    lane = Lane.begin(Scenario(seed=4, script=script))
+    lane.move_to(_FIRST_COMMANDS_US[-1] + 100_000)
+    player = Player(lane, Show(lane.timeline, start=lane.timeline.index_at(_FIRST_COMMANDS_US[-1] - 1) + 1))
+    player.at_ms = AFTER_A_KEY_MS
+    return player
 
 
 def open_page(browser: Browser, address: Address) -> Page:
@@ -35,13 +52,9 @@ class Home(Page):
     title = tr("raftlab: learn Raft by breaking a cluster")
 
     def __init__(self, browser: Browser) -> None:
-        script = tuple(Scheduled(at_us, _command(number)) for number, at_us in enumerate(_FIRST_COMMANDS_US, 1))
-        lane = Lane.begin(Scenario(seed=4, script=script))
-        lane.move_to(_FIRST_COMMANDS_US[-1] + 100_000)
-        self._player = Player(lane, Show(lane.timeline, start=lane.timeline.index_at(_FIRST_COMMANDS_US[-1] - 1) + 1))
-        self._player.at_ms = AFTER_A_KEY_MS
+        self._player = _prepared.pop() if _prepared else _new_player()
         self._stage, self._cards = Stage(browser), _cards(browser)
-        self._commands, self._alone = len(script), 0
+        self._commands, self._alone = len(_FIRST_COMMANDS_US), 0
         self._is_playing, self._is_waiting, self._has_clicked = not browser.is_calm, False, False
 
     def view(self) -> Element:

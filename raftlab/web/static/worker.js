@@ -9,31 +9,56 @@ async function load(name) {
   return answer;
 }
 
-// The browser keeps the unpacked files and Python's memory for the next visit. Without HTTPS, it has no such cache.
-const cacheName = `raftlab ${new URL("..", base)}`, cache = (async () => caches.open(cacheName))().catch(() => {});
+// The browser keeps the unpacked files and Python's memory for the next visit. Without HTTPS, it has no such storage.
+// We use its private file system, because Cache Storage reads these files much more slowly.
+const site = new URL("..", base), version = base.slice(site.href.length, -1);
+const storage = (async () => {
+  const top = await navigator.storage.getDirectory();
+  return top.getDirectoryHandle(`raftlab ${encodeURIComponent(site.pathname)}`, { create: true });
+})().catch(() => {});
 const toKeep = new Map(), memoryName = `memory-${language}`;
 
+async function openKept(name, create) {
+  return (await (await storage).getFileHandle(`${version} ${name}`, { create })).createSyncAccessHandle();
+}
+
+// A file begins with the number of its other bytes. So we notice if a tab was closed while it wrote the file.
 async function kept(name) {
-  try { return await (await (await cache).match(base + name)).arrayBuffer(); } catch { /* The file isn't in the cache. */ }
+  let file;
+  try {
+    file = await openKept(name, false);
+    const size = new Uint32Array(1);
+    if (!file.read(size) || size[0] !== file.getSize() - size.byteLength) return;
+    const bytes = new Uint8Array(size[0]);
+    file.read(bytes);
+    return bytes;
+  } catch {
+    // The file is missing, or another tab has opened it.
+  } finally {
+    file?.close();
+  }
 }
 
 async function keepAll() {
-  const opened = await cache, files = [...toKeep];
+  const folder = await storage, files = [...toKeep];
   toKeep.clear();
-  for (const old of await opened.keys()) if (!old.url.startsWith(base)) await opened.delete(old);
-  for (const [name, bytes] of files) await opened.put(base + name, new Response(slowly(new Uint8Array(bytes.buffer ?? bytes))));
+  for await (const old of folder.keys()) if (!old.startsWith(version)) await folder.removeEntry(old);
+  for (const [name, bytes] of files) await keep(name, new Uint8Array(bytes.buffer ?? bytes));
 }
 
-// Store the bytes in small pieces. On a computer with one core, a large write would freeze the animation.
-function slowly(bytes, size = 1 << 19) {
-  return new ReadableStream({
-    async pull(stream) {
+// Write the bytes in small pieces, because one large write would freeze the animation.
+async function keep(name, bytes, piece = 1 << 19) {
+  const file = await openKept(name, true);
+  try {
+    file.truncate(0);
+    file.write(Uint32Array.of(bytes.length));
+    for (let at = 0; at < bytes.length; at += piece) {
+      file.write(bytes.subarray(at, at + piece));
       await new Promise((done) => setTimeout(done, 16));
-      stream.enqueue(bytes.slice(0, size));
-      bytes = bytes.subarray(size);
-      if (!bytes.length) stream.close();
-    },
-  });
+    }
+  } finally {
+    file.close();
+  }
 }
 
 async function unpacked(name) {
@@ -42,6 +67,13 @@ async function unpacked(name) {
   const bytes = await new Response((await load(name)).body.pipeThrough(new DecompressionStream("gzip"))).arrayBuffer();
   toKeep.set(name, bytes);
   return bytes;
+}
+
+// Pyodide needs much time to link hundreds of OpenGL functions. raftlab uses none of them, so they get the address 0.
+function withoutOpenGL(imports) {
+  const none = new WebAssembly.Global({ value: "i32", mutable: true }, 0);
+  const get = (addresses, name) => (name.startsWith("emscripten_gl") ? none : addresses[name]);
+  return { ...imports, "GOT.func": new Proxy(imports["GOT.func"], { get }) };
 }
 
 async function loadAhead(name) {
@@ -57,7 +89,8 @@ function loadNow(name) {
 }
 
 function write(FS, path, bytes) {
-  FS.mkdirTree(path.slice(0, path.lastIndexOf("/")));
+  const folder = path.slice(0, path.lastIndexOf("/"));
+  if (!FS.analyzePath(folder).exists) FS.mkdirTree(folder); // `mkdirTree` is slow if the folder exists.
   FS.writeFile(path, bytes, { canOwn: true });
 }
 
@@ -100,7 +133,7 @@ async function start(address) {
   ]).catch(cannotLoad);
   // Pyodide can't load compressed files, and it hangs if a download fails. So we give it the files that we have loaded.
   self.fetch = async (url) => new Response(String(url).endsWith(".zip") ? boot : null);
-  WebAssembly.instantiateStreaming = async (_, imports) => ({ module: program, instance: await WebAssembly.instantiate(program, imports) });
+  WebAssembly.instantiateStreaming = async (_, imports) => ({ module: program, instance: await WebAssembly.instantiate(program, withoutOpenGL(imports)) });
 
   // The saved memory has pointers into msgspec's compiled code. We load this code first, so its address is the same at each visit.
   function onRuntimeInitialized() {
