@@ -103,9 +103,9 @@ def can_start_election(step: Step) -> bool:
     Every voter can start an election. A removed voter can start one too, until its removal is committed. Perhaps only
     this node's log is new enough to win. A removed voter doesn't count its own vote.
 
-    With `config_on: apply`, there is one more case. A candidate that hasn't applied the change can still need this
-    node's vote. Suppose that this node has just refused that candidate, because the candidate's log is behind. Then
-    this node can start an election too. etcd doesn't allow such an election.
+    With `config_on: apply`, there is one more case. For example, the voters are n1 and n2, and n1 applies its own
+    removal. n2 hasn't applied the removal, so it still needs n1's vote. But n1 has an uncommitted entry that n2
+    lacks, so n1 refuses. Now n2 can't win. So after this refusal, n1 can start an election too. etcd doesn't allow it.
     """
     node = step.node
     config, name = node.config, node.name

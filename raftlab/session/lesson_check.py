@@ -81,7 +81,7 @@ def _step_problems(play: LessonPlay) -> Iterator[str]:
         show = LessonShow(play)
         show.solve()
         if len(show.missed) == len(step.show):
-            yield tr("raftlab can't show the beats: {missed}", missed=show.missed[0])
+            yield tr("raftlab can't show what `beats` names: {missed}", missed=show.missed[0])
     if step.solution or step.goal:
         led_to = _try(play, step.solution)
         if led_to in (LATE, NOT_YET) and step.goal:

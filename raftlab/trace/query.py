@@ -72,6 +72,7 @@ _ALLOWED: tuple[type[ast.AST], ...] = (
     ast.Constant, ast.Name, ast.Load, ast.Store, ast.Attribute, ast.Call, ast.GeneratorExp, ast.ListComp,
     ast.comprehension, ast.Tuple, ast.List, ast.IfExp,
 )  # fmt: skip
+_SIGNS = {ast.Mult: "`*`", ast.Div: "`/`", ast.FloorDiv: "`//`", ast.Mod: "`%`", ast.Pow: "`**`"}
 _MOST_WORK = 300_000
 """raftlab refuses a query that needs more estimated steps than this. Three nested loops over the nodes are allowed."""
 _MOST_BITS = 10_000
@@ -264,7 +265,7 @@ def _check(tree: ast.AST, text: str) -> None:
                 tr(
                     "{text!r} is not a valid search: you can't use Python's {name} here",
                     text=text,
-                    name=type(found).__name__,
+                    name=_SIGNS.get(type(found), type(found).__name__),
                 )
             )
         # If a loop variable had the name of an allowed function, a query could call anything through it.

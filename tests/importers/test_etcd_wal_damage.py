@@ -78,7 +78,7 @@ def test_a_flipped_bit_ends_what_is_used(tmp_path: Path, packed: bool) -> None:
     imported = read([path])
 
     assert _entries(imported) == list(range(1, 7))
-    assert f"record {record}, at offset {wal.offsets[record - 1]}, is damaged" in _said(imported)
+    assert f"record {record} at offset {wal.offsets[record - 1]} is damaged" in _said(imported)
     assert "checksum is wrong" in _said(imported)
     assert imported.files[0].skipped["damaged from here on"] == 1
     assert state_of(imported).nodes["a"].commit_index == 6

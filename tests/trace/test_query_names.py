@@ -232,7 +232,7 @@ def test_a_query_about_an_event_alone_knows_its_time() -> None:
         ("n1 )", "unmatched ')' (column 4)"),
         ("n1 +", "invalid syntax (column 5)"),
         ("seconds > 1s", "write numbers without a unit, and put texts in quotes (column 11)"),
-        ("2 * 3", "you can't use Python's Mult here"),
+        ("2 * 3", "you can't use Python's `*` here"),
         ("n1._node", "you can't use '_node' here"),
         ("_x", "you can't use '_x' here"),
         ("sorted(nodes, key=1)", "you can call only the functions abs, all, any, count, len, max, min, sorted, sum"),

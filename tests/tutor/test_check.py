@@ -96,7 +96,7 @@ def test_the_small_lesson_is_right() -> None:
 
 
 WRONG = [
-    ("until: leader is not None", "until: leader is not None\n    beats: [snap.take]", "can't show the beats"),
+    ("until: leader is not None", "until: leader is not None\n    beats: [snap.take]", "can't show what `beats` names"),
     ("until: leader is not None", "until: leader is None", "leader: the goal is already reached"),
     (
         "goal: max(n.last_index for n in up) > commit\n    holds-for: 1s",

@@ -87,13 +87,13 @@ class Frames:
         place = {"file": self._name, "number": self._number, "offset": self._offset}
         if looks_torn and not self.unread:
             text = stored(
-                "{file}: record {number}, at offset {offset}, is incomplete: etcd didn't finish writing it. This is "
+                "{file}: record {number} at offset {offset} is incomplete: etcd didn't finish writing it. This is "
                 "normal after a crash",
                 **place,
             )
             return Trouble(stored("incomplete last record"), text)
         text = stored(
-            "{file}: record {number}, at offset {offset}, is damaged ({why}). raftlab ignores this record and all "
+            "{file}: record {number} at offset {offset} is damaged ({why}). raftlab ignores this record and all "
             "later records",
             why=why,
             **place,
