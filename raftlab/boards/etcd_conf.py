@@ -85,7 +85,7 @@ class EtcdConf(Board, frozen=True):
                 else []
             ),
             Key("e", "set " + line.name, tr("edit"), line.name, text=line.value),
-            Key("#", "comment " + line.name, tr("on/off")),
+            Key("#", "comment " + line.name, tr("line on/off")),
             Key("r", "start", tr_as("a program", "start")),
         ]
 

@@ -1,7 +1,7 @@
 """Turn the files of real systems into the same events that the engine makes.
 
-`etcd` reads all files of etcd. For most other systems, `formats` has a YAML file that describes their logs to
-`patterns`. A value that the files don't show stays UNKNOWN. A line that gives no event is counted, with the reason.
+`etcd` reads all files of etcd. Most other systems have a YAML file in `formats`, and `patterns` reads their logs with
+this file. A value that the files don't show stays UNKNOWN. A line that gives no event is counted, with the reason.
 """
 
 from importlib import import_module

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 
 class News(Struct, frozen=True):
-    """The results of the rules since the last `News`. Each value is sent only once, and then it has a number.
+    """The rule results that a process hasn't sent yet. Each value is sent only once, and then it has a number.
 
     A row has five numbers: the node's state, the action, the node's new state, the sent messages, and the facts.
     """

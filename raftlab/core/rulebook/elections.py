@@ -69,9 +69,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "5.2",
         tr(
             "A node raises its term when it starts an election. It votes for itself and asks the other voters for "
-            "their votes. Suppose that a membership change removes this node, and the node already uses the new "
-            "configuration. This node can start elections until it knows that the change is committed. But in these "
-            "elections, its own vote doesn't count. The rule `leave_cluster` says more about removed nodes."
+            "their votes. A removed node doesn't count its own vote. The rule `leave_cluster` says when a removed node "
+            "can start an election."
         ),
         "Candidate Term",
         (

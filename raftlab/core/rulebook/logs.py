@@ -157,7 +157,7 @@ LOGS: tuple[Rule, ...] = (
                 ),
                 "refusal-with-a-hint",
                 ("Quorum Commit", "Leader Completeness", "State Machine Safety"),
-                "CCF (NSDI 2025), microsoft/CCF #5326",
+                "microsoft/CCF #5326",
             ),
         ),
     ),

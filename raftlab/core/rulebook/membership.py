@@ -55,7 +55,7 @@ MEMBERS: tuple[Rule, ...] = (
                 ),
                 "both-halves",
                 ("Joint Quorum", "Leader Completeness", "State Machine Safety"),
-                "CCF (NSDI 2025)",
+                "Microsoft CCF, 2025",
             ),
         ),
     ),
@@ -145,8 +145,8 @@ MEMBERS: tuple[Rule, ...] = (
         "6",
         tr(
             "A leader steps down after committing a configuration in which it is not a voter. While the node uses "
-            "this configuration, it starts no elections. But after a restart, the node might not know that the "
-            "configuration is committed. Until it learns this again, it can start elections. With `config-on: apply`, "
+            "this configuration, it starts no elections. But a removed node might not know that the configuration is "
+            "committed, for example after a restart. Such a node can start elections. With `config-on: apply`, "
             "raftlab has one exception that etcd doesn't have. Suppose that a removed node or a learner refuses to "
             "vote because the candidate's log is behind. If this node has entries above its commit index, it can "
             "start an election itself. Without this exception, the cluster might never get a leader. In etcd's Raft "

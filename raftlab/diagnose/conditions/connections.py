@@ -227,4 +227,6 @@ def in_many_groups(case: Case) -> bool:
         case.marks["own"], case.values["own_vote"] = own[-1], own[-1].name == "voted"
         case.start_us, case.end_us = min(case.start_us, own[0].at_us), max(case.end_us, own[-1].at_us)
     case.values["groups"] = groups + bool(own)
+    voted_in = {it.values["group"] for it in case.signs if it.values.get("is_vote")}
+    case.values["only_votes"] = len(voted_in) == groups and (not own or case.values["own_vote"])
     return groups > 1

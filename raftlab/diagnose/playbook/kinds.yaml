@@ -1198,8 +1198,10 @@ leader-lost:
   steps: {first: ["{first} leads term {term}.", "{first} leads."], election: "{election} starts an election.", step_down: "{node} sees the higher term and steps down."}
 many-groups:
   when: [in_many_groups]
-  headline: "{node} saw an election or found a leader in each of at least {groups} Raft groups."
-  effect: "This happens from {time} to {end}. The steps show only examples. These events probably have the same cause, such as a problem with one node or its network."
+  headline:
+    - "{?only_votes}{node} voted in elections of at least {groups} Raft groups."
+    - "{node} saw an election or found a leader in each of at least {groups} Raft groups."
+  effect: "This happens from {time} to {end}. The listed events are only examples. These events probably have the same cause, such as a problem with one node or its network."
   steps:
     first: ["{?is_vote}In {group}, {node} votes in an election.", "In {group}, {node} logs `{news}`."]
     last: ["{?last.is_vote}In {last.group}, {node} votes in an election.", "In {last.group}, {node} logs `{last.news}`."]

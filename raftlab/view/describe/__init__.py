@@ -30,7 +30,7 @@ def describe(event: Event) -> str:
     sentence = _WORDS[type(event)](event)
     if not sentence.isascii():
         sentence = close_gaps(sentence)
-    if sentence[1:2] == " " and sentence[0] == event.node:
+    if sentence[0] == event.node and sentence[1:2] == " ":
         # At the start of a sentence, the name "a" would look like an article. So write "Node a".
         sentence = tr("Node {node}", node=event.node) + sentence[1:]
     return sentence if sentence[-1] in ".?!。？！" else sentence + _FULL_STOP
