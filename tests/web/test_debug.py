@@ -95,6 +95,26 @@ def test_close_marks_do_not_overlap_on_a_phone_and_a_crash_stays():
     assert "circle" in [it.tag for it in crash.walk()]
 
 
+def test_a_lost_election_does_not_cover_the_next_bar():
+    timeline = open_traces([str(LOGS[0])]).timeline
+    start_us, part_us = timeline.time_of(0), (timeline.end_us - timeline.time_of(0)) // 40
+    found = [Period("lost", "n1", start_us, start_us, 3), Period("leads", "n1", start_us + part_us, timeline.end_us, 4)]
+
+    view = TimeScale(Browser(width=390), timeline, {"n1": True}, found).view((), 0, print)
+
+    circle, bar = (next(it.attributes for it in view.walk() if it.tag == name) for name in ("circle", "rect"))
+    assert int(circle["cx"]) + int(circle["r"]) <= int(bar["x"])
+
+
+def test_the_time_scale_leaves_out_the_quiet_end_of_a_simulation():
+    reader = Reader("#/debug/figure-8")
+    assert texts(reader, "tick")[-1] == "3 s"
+
+    reader.use("Show all")
+
+    assert texts(reader, "tick")[-1] == "6 s"
+
+
 def test_after_a_zoom_a_click_stays_near_the_chosen_event():
     reader = Reader("#/debug/example")
     for _ in range(20):

@@ -76,9 +76,14 @@ class TimeScale:
         self._drawn: tuple[object, list[Period]] = None, []
 
     def show(self, times: Sequence[int]) -> None:
-        """Zoom in on `times`, if they cover only a small part of the visible period."""
+        """Zoom in on `times`, if they cover only a small part of the visible period.
+
+        Otherwise, leave out the quiet end of a simulation. Then its marks have more room.
+        """
         if times and 10 * (length_us := max(max(times) - min(times), 5_000_000)) < self._length_us:
             self._zoom((min(times) + max(times)) // 2, 3 * length_us)
+        elif times and self._timeline.header.source == "raftlab":
+            self._zoom(0, max([*times, *(it.from_us for it in self._periods)]) * 11 // 10)
 
     def _zoom(self, middle_us: int, length_us: int) -> None:
         least_us = 10 if self._timeline.header.unit == "step" else 10_000
@@ -185,11 +190,11 @@ class TimeScale:
     def _radii(self, periods: list[Period]) -> Iterator[int]:
         """Yield the radius of each period's circle, or 0 if the period gets no circle.
 
-        A circle is smaller if it is near another circle, or if it ends a leader's short bar. Crashes come before lost
-        elections in `periods`, so they get their room first.
+        A circle is smaller if it is near another circle or the next leader's bar, or if it ends a leader's short bar.
+        Crashes come before lost elections in `periods`, so they get their room first.
         """
         lanes: dict[str, dict[int, int]] = {it.node: {} for it in periods}
-        leads = ((it.node, self._x(it.from_us), self._x(it.to_us)) for it in periods if it.kind == "leads")
+        leads = [(it.node, self._x(it.from_us), self._x(it.to_us)) for it in periods if it.kind == "leads"]
         bars = {(node, right): max(3, (right - left) // 3) for node, left, right in leads}
         for place, period in enumerate(periods):
             marks, x = lanes[period.node], self._x(period.from_us)
@@ -198,7 +203,8 @@ class TimeScale:
                 marks[place] = x
         for place, period in enumerate(periods):
             marks, x = lanes[period.node], self._x(period.from_us)
-            room = (abs(x - at) // 2 for at in marks.values() if at != x)
+            room = [abs(x - at) // 2 for at in marks.values() if at != x]
+            room += [max(3, left - x) for node, left, _ in leads if node == period.node and left >= x]
             yield min([11, *room, bars.get((period.node, x), 11)]) if place in marks else 0
 
     def _period(self, period: Period, radius: int, *, has_number: bool) -> Element:
