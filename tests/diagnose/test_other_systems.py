@@ -72,7 +72,7 @@ def test_a_few_lines_show_the_kind_of_trouble(lines: list[str], kinds: str, tmp_
         ([RABBIT + "detected a new leader {q,rabbit@b} in term 4"] * 3, "This happens at 02:14:00.", "is an election"),
         (
             [RABBIT + "granting vote for {q,rabbit@b} with last indexterm {7,2} for term 4 previous term was 3"] * 4,
-            "4 Raft groups",
+            "voted in elections of at least 4 Raft groups",
             "3 Raft",
         ),
         (

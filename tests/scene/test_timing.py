@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from raftlab.scene.scene import STEP_MS, Show
 from raftlab.session import Lane, open_scenario
 from raftlab.trace import Timeline
@@ -31,3 +33,14 @@ def test_the_caption_names_a_commit_only_after_its_confirmations_have_arrived() 
 
     assert {it.sentence for it in scenes if it.flying} == {"n1 sends entry 1 and waits for a majority."}
     assert scenes[-1].sentence == "n1 commits `x=1`."
+
+
+def test_an_entry_is_not_sent_again_after_a_node_has_caught_up() -> None:
+    timeline = run("healthy-cluster")
+    commit = next(beat for beat in Show(timeline).beats if beat.kind == "entry.commit")
+    commit.facts["is_told"] = False
+    show = Show(timeline, beats=[commit, commit])
+    show.act(1)
+    show.beats[0] = replace(commit, kind="log.catchup")
+
+    assert show.lead_in(1) == "n1 waits until a majority has confirmed entry 1."
