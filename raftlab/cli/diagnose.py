@@ -7,13 +7,14 @@ import sys
 from typing import TYPE_CHECKING, Any
 
 import click
-from msgspec.structs import asdict
+from msgspec.structs import asdict, replace
 
 from raftlab.cli.help import examples
 from raftlab.cli.options import kind_option, traces_argument
 from raftlab.cli.output import json_time, open_to_read, print_json, say
 from raftlab.core.errors import SeveralClustersError, TraceError
-from raftlab.language import listed, tr
+from raftlab.core.origin import OWN_RAFT
+from raftlab.language import listed, sentences, tr
 
 if TYPE_CHECKING:
     from raftlab.diagnose import Finding
@@ -56,6 +57,8 @@ def command(traces: tuple[str, ...], kind: str | None, form: str) -> None:
             raise error from None
         opened = next(iter(clusters.values()))
         found = diagnose_clusters({name: it.timeline for name, it in clusters.items()})
+    if opened.timeline.header.source == OWN_RAFT:
+        found = replace(found, headline=sentences(found.headline, _used_lines(opened)))
     if form == "json":
         findings = [_finding(it, opened.timeline.header.unit, opened.input_copy) for it in found.findings]
         print_json({"healthy": found.healthy, "findings": findings})
@@ -76,6 +79,13 @@ def _mention_unread(opened: Opened) -> None:
             say(
                 tr("note: raftlab can't read a part of {file}: {lines}", file=file.file, lines=listed(unread)), err=True
             )
+
+
+def _used_lines(opened: Opened) -> str:
+    """Return a sentence with the number of used lines, or "" if raftlab used all lines of a recording."""
+    lines = sum(it.lines for it in opened.files)
+    used = lines - sum(sum(it.skipped.values()) for it in opened.files)
+    return tr("raftlab used only {used:,} of the {lines:,} lines.", used=used, lines=lines) if used < lines else ""
 
 
 def _finding(finding: Finding, unit: str, input_copy: str) -> dict[str, Any]:

@@ -46,6 +46,7 @@ _ABOUT_REMOVALS: Final = (
     "old-id",
     "removed-still-running",
     "majority-removed",
+    "removal-unseen",
     "needed-voter-removed",
 )
 _NO_FAILED_STARTS: Final = ("down", "started", "leads")

@@ -90,7 +90,7 @@ def _advice(first: Action, *later: Action) -> Element:
 
     def then(action: Action) -> Child:
         words = tag("b", tr("Otherwise:") if action.is_fallback else tr("Then:")), " ", _words(action.text)
-        if action.command:
+        if action.command or action.around_command()[0]:
             return tag("p", words), how(action)
         return tag("p", words, " ", tag("span.muted", _words(action.reason)))
 

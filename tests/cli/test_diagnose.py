@@ -144,3 +144,7 @@ def test_standard_input_has_no_temporary_path() -> None:
     result = CliRunner().invoke(main, ["diagnose", "-", "--format", "json"], input=Path(LOGS[2]).read_bytes())
 
     assert {step["file"] for it in json.loads(result.stdout)["findings"] for step in it["steps"]} == {"stdin"}
+
+
+def test_the_answer_says_how_much_of_a_file_is_a_recording() -> None:
+    assert "raftlab used only" in raftlab("diagnose", str(DATA.parents[3] / "docs" / "recordings.md")).stdout

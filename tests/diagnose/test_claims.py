@@ -92,3 +92,39 @@ def test_lines_without_times_get_no_second_kind_of_step_numbers(tmp_path: Path) 
 
     assert found.findings
     assert "step" not in as_text(found)
+
+
+def test_a_node_that_wins_does_not_ask_without_success(tmp_path: Path) -> None:
+    write_logs("healthy; 20 a ignores c; 21 a ignores c; 22 a ignores c; 22.1 a follows c 3", tmp_path / "logs")
+
+    assert "without success" not in as_text(diagnosed(tmp_path / "logs"))
+
+
+@pytest.mark.parametrize("others", ["", "; 3 c asks 3; 4 c asks 4; 4.7 c asks 5; 4.8 c leads 5"])
+def test_rare_heartbeats_explain_the_requests_that_the_leader_ignores(others: str, tmp_path: Path) -> None:
+    start = "0 a boots; 0 a beats 3000ms; 0 a starts 0; 0 a voters 10 11 12; 2 a leads 2"
+    write_logs(f"{start}; 3.1 a ignores c; 4.1 a ignores c; 4.75 a ignores c{others}", tmp_path / "logs")
+
+    assert [it.kind for it in diagnosed(tmp_path / "logs").findings] == ["rare-heartbeats"]
+
+
+def test_a_node_keeps_its_data_if_no_file_shows_its_removal(tmp_path: Path) -> None:
+    write_logs("0 a voters 10 11 12; 1 a leads 2; 20 a is-out", tmp_path / "logs")
+
+    assert diagnosed(tmp_path / "logs").findings[0].do_first[0].text.startswith("Keep the data of a")
+
+
+def test_a_step_says_that_a_repeated_problem_stops_the_node(tmp_path: Path) -> None:
+    write_logs("healthy; 20 a warns too many open files; 30 a fails too many open files", tmp_path / "logs")
+
+    found = diagnosed(tmp_path / "logs").findings[0]
+
+    assert found.headline == "a ran out of open files."
+    assert found.steps[1].text.startswith("a logs this problem as a fatal error, and stops.")
+
+
+def test_a_note_about_the_data_directory_does_not_look_like_a_log_line() -> None:
+    timeline = open_traces([str(OUTAGES / "nofile-34")]).timeline
+    notes = [getattr(it, "text", "") for it in timeline.events(0, len(timeline))]
+
+    assert {it.partition(":")[0] for it in notes if "first-known" in it} == {"raftlab's own note, not a log line"}

@@ -75,6 +75,7 @@ LINES = {
     "hears-bad-certificate": 'I | embed: rejected connection from "x:1" (error "remote error: tls: bad certificate")',
     "forces": "I | etcdserver: forcing restart of member {node} in cluster f at commit index 9",
     "boots": "I | etcdserver: name = {node}",
+    "beats": "I | etcdserver: heartbeat = {0}",
     "warns": "W | etcdserver: {all}",
     "fails": "C | etcdmain: {all}",
 }

@@ -827,7 +827,7 @@ def test_a_removed_voter_that_caused_the_outage_is_drawn():
 def test_the_page_says_which_node_has_another_name_in_the_picture():
     reader = dropped(*sorted((OUTAGES / "token-35").glob("*.gz")))
 
-    assert "in the events is n3+" in texts(reader, "remarks")[0]
+    assert "in the events are n2+ and n3+" in texts(reader, "remarks")[0]
 
 
 def test_files_with_the_same_name_keep_their_folders(tmp_path):
@@ -886,3 +886,34 @@ def test_a_voter_that_starts_later_is_already_in_the_table(tmp_path):
 
     assert "d" in texts(reader, "th")
     assert "perhaps not running" in texts(reader, "is-unknown")
+
+
+def test_a_risk_without_a_command_is_bold_too():
+    reader = dropped(*sorted((OUTAGES / "forcenew-35").iterdir()))
+
+    assert any(it.startswith("Risk: you lose the changes") for it in texts(reader, "b"))
+
+
+def test_the_page_opens_at_a_step_whose_picture_has_nodes(tmp_path):
+    write_logs("0 a boots; 0 a beats 3000ms; 1 a starts 0; 2 a leads 2; 3 c asks 3", tmp_path / "logs")
+
+    reader = dropped(*(tmp_path / "logs").iterdir())
+
+    assert "heartbeat =" not in texts(reader, "sentence")[0]
+
+
+def test_the_summary_explains_each_new_name():
+    assert "are n1+, n2+ and n3+." in dropped(*(OUTAGES / "restore-35").glob("*.gz")).view.text
+
+
+def test_a_node_with_a_new_id_is_not_drawn_before_its_start():
+    picture = texts(dropped(*(OUTAGES / "restore-35").glob("*.gz")), "picture")[0]
+
+    assert "n3+" in picture
+    assert "n1+" not in picture
+
+
+def test_a_refused_pre_vote_is_not_called_an_election(tmp_path):
+    write_logs("healthy; 20 a ignores c; 21 a ignores c; 22 a ignores c", tmp_path / "logs")
+
+    assert "if an election began (PreVote)" in texts(dropped(*(tmp_path / "logs").iterdir()), "sentence")[0]

@@ -429,6 +429,13 @@ def nobody_saw_a_removal(case: Case) -> bool:
     )
 
 
+def no_file_shows_the_removal(case: Case) -> bool:
+    """Check that all nodes still list the node as a voter, and that no file shows `--force-new-cluster`."""
+    history = case.history
+    is_listed = all(case.node in history.voters(it, case.end_us + OLD_NEWS) for it in history.files)
+    return is_listed and not history.first("forced-new-cluster", end_us=case.end_us)
+
+
 def has_another_address(case: Case) -> bool:
     """Check that the IP address or port of the failed connection differs from the one in the node's flags."""
     flags = case.history.last("flags", case.node, end_us=case.marks["first"].at_us)

@@ -6,6 +6,8 @@ import re
 from itertools import pairwise
 from typing import Final
 
+from msgspec.structs import replace
+
 from raftlab.diagnose.case import Case, is_handover
 from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS
 from raftlab.diagnose.signs import SECOND, Sign, duration_us
@@ -36,7 +38,11 @@ def followers_lose_patience(case: Case) -> bool:
     history, rounds = case.history, []
     for leads in _in_this_run(case, "leads", case.node):
         new = history.first("new-leader", start_us=leads.at_us + MOMENT)
-        searches = history.all("search", "", leads.at_us + MOMENT, new.at_us if new else EVER)
+        end_us = new.at_us if new else EVER
+        searches = history.all("search", "", leads.at_us + MOMENT, end_us)
+        # If a follower's log file is missing, the leader's file still shows this follower's request.
+        ignored = history.all("refused-lease", case.node, leads.at_us + MOMENT, end_us)
+        searches += [replace(it, node=it.peer) for it in ignored if it.peer not in history.files]
         asks = next((it for it in searches if it.node != case.node and _waits_too_short(case, leads, it)), None)
         if asks and not history.period("down", case.node, asks.at_us):
             rounds.append({"leads": leads, "asks": asks})

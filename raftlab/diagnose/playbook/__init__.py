@@ -38,7 +38,7 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
 
     def around_command(self) -> tuple[str, str]:
         """Return the two parts of `reason`: the risk, to show before the command, and the rest, to show after it."""
-        rest, label, risk = self.reason.partition(tr("Risk:")) if self.command else (self.reason, "", "")
+        rest, label, risk = self.reason.partition(tr("Risk:"))
         return label + risk, rest.rstrip()
 
 

@@ -9,7 +9,7 @@
 # A wait before an action that can lose data must last minutes: an election can take much longer than its timeout.
 signs:
   setting: ['^(--|(?=etcd-version))(?P<flag>[\w-]+)=(?P<value>.*)']
-  place: ['^data-dir: {directory…}, first-known-peer-urls: (?P<url>.*)']
+  place: ['^raftlab''s own note…: data-dir: {directory…}, first-known-peer-urls: (?P<url>.*)']
   second-process: ['^a second process starts with the same ID(, and stops \(error: {error…}\))?']
   default-directory: ['data-dir. was empty; using default|no data-dir provided']
   auth-enabled: ['^enabled authentication']
@@ -46,7 +46,7 @@ signs:
     - 'state.commit {had} is out of range \[\d+, {has}\]'
   already-bootstrapped: ['has already been bootstrapped']
   disk-error: ['(?P<full>(write|open|mkdir) \S+: no space left on device)', 'no space left on device|read-only file system|input/output error|disk quota exceeded|(?P<size_limit>file too large)']
-  file-limit: ['file descriptors are used|file descriptor limit|too many open files']
+  file-limit: ['file descriptors are used|file descriptor limit|(?P<ran_out>too many open files)']
   no-memory: ['cannot allocate memory|out of memory']
   memory-fault: ['^fatal: fatal error: fault']
   aborted: ['^fatal: (?P<signal>SIG[A-Z]+): ']
@@ -477,9 +477,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       command: "etcdctl member add {name} --peer-urls={peer_url}"
       reason: If `etcdctl member list` already shows this peer URL, skip `etcdctl member add`.
-  majority-removed:
+  majority-removed: &keep-data
     - text: "Keep the data of {nodes}, although etcd tells you to delete this data."
     - text: Look for `--force-new-cluster` in the flags of the other nodes. Also give raftlab their log files.
+  removal-unseen: *keep-data
   other-address:
     - text: "{?corrected}Check that all nodes are healthy. The cluster already has the address {address} for {node}."
       command: etcdctl endpoint health --cluster

@@ -190,7 +190,7 @@ disk-error:
   effect: &can-be-fatal
     - "{?no_reserve}{node} stops at {ends.time}. If one more node fails, nobody can write."
     - "{?ends}The files show this at {time}. {node} stops at {ends.time}."
-  steps: {first: *logs, last: &again "{last} logs this problem again. In total, {count} lines show it.", new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
+  steps: {first: *logs, last: &again-or-stops ["{?last.fatal}{last} logs this problem as a fatal error, and stops. In total, {count} lines show it.", &again "{last} logs this problem again. In total, {count} lines show it."], new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
 
 # -- identity ----------------------------------------------------------------------------------------------------
 each-alone:
@@ -265,7 +265,7 @@ stranger:
   headline: "{node} and another node had different cluster IDs."
   together: "{nodes} talked to nodes of another cluster."
   effect: *mismatch
-  steps: &line-steps {first: *logs, last: *again}
+  steps: &line-steps {first: *logs, last: *again-or-stops}
 forced-new-cluster:
   until: works-again
   when: [name_all_who_stop]
@@ -390,6 +390,15 @@ majority-removed:
   headline: "{nodes} stopped: another node told them that they were removed."
   effect: "The files show this at {time}. A majority of the nodes stopped. So the node that removed them was probably started with `--force-new-cluster`."
   steps: {first: "{first} learns that it was removed, and stops.", last: "{last} also learns that it was removed, and stops."}
+removal-unseen:
+  until: works-again
+  sign: removed-still-running
+  when: [no_file_shows_the_removal]
+  unless: [node, forced-new-cluster]
+  headline: "{node} stopped: another node told it that it was removed."
+  together: "{nodes} stopped: another node told them that they were removed."
+  effect: "The files show this at {time}. Perhaps somebody removed {node} on purpose, or started another node with `--force-new-cluster`."
+  steps: {first: "{first} learns that it was removed, and stops."}
 other-address:
   until: works-again
   sign: unreachable
@@ -504,8 +513,8 @@ unknown-peer-removal:
   effect: *start-fails
   steps: *fatal-steps
 file-limit:
-  headline: "{node} needed a higher limit for open files and connections."
-  together: "{nodes} needed a higher limit for open files and connections."
+  headline: ["{?ran_out}{node} ran out of open files.", "{node} needed a higher limit for open files and connections."]
+  together: ["{?ran_out}{nodes} ran out of open files.", "{nodes} needed a higher limit for open files and connections."]
   effect: *can-be-fatal
   steps: *line-steps
 no-memory:
@@ -887,14 +896,14 @@ one-way-network:
   sign: refused-lease
   about: peer
   when: [arrive_one_by_one]
-  unless: [node, cut]
+  unless: [node, cut, rare-heartbeats]
   headline:
     - "In region {region}, peer {node} had no leader, but <others:peer|peers> {others} still had a leader."
     - "{node} could not hear leader {leader}, but its own messages reached {others}."
     - "{node} heard nothing from a leader, but {others} still had a leader."
   effect:
-    - "From {time} to {end}, peer {node} asked for votes without success. This doesn't prove that the region was down. Region {region} works if its leader can reach a majority of the region's peers. raftlab can't tell whether client requests failed."
-    - "From {time} to {end}, {node} asked for votes without success."
+    - "From {time} to {end}, peer {node} asked for votes several times. This doesn't prove that the region was down. Region {region} works if its leader can reach a majority of the region's peers. raftlab can't tell whether client requests failed."
+    - "From {time} to {end}, {node} asked for votes several times."
   steps:
     first: "{first} thinks that the cluster still has a leader, so it ignores {node}'s request."
     first_try: "{node} hears nothing from a leader, and asks for votes."
@@ -917,7 +926,7 @@ cut-off:
   sign: search
   each: sign
   when: [keeps_asking, few_answer, others_have_a_leader]
-  unless: [node, cut, majority-lost]
+  unless: [node, cut, majority-lost, rare-heartbeats]
   headline:
     - "{?absent}{node} could not hear leader {leader}. The other nodes continued to work."
     - "{node} was cut off from the majority. The other nodes continued with leader {leader}."

@@ -45,6 +45,7 @@ def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> st
             builder.trace.emit(e.SourceNoted, member.name, text=text.replace("--etcd-version", "etcd-version"))
         if text.startswith("--data-dir="):  # A repair can need the node's data directory and URL.
             place = f"data-dir: {text.partition('=')[2]}, first-known-peer-urls: {builder.names.urls(member.id)}"
+            place = stored("raftlab's own note, not a log line: {quotation}", quotation=place)
             if not member.introduced:  # A note would show the node before its start.
                 builder.places[member.id] = place
             elif fact.form == "settings" or f"--initial-advertise-peer-urls={DEFAULT_PEER_URL}" in fact.args:

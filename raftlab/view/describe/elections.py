@@ -104,9 +104,9 @@ def _learned(event: e.LeaderLearned) -> str:
 def _granted(event: e.VoteGranted) -> str:
     node, candidate = event.node, event.candidate
     if event.pre and node == candidate:
-        return tr("{node} would vote for itself in an election", node=node)
+        return tr("{node} would vote for itself if an election began (PreVote)", node=node)
     if event.pre:
-        return tr("{node} would vote for {candidate} in an election", node=node, candidate=candidate)
+        return tr("{node} would vote for {candidate} if an election began (PreVote)", node=node, candidate=candidate)
     if node == candidate:
         return by_term(
             event.term, tr("{node} votes for itself in term {term}"), tr("{node} votes for itself"), node=node
@@ -121,13 +121,21 @@ def _granted(event: e.VoteGranted) -> str:
 
 
 _PRE_VOTE_REFUSALS: Final = {
-    "voted": tr("{node} would not vote for {candidate} in an election: {node} has already voted in this term"),
+    "voted": tr(
+        "{node} would not vote for {candidate} if an election began (PreVote): {node} has already voted in this term"
+    ),
     "log": tr("{node} would not vote for {candidate}: {candidate}'s request shows an older log than {node}'s log"),
-    "term": tr("{node} would not vote for {candidate} in an election: {candidate}'s request has an old term"),
-    "learner": tr("{node} believes that it is a learner, so it would not vote for {candidate} in an election"),
-    "lease": tr("{node} would not vote for {candidate} in an election: {node} sees no need for a new leader yet"),
+    "term": tr(
+        "{node} would not vote for {candidate} if an election began (PreVote): {candidate}'s request has an old term"
+    ),
+    "learner": tr(
+        "{node} believes that it is a learner, so it would not vote for {candidate} if an election began (PreVote)"
+    ),
+    "lease": tr(
+        "{node} would not vote for {candidate} if an election began (PreVote): {node} sees no need for a new leader yet"
+    ),
     "restarted": tr(
-        "{node} would not vote for {candidate} in an election. "
+        "{node} would not vote for {candidate} if an election began (PreVote). "
         "{node} has just restarted, so it can't know whether a leader still has a read lease"
     ),
 }
@@ -166,7 +174,9 @@ _REFUSALS: Final = {
 def _refused(event: e.VoteRefused) -> str:
     reason = "restarted" if event.restarted else event.reason
     if event.pre:
-        words = _PRE_VOTE_REFUSALS.get(reason) or tr("{node} would not vote for {candidate} in an election")
+        words = _PRE_VOTE_REFUSALS.get(reason) or tr(
+            "{node} would not vote for {candidate} if an election began (PreVote)"
+        )
         return words.format(node=event.node, candidate=event.candidate)
     if reason in _IGNORED:
         return _IGNORED[reason].format(node=event.node, candidate=event.candidate)

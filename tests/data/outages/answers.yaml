@@ -93,7 +93,7 @@ nodial-35:
 - n3 was running, but its address refused connections.
 - n1 ended suddenly. raftlab can't tell why.
 nofile-34:
-- n1 needed a higher limit for open files and connections.
+- n1 ran out of open files.
 - n1 was too busy to send a heartbeat on time.
 old-34:
 - n2 lost entries that it had confirmed, and could not start.

@@ -14,7 +14,7 @@ from raftlab.diagnose.answer import Finding, Step, diagnose, history_of
 from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.history import UNNAMED, History
 from raftlab.diagnose.periods import down_ranges, hidden_losses, lifetimes, periods, shown_at
-from raftlab.language import sentences, shown, tr
+from raftlab.language import listed, sentences, shown, tr, tr_count
 from raftlab.session import Lane, Opened
 from raftlab.session.clock import short_time
 from raftlab.session.debug_view import words_of
@@ -70,7 +70,7 @@ class RunView:
         named = (it for it in sorted(history.gone()) if any(it in finding.headline for finding in found.findings))
         missing = *found.missing, *(it for it in named if it not in history.files)
         lanes = dict.fromkeys(history.files, True) | dict.fromkeys(missing, False)
-        found = replace(found, remarks=sentences(found.remarks, _name_of_the_leader(history, timeline)))
+        found = replace(found, remarks=sentences(found.remarks, _new_names(history, timeline)))
         if history.simulated:
             lanes = dict.fromkeys(self.stepper.nodes, True)
             found = replace(found, findings=tuple(map(_simulated, found.findings)))
@@ -101,7 +101,10 @@ class RunView:
         moved = {it.event: shown_at(it, history, self.stepper.lane.timeline) for it in finding.steps}
         proofs = {replace(it, event=moved[it.event]): it.event for it in finding.steps}
         self.stepper.proofs |= proofs
-        return replace(finding, steps=tuple(proofs), main=moved.get(finding.main, finding.main))
+        main = moved.get(finding.main, finding.main)
+        # Before the first node starts, the picture is empty.
+        drawn = (it for it in (main, *moved.values()) if self.stepper.lane.timeline.state(it).nodes)
+        return replace(finding, steps=tuple(proofs), main=next(drawn, main))
 
     def _proof(self, step: Step) -> str:
         return self.stepper.place(self.stepper.proofs[step])
@@ -175,15 +178,17 @@ class RunView:
         self._diagnose()
 
 
-def _name_of_the_leader(history: History, timeline: Timeline) -> str:
-    """Return a sentence if the last leader is "n1" in the diagnosis, but "n1+" in the trace."""
-    node = state_at_the_end(history)["leader"]
-    start = history.last("started", node) if node else None
-    name = start and timeline.event(start.position).node
-    if not name or name == node or not name.endswith("+"):
+def _new_names(history: History, timeline: Timeline) -> str:
+    """If the last leader is "n1" in the diagnosis but "n1+" in the trace, return a sentence about all such nodes."""
+    last = {it.node: timeline.event(it.position).node or "" for it in history.all("started")}
+    names = {node: name for node, name in sorted(last.items()) if name != node and name.endswith("+")}
+    if state_at_the_end(history)["leader"] not in names:
         return ""
-    text = tr("{node} starts with a new ID. After that, its name in the picture and in the events is {name}.")
-    return text.format(node=node, name=name)
+    return tr_count(
+        "{node} starts with a new ID. After that, its name in the picture and in the events is {name}.",
+        "{node} start with new IDs. After that, their names in the picture and in the events are {name}.",
+        len(names), node=listed(names), name=listed(names.values()),
+    )  # fmt: skip
 
 
 def _simulated(finding: Finding) -> Finding:

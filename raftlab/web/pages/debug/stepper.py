@@ -18,6 +18,7 @@ from raftlab.language import tr
 from raftlab.scene.colours import term_line
 from raftlab.scene.moment import Moments
 from raftlab.scene.picture import Picture, snapshot_text
+from raftlab.scene.reach import members
 from raftlab.scene.scene import Scene
 from raftlab.session import Lane, Opened
 from raftlab.session.breakpoints import Breakpoint, Breakpoints
@@ -154,7 +155,9 @@ class Stepper:
     def _with_missing(self, cluster: Cluster) -> Cluster:
         """Return the cluster, and add the voters that have no log lines so far. They count for the majority, too."""
         configs = [it.config for it in cluster.nodes.values() if it.config is not UNKNOWN]
-        for name in (*self.missing, *(self.nodes if self._has_lines else ())):
+        # A node such as "n1+" starts later. Until then, the picture keeps "n1" in its place.
+        later = (it for it in self.nodes if original_name(it) not in members(cluster))
+        for name in (*self.missing, *(later if self._has_lines else ())):
             if name not in cluster.nodes and any(name in it.voters for it in configs):
                 cluster = cluster.copy()
                 NodeObserved(0, name, None, None).evolve(cluster)
