@@ -214,9 +214,8 @@ class Drawing:
             block = Box(key, 1, -width / 2, -38, width, 76, 12, term_colour(term))
             name = _label(f"{key} text", 10, 12, text, 34, text_on_term(term))
             return [block, *_pressed(key, -width / 2, -38, 76), name]
-        waiting = kind == "entry"
-        fill = mix(theme.ground, term_colour(term), 0.2) if waiting else theme.ground
-        box = Box(key, 1, -width / 2, -38, width, 76, 11, fill, colour, 4, DASHED if waiting else 0)
+        # A message is never dashed or filled, because these looks say whether an entry is committed.
+        box = Box(key, 1, -width / 2, -38, width, 76, 11, theme.ground, colour, 4)
         mono = kind in ("entry", "value")
         return [box, Text(f"{key} text", 1, 0, 12, text, 34, theme.ink, "middle", bold=not mono, mono=mono)]
 

@@ -14,6 +14,8 @@ from raftlab.core.log import Log
 from raftlab.scene.acts import look_of
 from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK
+from raftlab.scene.drawing import Drawing
+from raftlab.scene.shapes import SOLID
 from raftlab.scene.story import status
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
@@ -149,7 +151,7 @@ def test_the_last_picture_has_the_votes_that_the_explanation_counts(
     assert {bar.node: len(bar.counted) for bar in show.players[0].scene().after.bars} == votes
 
 
-@pytest.mark.parametrize(("step", "entries"), [(3, [4, 3, 2]), (4, [3]), (7, [7, 6])])
+@pytest.mark.parametrize(("step", "entries"), [(3, [4, 3, 2]), (7, [5]), (8, [7, 6])])
 def test_the_picture_shows_how_the_leader_goes_back_in_the_log(step: int, entries: list[int]) -> None:
     show = at("log-replication", step)
     show.solve()
@@ -158,9 +160,18 @@ def test_the_picture_shows_how_the_leader_goes_back_in_the_log(step: int, entrie
     assert [act.end.lit for act in acts if any(it.kind == "no" for it in act.flights)] == entries
 
 
-@pytest.mark.parametrize(("step", "label"), [(3, "heartbeat"), (6, "x=2"), (8, "y=3")])
+@pytest.mark.parametrize(("step", "label"), [(3, "heartbeat"), (6, "x=2"), (9, "y=3")])
 def test_a_question_about_a_message_shows_this_message(step: int, label: str) -> None:
     assert [it.flight.text for it in at("log-replication", step).players[0].scene().flying] == [label]
+
+
+def test_a_message_with_a_committed_entry_is_not_dashed() -> None:
+    scene = at("log-replication", 9).players[0].scene()
+    without_message = replace(scene, flying=())
+
+    in_cells = ("".join(CellDrawing(98, 38, DARK).draw(it).lines()).count("┆") for it in (scene, without_message))
+    assert next(in_cells) <= next(in_cells)
+    assert Drawing(DARK).flyer(scene.flying[0].flight)[0].style == SOLID
 
 
 @pytest.mark.parametrize(

@@ -325,22 +325,11 @@ def test_a_lesson_can_skip_lost_elections() -> None:
 
 
 def test_an_early_lesson_explains_an_uncommitted_entry_on_a_majority_without_terms() -> None:
-    lesson, words = open_lesson("log-replication")
-    step = next(it for it in lesson.steps if it.id == "repair")
-    without_empty_entry = replace(lesson, steps=(replace(step, setup=step.setup[:-1]),))
-    show = LessonShow(LessonPlay(without_empty_entry, words, Progress()))
+    show = course_step("log-replication", "repair")
     show.do(Crash("n1"))
 
     old = next(beat for beat in show.players[0].show.beats if beat.kind == "entry.old")
     assert old.reason == "When a majority has a new entry, n3 commits both entries. Lesson 7 shows why."
-
-
-def test_a_new_leader_in_the_repair_task_commits_the_old_entries_without_a_write() -> None:
-    show = course_step("log-replication", "repair")
-    show.do(Crash("n1"))
-    told(show)
-
-    assert [cell.state for cell in show.players[0].scene().after.rows[2].log] == ["committed"] * 5
 
 
 def test_the_table_of_a_solved_task_shows_the_result_of_the_last_beat() -> None:

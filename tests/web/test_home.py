@@ -78,3 +78,16 @@ def test_each_link_opens_a_page(label):
     link = next(it for it in Reader("").view.walk() if it.tag == "a" and label in it.text)
 
     assert not isinstance(Reader(link.attributes["href"]).host.page, Problem)
+
+
+def test_the_hint_has_no_arrow_while_a_node_is_down():
+    def arrows():
+        return sum(it.attributes.get("class") == "arrow" for it in reader.view.walk())
+
+    reader = Reader("")
+    assert arrows() == 1
+
+    reader.use("Crash n4")
+    sentences(reader, 3)
+
+    assert arrows() == 0

@@ -356,7 +356,9 @@ def test_on_a_phone_the_picture_stays_in_view_above_the_explanation_of_an_answer
 
     assert page.locator(".room").bounding_box()["y"] >= 0
     assert page.locator(".option:visible").count() == 2
-    tops = [page.locator(it).bounding_box()["y"] for it in (".room", "#goal", ".option.wrong", ".verdict")]
+    tops = [
+        page.locator(it).bounding_box()["y"] for it in (".room", "#goal", ".option.wrong", ".option.right", ".verdict")
+    ]
     assert tops == sorted(tops)
 
 

@@ -127,5 +127,5 @@ def _paint(painting: Painting, flight: Flight, x: int, y: int, width: int) -> No
     else:
         ink = palette.muted if flight.kind in ("no", "value") else palette.lines[term]
         canvas.fill(x, y, width, 1, palette.ground)
-        canvas.frame(x, y, width, ink, high=high, dashed=flight.kind == "entry")
+        canvas.frame(x, y, width, ink, high=high)
         canvas.text(x + (width - cells(flight.text)) // 2, y, flight.text, palette.ink, style=BOLD)

@@ -71,7 +71,13 @@ class Home(Page):
             tag("h1", tr("Learn Raft by breaking a cluster.")),
             tag("p.muted", tr("Raft lets several computers agree on the same data, even if some of them crash.")),
             tag("a.button.main", tr("Start the first lesson"), href="#/learn/why-logs"),
-            tag("section", tag("div.row", tag("b", hint), pause), stage, words, aria_label=hint),
+            tag(
+                "section",
+                tag("div.row", tag("b.arrow" if all_run else "b", hint), pause),
+                stage,
+                words,
+                aria_label=hint,
+            ),
         )
         foot = tag("footer.muted", tag("a", tr("Licences"), href="licences.txt"))
         return tag("div.home", header(menu()), tag("main", hero, self._cards), foot)
