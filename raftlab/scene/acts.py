@@ -83,6 +83,8 @@ class Director:
     def act(self, beat: Beat) -> Act:
         """Return the animation of a beat. The result depends only on the run and the beat."""
         act = _ACTS.get(beat.kind, Director.still)(self, beat)
+        if beat.marked or (act.end.faint_logs and "`" in beat.sentence + beat.reason):  # The caption names an entry.
+            act = replace(act, start=_undimmed(act.start), end=_undimmed(act.end))
         return replace(act, end=replace(act.end, marked=beat.marked)) if beat.marked else act
 
     # -- states and pictures --------------------------------------------------------------------------------------
@@ -156,9 +158,8 @@ class Director:
         end = self.act(other).end
         if beat.question is not None:
             # A question must show all nodes and logs clearly, but must not give away the answer.
-            rows = tuple(replace(row, is_dim=False) for row in end.rows)
             bars = tuple(replace(bar, is_open=True) for bar in end.bars)
-            end = replace(end, rows=rows, bars=bars, faint_logs=False, is_asked=True)
+            end = replace(_undimmed(end), bars=bars, is_asked=True)
         return Act(end, end)
 
     def message(self, beat: Beat) -> Act:
@@ -683,6 +684,11 @@ def _bars(
         label = share_of(len(have), len(group), kind, node=node, term=term)
         found.append(Bar(node, group, have, term, label, sum(name in group for name in coming)))
     return tuple(found)
+
+
+def _undimmed(picture: Picture) -> Picture:
+    """Return the picture with all nodes and logs clearly visible."""
+    return replace(picture, rows=tuple(replace(row, is_dim=False) for row in picture.rows), faint_logs=False)
 
 
 def _with(picture: Picture, roles: dict[str, str]) -> Picture:

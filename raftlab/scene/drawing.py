@@ -455,8 +455,9 @@ class Painting:
             later = self.later.row(row.name)
             ring: list[Shape] = [Circle(key, 1, x, y, radius + 9, "", theme.ink, 5)]
             if later is not None and later.role == "leader":
-                # When the node becomes the leader, its crown moves down from this position.
-                ring.append(faded(self._crown_on(row, x, y, radius, 100), 0))
+                # When the node becomes the leader, its crown moves down from here. It must not cross the caption.
+                gap = max(16, min(100, y - radius - self.places.top + 20))
+                ring.append(faded(self._crown_on(row, x, y, radius, gap), 0))
             return ring
         if row.role == "leader":
             return [Circle(key, 1, x, y, radius + 9, "", theme.ring, 7), self._crown_on(row, x, y, radius, 16)]

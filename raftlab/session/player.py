@@ -10,7 +10,7 @@ from itertools import combinations
 from threading import Thread
 from typing import TYPE_CHECKING, Final
 
-from raftlab.core.commands import Crash
+from raftlab.core.commands import Crash, Propose
 from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED
 from raftlab.core.scenario import StoryLine
@@ -51,6 +51,19 @@ def _why_repeated(cluster: Cluster) -> str:
             if one.client and (one.client, one.sequence) == (other.client, other.sequence):
                 return tr("The client asked again, so the log stores `{command}` again.", command=one.text)
     return ""
+
+
+def _name_other_client(show: Show, own: list[str]) -> None:
+    """If a leader commits another client's command, but lacks the user's last command in `own`, say so."""
+    for beat in show.beats:
+        if own and beat.is_about("entry.commit", "entry.can"):
+            leader = show.timeline.state(beat.position).nodes[beat.facts["node"]]
+            entry = leader.log.entry(beat.facts["index"])
+            is_missing = not leader.log.snapshot_index and all(it.text != own[-1] for it in leader.log)
+            if is_missing and entry and entry.text not in own:
+                text = tr("Another client sent {what}. Your `{command}` is not in {leader}'s log.")
+                beat.reason = text.format(what=beat.facts["what"], command=own[-1], leader=leader.name)
+                beat.marked = (own[-1],)
 
 
 class Player:
@@ -296,6 +309,8 @@ class Player:
         self._before.append((self.lane, self.show, self.beat, command))
         self.lane = lane
         self.show = Show(lane.timeline, start=position + 1)
+        if any(client.workload for client in lane.state().clients.values()):
+            _name_other_client(self.show, [it.text for _, it in self.actions if isinstance(it, Propose)])
         if self._is_live and not lane.timeline.postings("InvariantBroken"):
             last = self.show.beats[-1]
             last.reason = last.reason or sentences(_why_repeated(lane.state()), tr("No committed entry is missing."))

@@ -257,7 +257,9 @@ class Presenter:
             self._chosen = min(self._chosen + 1, max(0, len(found) - 1))
         elif key in ("left", "up"):
             self._chosen = max(0, self._chosen - 1)
-        elif key in ("enter", "pagedown", "pageup") or (key == "space" and not self._typed):
+        elif key == "pageup":  # A remote control has only two keys: one chooses, and the other one opens.
+            self._chosen = (self._chosen - 1) % max(1, len(found))
+        elif key in ("enter", "pagedown") or (key == "space" and not self._typed):
             self._open(found, self._chosen)  # A remote control can leave the list only in this way.
         elif digits in numbers or key in numbers:
             self._open(found, int(digits if digits in numbers else key) - 1)
@@ -354,11 +356,10 @@ class Presenter:
         elif key == "/":
             self._finish_step()
             self._cut = max(1, len(self._names()) // 2)
-        elif self.player.finish_step():
-            self._message = tr("raftlab first showed the rest of this step. Now press your key again.")
         elif key == "x":
             self._repair()
         else:
+            self._finish_step()
             cluster = self.player.state()
             last = max((node.log.last_index for node in cluster.nodes.values()), default=0)
             if cluster.leader() is None:
@@ -369,6 +370,7 @@ class Presenter:
     def _repair(self) -> None:
         cluster = self.player.state()
         if any(cluster.is_cut(one, other) for one, other in permutations(cluster.nodes, 2)):
+            self._finish_step()
             self._do(Heal())
         else:
             self._message = tr("The network isn't cut.")

@@ -119,6 +119,7 @@ def test_after_random_actions_the_picture_never_goes_back_in_time(name: str) -> 
         for _ in range(3):
             *choice, key = dice.choice(["w", "w", "x", *(dice.choice("12345") + key for key in "cr/z")])
             press(it, *choice)
+            it.player.finish_step()  # w and x first jump to the end of a node's step, and quote its sentence.
             seen, show = scene_of(it).after, it.player.show
             assert_action_meets_the_screen(it, key)
             if it.player.show is not show:
@@ -142,13 +143,10 @@ def test_a_repaired_network_has_no_bar_that_says_the_opposite() -> None:
     assert [bar.label for bar in scene_of(it).after.bars] == ["reaches 5 of 5"]
 
 
-def test_a_key_in_the_middle_of_a_step_first_shows_the_rest_of_this_step() -> None:
+def test_a_key_in_the_middle_of_a_step_acts_and_quotes_the_rest_of_this_step() -> None:
     it = at_first("ann-buys", "entry.yes")
     press(it, "w")
-    assert "commits" in scene_of(it).sentence
-    assert not given(it)
-
-    press(it, "w")
+    assert "commits" in it.view().message
     assert given(it)
 
 

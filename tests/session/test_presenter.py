@@ -11,7 +11,8 @@ from raftlab.content import data_path
 from raftlab.core.commands import Crash, Heal, Partition, Pause, Propose, Restart, Resume
 from raftlab.core.events import CommandGiven
 from raftlab.scene.colours import DARK
-from raftlab.scene.hall import Hall
+from raftlab.scene.hall import Hall, View
+from raftlab.scene.scene import Scene
 from raftlab.session import open_scenario, parts
 from raftlab.session.parts import lecture_parts, recorded, scenario_part, trace_part
 from raftlab.session.presenter import Presenter
@@ -658,3 +659,75 @@ def test_an_old_leader_stays_old_when_nobody_follows_the_newer_one_any_more() ->
     press(it, "4", "c", "pagedown", "pagedown")
 
     assert it.view().scene.after.row("n1").role == "old"
+
+
+def scene_of(it: Presenter) -> Scene:
+    scene = it.view().scene
+    assert scene is not None
+    return scene
+
+
+def scenario_at(name: str, step: int) -> Presenter:
+    it = presenter(name)
+    it.player.go(step - 1)
+    return it
+
+
+@pytest.mark.parametrize(("step", "lost"), [(8, "term 3"), (13, "term 4")])
+def test_figure_8_names_the_term_that_a_winner_has_lost_before(step: int, lost: str) -> None:
+    assert lost in scene_of(scenario_at("figure-8", step)).sentence
+
+
+def test_a_restart_in_figure_8_adds_no_partition_line() -> None:
+    it = scenario_at("figure-8", 11)
+    before = scene_of(it).after.cuts
+    press(it, "5", "r")
+
+    assert scene_of(it).after.cuts == before
+
+
+def test_a_commit_of_another_client_does_not_look_like_the_teachers_entry() -> None:
+    it = scenario_at("leader-crash", 4)
+    press(it, "4", "/", "w", "pagedown", "pagedown", "pagedown")
+
+    assert scene_of(it).sentence == "n3 commits `x=2`."
+    assert scene_of(it).reason == "Another client sent `x=2`. Your `z=2` is not in n3's log."
+    assert not any(row.is_dim for row in scene_of(it).after.rows)
+
+
+def test_the_logs_are_clear_if_the_caption_of_an_election_names_an_entry() -> None:
+    scene = scene_of(scenario_at("leader-crash", 8))
+
+    assert "`x=6`" in scene.reason
+    assert not scene.after.faint_logs
+    assert not any(row.is_dim for row in scene.after.rows)
+
+
+def test_w_writes_at_once_in_the_middle_of_a_step() -> None:
+    it = scenario_at("leader-crash", 3)
+    press(it, "w")
+
+    assert given(it) == [Propose("z=2")]
+    assert it.view().message == "Just before that: n4 commits x=1."
+
+
+def test_x_without_a_cut_stays_in_the_step() -> None:
+    it = scenario_at("leader-crash", 3)
+    press(it, "x")
+
+    assert (it.player.beat, it.view().message) == (2, "The network isn't cut.")
+
+
+def test_a_clicker_chooses_a_scene_with_page_up() -> None:
+    it = presenter("healthy-cluster", "leader-crash")
+    press(it, "escape", "pageup", "pagedown")
+
+    assert (it.part.name, it.player.beat) == ("leader-crash", 0)
+
+
+def test_a_new_crown_stays_below_the_caption() -> None:
+    show = scenario_at("figure-8", 1).player.show
+    frames = (Hall(DARK).frame(View(show.scene(0, at_ms))) for at_ms in range(0, show.result_ms(0), 20))
+    crowns: list[Any] = [it for frame in frames for it in frame.still if it.key == "s1 crown"]
+
+    assert min(y for crown in crowns for y in crown.points[1::2]) > 176
