@@ -120,8 +120,8 @@ class _File:
         Raises:
             OSError: raftlab can't write the file.
         """
-        if os.path.lexists(self.path) and not os.path.isfile(self.path):
-            # A stranger's trace can come with a symbolic link here. Writing through it could create a file anywhere.
+        if os.path.islink(self.path) or (os.path.exists(self.path) and not os.path.isfile(self.path)):
+            # A stranger's trace can come with a symbolic link here. Writing through it could change a file anywhere.
             raise OSError(errno.EINVAL, tr("this is not a normal file"))
         if self._next_backup != free_name(self.path, "damaged"):
             self.base = {}  # Another debugger has replaced a damaged file. So a missing note wasn't deleted on purpose.
@@ -399,8 +399,8 @@ def apart_of(trace: Path) -> Path:
 
 
 def _is_read_only(file: Path) -> bool:
-    """Return whether the file exists, but raftlab can't replace it."""
-    return os.path.isfile(file) and not (os.access(file, os.W_OK) and os.access(file.parent, os.W_OK))
+    """Return whether the file exists, but raftlab can't replace it. raftlab never writes through a symbolic link."""
+    return os.path.isfile(file) and (file.is_symlink() or not all(os.access(it, os.W_OK) for it in (file, file.parent)))
 
 
 def _read(file: Path) -> NoteSet:

@@ -83,6 +83,17 @@ def test_a_recording_reads_no_file_outside_its_lesson(name: str, tmp_path: Path)
         document.finish()
 
 
+def test_a_link_does_not_let_raftlab_change_the_notes_of_another_trace(tmp_path: Path) -> None:
+    Notes(tmp_path / "b.trace").put(1, 1, "old")
+    (tmp_path / "a.trace.notes.yaml").symlink_to("b.trace.notes.yaml")
+
+    told = Notes(tmp_path / "a.trace").put(2, 2, "new")
+    Notes(tmp_path / "a.trace").remove(1)
+
+    assert "Your notes are in" in told
+    assert [[it.text for it in Notes(tmp_path / name)] for name in ("a.trace", "b.trace")] == [["new"], ["old"]]
+
+
 @pytest.mark.parametrize("target", ["planted", "/dev/null"])
 def test_notes_follow_no_link_to_a_new_file_or_a_device(target: str, tmp_path: Path) -> None:
     (tmp_path / "a.trace.notes.yaml").symlink_to(target)

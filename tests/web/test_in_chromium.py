@@ -65,7 +65,8 @@ def test_on_a_bad_network_the_home_page_moves_keeps_an_early_click_and_says_what
 
         page.get_by_text("Start the first lesson").click()
 
-        page.get_by_text("Check your network").wait_for()
+        page.locator("#failure").get_by_text("Check your network").wait_for()
+        page.locator("main").get_by_text("Check your network").wait_for()
 
 
 def test_a_later_visit_starts_from_the_kept_memory_unless_it_is_damaged(chromium, site):
@@ -91,10 +92,10 @@ def test_a_later_visit_starts_from_the_kept_memory_unless_it_is_damaged(chromium
         )
         page.get_by_text("Do this first").wait_for()
 
-        for name, damage in (("memory", "write({type: 'write', position: 4, data: 'bad'})"), ("", "truncate(9999)")):
+        for damage in ("write({type: 'write', position: 99999, data: 'bad'})", "truncate(9)"):
             page.evaluate(f"""async () => {{
               const [folder] = await Array.fromAsync((await navigator.storage.getDirectory()).values());
-              for await (const file of folder.values()) if (file.name.includes("{name}")) {{
+              for await (const file of folder.values()) {{
                 const stream = await file.createWritable({{keepExistingData: true}});
                 await stream.{damage};
                 await stream.close();

@@ -22,18 +22,24 @@ async function openKept(name, create) {
   return (await (await storage).getFileHandle(`${version} ${name}`, { create })).createSyncAccessHandle();
 }
 
-// A file begins with the number of its other bytes. So we notice if a tab was closed while it wrote the file.
+function checksum(bytes) {
+  const words = new Int32Array(bytes.buffer, 0, bytes.length >> 2);
+  let sum = bytes.length;
+  for (let at = 0; at < words.length; at++) sum = (Math.imul(sum, 31) + words[at]) | 0;
+  return bytes.subarray(4 * words.length).reduce((before, it) => (Math.imul(before, 31) + it) | 0, sum);
+}
+
+// A file begins with a checksum. So we notice damage, for example if a tab was closed while it wrote the file.
 async function kept(name) {
   let file;
   try {
     file = await openKept(name, false);
-    const size = new Uint32Array(1);
-    if (!file.read(size) || size[0] !== file.getSize() - size.byteLength) return;
-    const bytes = new Uint8Array(size[0]);
+    const sum = new Int32Array(1), bytes = new Uint8Array(file.getSize() - sum.byteLength);
+    file.read(sum);
     file.read(bytes);
-    return bytes;
+    if (bytes.length && sum[0] === checksum(bytes)) return bytes;
   } catch {
-    // The file is missing, or another tab has opened it.
+    // The file is missing or empty, or another tab has opened it.
   } finally {
     file?.close();
   }
@@ -51,7 +57,7 @@ async function keep(name, bytes, piece = 1 << 19) {
   const file = await openKept(name, true);
   try {
     file.truncate(0);
-    file.write(Uint32Array.of(bytes.length));
+    file.write(Int32Array.of(checksum(bytes)));
     for (let at = 0; at < bytes.length; at += piece) {
       file.write(bytes.subarray(at, at + piece));
       await new Promise((done) => setTimeout(done, 16));
