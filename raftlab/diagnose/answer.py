@@ -275,7 +275,8 @@ def _with_endpoints_note(actions: list[Action]) -> tuple[Action, ...]:
     for place, it in enumerate(actions):
         if "etcdctl" in it.command:
             note = tr(
-                "Add your TLS flags to each `etcdctl` command. Set `--endpoints` to the client URL of a running node."
+                "Add your TLS flags to each `etcdctl` command. "
+                "If `--endpoints` is missing, set it to the client URL of a running node."
             )
             actions[place] = replace(it, note=note)
             break
@@ -365,9 +366,12 @@ class _Writer:
         effect = sentences(effect, fill(tr("For {alone_for}, {alone} found no majority."), values))
         effect = sentences(effect, fill(_QUIET, values))
         if len(cases) > 1:
-            again = tr("This kind of trouble happened {count:,} times. The first time was at {time}.")
+            again = tr("This kind of trouble happened at least {count:,} times.")
             first_us = min(it.first.at_us if kind.sign == "higher-term" else it.start_us for it in cases)
-            effect = sentences(effect, again.format(count=len(cases), time=self._time(first_us)))
+            first = tr("The first time was at {time}.")
+            if case.kind == "leader-lost":  # The trouble began at an unknown time before the election.
+                first = tr("In the first case, the new leader won at {time}.")
+            effect = sentences(effect, again.format(count=len(cases)), first.format(time=self._time(first_us)))
         effect = sentences(effect, self._writes_stop([case]), self._how_it_ended([case]))
         advice = advice_for(case, self.outcomes[case], self.system, lambda it: fill(it.text, values))
         actions = _with_endpoints_note([_action(it, values) for it in advice])

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
 from itertools import pairwise
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
@@ -151,7 +150,7 @@ def _settings(history: History, end_us: int) -> dict[tuple[str, bool], dict[str,
     known = {it.node for it in names} | {it.peer for it in wrong if it.peer != it.node}
     mixed_up |= {it.node for it in wrong if it.node in known}
     for sign in (it for it in signs if it.node not in mixed_up):
-        value = re.sub(r"^(\d{4,9})ms$", lambda it: f"{int(it[1]) / 1000:g}s", sign.values["value"])
+        value = sign.values["value"]
         starts = found[sign.values["flag"], "://" in value][sign.node]
         # A flag with several addresses can have one line for each address.
         if starts and sign.at_us - starts[-1].at_us < _SAME_START:

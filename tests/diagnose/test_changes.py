@@ -9,6 +9,7 @@ from raftlab.diagnose import as_text
 from raftlab.diagnose.answer import fill, history_of
 from raftlab.diagnose.changes import changes_before
 from raftlab.diagnose.periods import periods
+from raftlab.importers.etcd.log.server_texts import settings
 from raftlab.session import open_traces
 from tests.diagnose.test_outages import diagnosed
 from tests.diagnose.test_short_outages import write_logs
@@ -217,3 +218,16 @@ def test_a_start_that_fails_before_raft_runs_has_a_mark(tmp_path: Path) -> None:
     marks = periods(history_of(timeline), (), timeline.end_us)
 
     assert [it.kind for it in marks if it.node == "c"] == ["stopped", "crashed"]
+
+
+@pytest.mark.parametrize(
+    ("fields", "flag"),
+    [
+        ({"heartbeat": "100ms"}, "--heartbeat-interval=100"),
+        ({"election-timeout": "1m2.5s"}, "--election-timeout=62500"),
+        ({"auto-compaction-mode": "revision", "auto-compaction-retention": "1µs"}, "--auto-compaction-retention=1000"),
+        ({"auto-compaction-mode": "periodic", "auto-compaction-retention": "5m0s"}, "--auto-compaction-retention=5m0s"),
+    ],
+)
+def test_a_flag_has_the_value_that_etcd_takes(fields: dict[str, object], flag: str) -> None:
+    assert flag in settings(fields)

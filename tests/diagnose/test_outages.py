@@ -58,7 +58,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
             "disk-35",
             "1  07:24:42  n1 begins a slow write to disk. The log file shows this write when it ends, at 07:24:44.",
         ),
-        ("away-35", "It asks 5 times, and gets no answer from n2 and n3."),
+        ("away-35", "It asks at least 5 times, and gets no answer from n2 and n3."),
         ("db-34", "etcdctl member remove 53f9d3e74379ecad"),
         ("db-34", "etcdctl member add n3 --peer-urls=http://127.0.0.1:28713"),
         ("wipenew-35", "Do this first: Check that all nodes are healthy"),

@@ -917,3 +917,17 @@ def test_a_refused_pre_vote_is_not_called_an_election(tmp_path):
     write_logs("healthy; 20 a ignores c; 21 a ignores c; 22 a ignores c", tmp_path / "logs")
 
     assert "if an election began (PreVote)" in texts(dropped(*(tmp_path / "logs").iterdir()), "sentence")[0]
+
+
+def test_a_step_before_the_first_state_shows_its_node(tmp_path):
+    write_logs("0 a boots; 0 a beats 3000ms; 1 a starts 0; 2 a leads 2; 3 c asks 3", tmp_path / "logs")
+    reader = dropped(*(tmp_path / "logs").iterdir())
+
+    reader.use("starts with a heartbeat interval")
+    reader.use("Nodes")
+
+    assert "There is no node yet." not in reader.view.text
+
+
+def test_the_picture_of_two_clusters_says_why_it_has_more_nodes():
+    assert "the same node twice" in dropped(*sorted((OUTAGES / "cid-35").glob("*.gz"))).view.text

@@ -60,7 +60,7 @@ def _waits_too_short(case: Case, leads: Sign, search: Sign) -> bool:
     if election and election.values["planned"]:
         return False
     settings = history.all("setting", search.node, end_us=search.at_us)
-    timeouts = [duration_us(it.values["value"]) for it in settings if it.values["flag"] == "election-timeout"]
+    timeouts = [duration_us(it.values["value"] + "ms") for it in settings if it.values["flag"] == "election-timeout"]
     if timeouts and 0 < timeouts[-1] < interval_us:
         return True  # The election can come much later: entries from clients also reset the timer.
     return search.at_us <= leads.at_us + max(3 * SECOND, interval_us)

@@ -8,7 +8,7 @@
 # If the files can't tell, the action `perhaps-repaired` comes first. Each such kind needs `until` in kinds.yaml.
 # A wait before an action that can lose data must last minutes: an election can take much longer than its timeout.
 signs:
-  setting: ['^(--|(?=etcd-version))(?P<flag>[\w-]+)=(?P<value>.*)']
+  setting: ['^(--|(?=etcd-version|listen-peer-urls=))(?P<flag>[\w-]+)=(?P<value>.*)']
   place: ['^raftlab''s own note…: data-dir: {directory…}, first-known-peer-urls: (?P<url>.*)']
   second-process: ['^a second process starts with the same ID(, and stops \(error: {error…}\))?']
   default-directory: ['data-dir. was empty; using default|no data-dir provided']
@@ -227,7 +227,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - text: "{?is_needed}Don't remove {node} yet: without it, too few voters would be running. First start the nodes that are down."
         wipes: true
       - text: "{?enough}{?several}Check that all other nodes are healthy, and save a snapshot."
-        command: etcdctl --endpoints=ONE_NODE snapshot save FILE
+        command: etcdctl endpoint health --cluster; etcdctl --endpoints=ONE_NODE snapshot save FILE
       - text: "{?enough}{?not_needed}{?several}Remove {node} from the cluster, and add it again."
         wipes: true
         command: |-
@@ -372,7 +372,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   cluster-id-mismatch: &two-clusters
     - text: Compare the data of the two clusters before you delete anything.
       command: etcdctl --endpoints=EACH_NODE endpoint status -w json
-      reason: Look at `cluster_id` and `revision`. Perhaps only the smaller cluster has the data that you need.
+      reason: Look at `cluster_id` and `revision`. Perhaps only the smaller cluster has the data that you need. To find the cause, compare `--initial-cluster` and `--initial-cluster-token` on all nodes.
     - text: "{?no_leader_yet}If the cluster is new and has no data, give all nodes the same `--initial-cluster` and `--initial-cluster-token`."
       wipes: true
       reason: Then start all nodes with empty data directories.

@@ -126,7 +126,7 @@ advice:
   many-elections: [{text: Check that the election timeouts are random and much longer than a round trip.}]
   leader-lost:
     - text: "{?absent}Also give raftlab the log file of {node}."
-    - text: "Check {node}'s network, CPU and disk at {time}."
+    - text: "Check {node}'s network, CPU and disk at {time} and shortly before."
   not-a-member: [{text: "If {node} was removed on purpose, stop its process."}]
   many-groups: [{text: "Find out which node led these groups before, and check that node."}]
   clock-difference: [{text: Check the clocks., command: chronyc tracking, reason: Let the time service chrony correct the clocks slowly. A big jump in the time can disturb other programs.}]

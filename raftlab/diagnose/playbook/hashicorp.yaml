@@ -31,7 +31,7 @@ advice:
     - text: "If {node} belongs to the cluster, test the connection from the leader to {node}. Also read {node}'s log file."
   no-majority:
     - {text: "Check which nodes are running. If a node has stopped, start it with its old data.", command: *list, commands: *lists, reason: *others}
-    - text: "If all nodes are running, check {node}'s network, CPU and disk at {time}."
+    - text: "If all nodes are running, check {node}'s network, CPU and disk at {time} and shortly before."
     - text: Do this only if a majority is lost for ever. Stop all nodes, and write the same `raft/peers.json` on each node.
       reason: "Risk: you can lose committed entries. Copy the data directories first."
   never-joined:

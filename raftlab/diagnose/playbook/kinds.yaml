@@ -20,6 +20,7 @@
 # {mark} is the node of a mark. <nodes:is|are> depends on the number of `nodes`.
 # was depends on the marks `back` and `works_again`. A headline with such a choice gets `works_again` (outcome.py)
 # if its node restarts and is back in the cluster.
+# A case counts only the lines that match its sign, and only in one period. So write "at least" before a count.
 # Nodes log much trouble only after a timeout. So say when the files show it, and don't say that it begins then.
 # A translation needs the same {values}. It can leave out the other brackets.
 
@@ -139,7 +140,7 @@ damaged-files:
     <<: &fatal-steps
       first: ["{node} stops with `{error}`.", "{node} stops with `{text}`."]
       stop: *stops
-      last: "In total, {count} lines in {node}'s log file show this error."
+      last: "At least {count} lines in {node}'s log file show this error."
       back: *works
     first:
       - "{?bad_length}{node} stops with `{error}`. In its Raft log on disk (the WAL), a record has an impossible length."
@@ -190,7 +191,7 @@ disk-error:
   effect: &can-be-fatal
     - "{?no_reserve}{node} stops at {ends.time}. If one more node fails, nobody can write."
     - "{?ends}The files show this at {time}. {node} stops at {ends.time}."
-  steps: {first: *logs, last: &again-or-stops ["{?last.fatal}{last} logs this problem as a fatal error, and stops. In total, {count} lines show it.", &again "{last} logs this problem again. In total, {count} lines show it."], new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
+  steps: {first: *logs, last: &again-or-stops ["{?last.fatal}{last} logs this problem as a fatal error, and stops. At least {count} lines show it.", &again "{last} logs this problem again. At least {count} lines show it."], new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
 
 # -- identity ----------------------------------------------------------------------------------------------------
 each-alone:
@@ -210,7 +211,7 @@ restored-differently:
   when: [both_were_restored]
   headline: "{nodes} were restored with different settings, so their cluster IDs differed."
   effect: "From {time} on, they could not form one cluster. The restores used different values for `--initial-cluster` or `--initial-cluster-token`."
-  steps: {first: "{first} talks to a node with a different cluster ID. That node ignores {first}.", last: "The nodes have logged this problem {times}."}
+  steps: {first: "{first} talks to a node with a different cluster ID. That node ignores {first}.", last: "The nodes have logged this problem at least {times}."}
 restore-mistake:
   until: works-again
   unless: [restored-differently]
@@ -226,7 +227,7 @@ restore-mistake:
     start: "{node} starts from a restored snapshot."
     back: "{node} has restarted. Its cluster ID now matches the cluster ID of another node."
     stop: *stops
-    last: "The nodes have logged this problem {times}."
+    last: "The nodes have logged this problem at least {times}."
 several-clusters:  # answer.py makes this kind from the traces of several clusters.
   headline: "These files are from {count} different clusters."
   effect: "The cluster IDs are {clusters}. Each cluster has its own data."
@@ -285,7 +286,7 @@ certificate-expired:
     first: "{first} refuses {peer}'s certificate: `{error}`."
     start: *restarts
     stop: *stops
-    last: "The nodes have logged this problem {times}."
+    last: "The nodes have logged this problem at least {times}."
 certificate-early:
   until: works-again
   about: peer
@@ -305,7 +306,7 @@ tls-internal:
   unless: [certificate-reload]
   headline: "{node} could not accept TLS connections. Perhaps its own log file shows the reason."
   effect: *refuse
-  steps: {first: "{first} connects to {node}, and gets `{error}`.", last: "The nodes have logged this problem {times}."}
+  steps: {first: "{first} connects to {node}, and gets `{error}`.", last: "The nodes have logged this problem at least {times}."}
 plain-http:
   until: works-again
   about: peer
@@ -339,12 +340,12 @@ key-usage:
   steps:
     first: "{first} refuses the certificate: `incompatible key usage`."
     owner: "{owner} connects to {owner.peer}, and gets `{owner.error}`."
-    last: "The nodes have logged this problem {times}."
+    last: "The nodes have logged this problem at least {times}."
 certificate-revoked:
   headline: "{node} refused a revoked certificate."
   together: "{nodes} refused revoked certificates."
   effect: *refuse
-  steps: {first: "{first} refuses the certificate with the serial number {serial}.", last: "The nodes have logged this problem {times}."}
+  steps: {first: "{first} refuses the certificate with the serial number {serial}.", last: "The nodes have logged this problem at least {times}."}
 name-not-allowed:
   headline: "{node} refused certificates, because they contained names that were not allowed."
   together: "{nodes} refused certificates, because these certificates contained names that were not allowed."
@@ -495,7 +496,7 @@ peer-url-mismatch:
 already-running:
   when: [count_failed_starts]
   headline:
-    - "{node} failed to start {starts} times: another process was using {address}."
+    - "{node} failed to start at least {starts} times: another process was using {address}."
     - "An attempt to start {node} failed: another process was using {address}."
     - "{?first.fatal}An attempt to start {node} failed: another process had locked a file that {node} needed."
     - "{node} waited for its database file. Perhaps another process had locked this file."
@@ -552,7 +553,7 @@ damaged-snapshot:
   steps: {<<: *line-steps, stop: *stops}
 short-timeout:
   when: [doubts_running_leaders]
-  headline: "{node} started with an election timeout of only {setting}, and asked for votes {tries}."
+  headline: "{node} started with an election timeout of only {setting}, and asked for votes at least {tries}."
   together: "{nodes} started with an election timeout of only {setting}, and asked for votes again and again."
   effect: "{node} first asks for votes at {asks.time}."
   steps:
@@ -563,7 +564,7 @@ short-timeout:
 rare-heartbeats:
   when: [followers_lose_patience]
   headline: "Leader {node} waited {setting} between heartbeats, and {asks} started an election."
-  effect: ["For this reason, followers started an election {rounds} times. The first election began at {asks.time}.", "This election begins at {asks.time}."]
+  effect: ["For this reason, followers started at least {rounds} elections. The first election began at {asks.time}.", "This election begins at {asks.time}."]
   steps: {first: "{node} starts with a heartbeat interval of {setting}.", leads: "{node} becomes the leader.", asks: "{asks} asks for votes.", new_leader: *leads, stop: *stops}
 term-won-twice:
   until: unknown
@@ -688,7 +689,7 @@ needed-voter-removed:
     back: "{back} restarts."
 slow-disk:
   headline: ["{node}'s disk was too slow, so {new_leader} replaced it as the leader.", "{node}'s disk was slow."]
-  effect: ["From {time} on, {count} writes to disk were slow. The slowest took {took}.{?last}", "A write to disk began at {time} and took {took}."]
+  effect: ["From {time} on, at least {count} writes to disk were slow. One of them took {took}.{?last}", "A write to disk began at {time} and took {took}."]
   steps:
     first_begins: "{node} begins a slow write to disk. The log file shows this write when it ends, at {first.time}."
     <<: &takeover
@@ -798,7 +799,7 @@ killed:
     election: "{election} hears nothing from a leader, and starts an election."
     back: *restarts
 leaders-killed:  # chains.py makes this kind from several cases of `killed`.
-  headline: "{count} times in a row, the leader ended suddenly."
+  headline: "At least {count} times in a row, the leader ended suddenly."
   effect: "This happened to {nodes}, from {time} to {last.time}. These cases probably have the same cause."
   steps:
     first: "Leader {first} ends (case 1 of {count})."
@@ -932,7 +933,7 @@ cut-off:
     - "{node} was cut off from the majority. The other nodes continued with leader {leader}."
   effect: &no-leader ["{?nobody_leads}The cluster had no leader for {length}, from {time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} until at least {end}, {node} finds no leader."]
   steps: &search-steps
-    first_try: ["{?one_try}{node} asks for votes. It gets no answer from {silent}.", "{?one_try}{node} asks for votes.", "{node} begins to ask for votes. It asks {tries}, and gets no answer from {silent}.", "{node} begins to ask for votes. It asks {tries}."]
+    first_try: ["{?one_try}{node} asks for votes. It gets no answer from {silent}.", "{?one_try}{node} asks for votes.", "{node} begins to ask for votes. It asks at least {tries}, and gets no answer from {silent}.", "{node} begins to ask for votes. It asks at least {tries}."]
     gave_up: *gives-up
     failed: "{node} can't connect to {failed.peer}: `{failed.error}`."
     back: *follows
@@ -1098,7 +1099,7 @@ overloaded:
   when: [delay_matters]
   unless: [node, slow-disk]
   headline: "{node} was overloaded. raftlab can't tell whether the CPU or the disk was slow."
-  effect: "From {time} to {end}, {node} sent {count} heartbeats too late."
+  effect: "From {time} to {end}, {node} sent at least {count} heartbeats too late."
   steps: &late-steps {worst: ["{node} sends a heartbeat with a delay of {took}.", *logs], first: "{node} sends the first late heartbeat.", new_leader: *leads}
 heartbeat-late:
   minor: true
@@ -1152,7 +1153,7 @@ client-expired:  # A port scan doesn't cause this error, so one log line is enou
     - "{?refusal}A certificate expired on {date}. It is probably in {first}'s own `--cert-file`."
     - "The client certificate from {address} expired on {date}."
   effect: *refuse
-  steps: {first: "{first} refuses the certificate: `certificate has expired`.", refusal: "A client refuses {refusal}'s certificate.", last: "The nodes have logged this problem {times}."}
+  steps: {first: "{first} refuses the certificate: `certificate has expired`.", refusal: "A client refuses {refusal}'s certificate.", last: "The nodes have logged this problem at least {times}."}
 connection-rejected:
   symptom: true
   when: [is_rejected_often, adds_a_reason]
@@ -1226,7 +1227,7 @@ slow-requests:
   least: 3
   unless: [any]
   when: [note_waiting_reads]
-  headline: ["{?reads_wait}{node} answered slowly.", "{node} answered slowly: it logged {count} slow requests."]
+  headline: ["{?reads_wait}{node} answered slowly.", "{node} answered slowly: it logged at least {count} slow requests."]
   together: "{nodes} answered slowly."
   effect: ["{?reads_wait}From {time} to {end}, requests are slow. Read requests wait until a majority confirms the leader.", "This lasts from {time} to {end}. raftlab can't tell why."]
   steps: {worst: "The slowest request takes {took}.", first: "{node} logs the first slow request.", last: "{node} logs the last slow request."}
@@ -1245,5 +1246,5 @@ error:
   unless: [any]
   headline: "{node} logs `{text}`."
   together: "{nodes} log many lines that begin with `{start}`."
-  effect: "From {time} on, {node} logs such a line {times}. raftlab doesn't know the cause."
+  effect: "From {time} on, {node} logs such a line at least {times}. raftlab doesn't know the cause."
   steps: *line-steps

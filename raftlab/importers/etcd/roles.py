@@ -6,6 +6,7 @@ they log "elected leader".
 
 from __future__ import annotations
 
+import re
 from itertools import islice
 from typing import TYPE_CHECKING, Any, Final
 
@@ -26,6 +27,8 @@ NO_STATE: Final = stored("a Raft line that says nothing about the state")
 _CHANGES: Final = ("became_", "leader_", "new_raft", "process_")
 _EARLY_ERRORS: Final = ("error verifying flags", "error listing data dir", "flag provided")  # not for people
 """etcd can stop with these errors before it logs its start."""
+_NO_FLAG: Final = re.compile("^--(?=etcd-version=|listen-peer-urls=[^/]+$)")
+"""These settings must not look like flags. etcd has no flag for its version, and refuses a URL without `http://`."""
 
 
 def process_started(builder: Builder, member: Member, fact: Fact) -> str | None:
@@ -42,7 +45,7 @@ def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> st
     for text in fact.args[first:]:
         values = (builder.names.settings.get((text[2:].partition("=")[0], it), ()) for it in ("", member.id))
         if not text.startswith("--") or max(map(len, values)) > 1:
-            builder.trace.emit(e.SourceNoted, member.name, text=text.replace("--etcd-version", "etcd-version"))
+            builder.trace.emit(e.SourceNoted, member.name, text=_NO_FLAG.sub("", text))
         if text.startswith("--data-dir="):  # A repair can need the node's data directory and URL.
             place = f"data-dir: {text.partition('=')[2]}, first-known-peer-urls: {builder.names.urls(member.id)}"
             place = stored("raftlab's own note, not a log line: {quotation}", quotation=place)

@@ -69,7 +69,7 @@ full-35:
 killall-34:
 - All 3 nodes ended suddenly. raftlab can't tell why.
 killeach-34:
-- 4 times in a row, the leader ended suddenly.
+- At least 4 times in a row, the leader ended suddenly.
 killl-34:
 - Leader n1 ended suddenly, and n2 replaced it.
 latency-34:
@@ -117,7 +117,7 @@ pausef-34:
 perm-34:
 - n2 could not use its data directory.
 port-34:
-- 'n3 failed to start 3 times: another process was using 127.83.6.3:2379.'
+- 'n3 failed to start at least 3 times: another process was using 127.83.6.3:2379.'
 removed-35:
 - n1 was removed from the cluster, but somebody started it again.
 - n2 was removed from the cluster, but somebody started it again.
@@ -178,7 +178,7 @@ slowbeat-35:
 - Leader n2 waited 5s between heartbeats, and n1 started an election.
 - 'n1 was overloaded. raftlab can''t tell whether the CPU or the disk was slow.'
 timeout-34:
-- n3 started with an election timeout of only 25ms, and asked for votes 241 times.
+- n3 started with an election timeout of only 25ms, and asked for votes at least 241 times.
 - n3 had a higher term and made the leader step down.
 login-34:
 - etcd refused clients, because their login failed or they had no permission.

@@ -14,6 +14,7 @@ from raftlab.core.events import ALARM, TURN, CommandGiven, Event, NodeCrashed, N
 from raftlab.core.model import UNKNOWN, Cluster, Status, original_name
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import Finding, Step
+from raftlab.diagnose.playbook import kinds
 from raftlab.language import tr
 from raftlab.scene.colours import term_line
 from raftlab.scene.moment import Moments
@@ -161,6 +162,10 @@ class Stepper:
             if name not in cluster.nodes and any(name in it.voters for it in configs):
                 cluster = cluster.copy()
                 NodeObserved(0, name, None, None).evolve(cluster)
+        # A node logs its settings before its state.
+        if not cluster.nodes and (event := self._now.event) and event.node:
+            cluster = cluster.copy()
+            NodeObserved(0, event.node, None, None).evolve(cluster)
         return cluster
 
     def _step(self, way: int) -> None:
@@ -286,6 +291,10 @@ class Stepper:
                     "{node} means a node with the same name as {name}, but with another ID.", node=node, name=name
                 )
                 return tag("p.muted", screen_text(text))
+        has_two_clusters = any(kinds()[it.kind].sign == "other-cluster" for it in self.findings() if it.kind in kinds())
+        if has_two_clusters and any(re.fullmatch("[0-9a-f]{12,16}", it) for it in self._now.cluster.nodes):
+            text = tr("A node can have a different ID in each cluster. So the picture can show the same node twice.")
+            return tag("p.muted", text)
         text = tr("{node} is the node that wrote {file}. raftlab didn't find the node's real name.")
         return [tag("p.muted", screen_text(text.format(node=node, file=file))) for node, file in self.unnamed.items()]
 
