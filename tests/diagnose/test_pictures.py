@@ -152,7 +152,9 @@ def test_the_headline_counts_failed_starts(tmp_path: Path) -> None:
     fails = "c fails listen tcp c:1: bind: address already in use"
     write_logs(f"healthy; 10 c stops; 20 {fails}; 20.1 {fails}; 25 {fails}; 30 {fails}", tmp_path / "logs")
 
-    assert diagnose(open_traces([str(tmp_path / "logs")]).timeline).headline.startswith("c failed to start at least 3 times")
+    assert diagnose(open_traces([str(tmp_path / "logs")]).timeline).headline.startswith(
+        "c failed to start at least 3 times"
+    )
 
 
 @pytest.mark.parametrize("outage", [POWER.replace("25 a is-refused c", "25.1 a is-refused c"), ALL_BACK])
