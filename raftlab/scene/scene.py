@@ -114,7 +114,9 @@ class Show:
             if beat.kind == "entry.old":
                 beat.facts["is_simple"] = True
                 text = tr("Entry {index} is older than the election, so {node} must wait.")
-                reason = tr("When a majority has a new entry, {node} commits both entries. Lesson 7 shows why.")
+                reason = tr(
+                    "When a majority has a new entry, {node} commits the older entries, too. Lesson 7 shows why."
+                )
                 beat.sentence, beat.reason = text.format(**beat.facts), reason.format(**beat.facts)
             elif beat.kind == "entry.commit" and beat.facts.get("with_older"):
                 beat.reason = tr("A majority has a new entry. So the new entry and all entries before it are safe.")

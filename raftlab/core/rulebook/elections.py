@@ -69,8 +69,8 @@ ELECTIONS: tuple[Rule, ...] = (
         "5.2",
         tr(
             "A node raises its term when it starts an election. It votes for itself and asks the other voters for "
-            "their votes. A removed node doesn't count its own vote. The rule `leave_cluster` says when a removed node "
-            "can start an election."
+            "their votes. Its own vote counts only if the node is a voter in the configuration that it uses. The rule "
+            "`leave_cluster` says more about removed nodes."
         ),
         "Candidate Term",
         (

@@ -145,8 +145,9 @@ MEMBERS: tuple[Rule, ...] = (
         "6",
         tr(
             "A leader steps down after committing a configuration in which it is not a voter. While the node uses "
-            "this configuration, it starts no elections. But a removed node might not know that the configuration is "
-            "committed, for example after a restart. Such a node can start elections. With `config-on: apply`, "
+            "this configuration, it starts no elections. But a removed node might never receive this "
+            "configuration, or might not know that it is committed. Such a node can start elections. "
+            "With `config-on: apply`, "
             "raftlab has one exception that etcd doesn't have. Suppose that a removed node or a learner refuses to "
             "vote because the candidate's log is behind. If this node has entries above its commit index, it can "
             "start an election itself. Without this exception, the cluster might never get a leader. In etcd's Raft "

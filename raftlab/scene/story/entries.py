@@ -9,7 +9,7 @@ from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
 from raftlab.core.origin import OWN_RAFT
-from raftlab.language import sentences, tr, tr_count
+from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import (
     config_of,
     enough,
@@ -21,6 +21,7 @@ from raftlab.scene.reach import (
     weakest,
 )
 from raftlab.scene.story.words import entry_name, list_or_count, subject
+from raftlab.view.message_words import indices
 from raftlab.view.quorum import count_words, is_quorum, need_words, voters_of
 
 if TYPE_CHECKING:
@@ -57,8 +58,8 @@ class Entries:
                         self._waiting[entry.index, entry.term] = (node.name, entry, walk.start - 1)
         self._told_in = -1  # This is the value of `walk.situation` at the last commit that got its own beat.
         self._more: Beat | None = None  # This beat counts the later commits that need no beat of their own.
-        # `_stored` has the position and the term at which each follower last got entries.
-        self._stored: dict[str, tuple[int, int]] = {}
+        # `_stored` has the position and the term at which each follower last got entries, and these entries.
+        self._stored: dict[str, tuple[int, int, tuple[Entry, ...]]] = {}
         # `_missing` maps a node that is catching up to (its old last index, the start position, its leader).
         self._missing: dict[str, tuple[int, int, str]] = {}
         self.handlers: dict[type[e.Event], Any] = {
@@ -86,7 +87,7 @@ class Entries:
             if entries[-1].kind == "normal":
                 self._blocked(node, entries[-1])
             return
-        self._stored[node.name] = (self.walk.position, node.current_term)
+        self._stored[node.name] = (self.walk.position, node.current_term, entries)
         if node.name in self.walk.returned:
             self._catch_up(node)
 
@@ -286,14 +287,15 @@ class Entries:
             have += [
                 name for name, log in logs.items() if log.last_index is not UNKNOWN and log.term_at(index) == entry.term
             ]
-            stored_at, term = self._stored.get(event.peer, (0, 0))
+            stored_at, term, sent = self._stored.get(event.peer, (0, 0, ()))
             dropped = any(
                 event.peer in it.facts["nodes"] and it.facts["index"] <= index for it in walk.noted("log.drop")
             )
             if term == leader.current_term and not dropped:  # A "log.drop" beat already shows the entry's arrival.
+                what = indices(sent[0].index, sent[-1].index) if len(sent) > 3 else listed(map(entry_name, sent))
                 walk.note(
                     "entry.copy", stored_at, node=leader.name, to=event.peer, nodes=[event.peer],
-                    what=entry_name(entry), index=index, term=leader.current_term,
+                    what=what, index=index, term=leader.current_term,
                 )  # fmt: skip
             first = tr("First, a majority must store an entry of {leader}'s own term.", leader=leader.name)
             because = sentences(tr("Entry {index} is from term {term}.", index=index, term=entry.term), first)
