@@ -137,4 +137,4 @@ def test_a_failed_contact_before_a_step_down_is_a_step_and_the_first_advice(tmp_
     finding = of_lines(tmp_path, lines).findings[0]
 
     assert [it.line for it in finding.steps] == [1, 2]
-    assert finding.do_first[0].text == "Test the connection from the leader to b:1."
+    assert finding.do_first[0].text == "Test the connection from the node in n1.log to b:1."

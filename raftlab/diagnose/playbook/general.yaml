@@ -83,9 +83,11 @@ advice:
       command: journalctl -k
       reason: Common causes are swapping, the signal STOP, and a migration or snapshot of the virtual machine.
   paused-voter: *paused
-  one-way-network: [&from-leader {text: "Test the connection from the leader to {node}.", command: &connect nc -vz ADDRESS PORT, reason: "Run this command on the leader. ADDRESS and PORT are {node}'s address and Raft port. Also check the leader's routes and firewall."}]
+  one-way-network: [{text: "Test the connection from the leader to {node}.", command: &connect nc -vz ADDRESS PORT, reason: "Run this command on the leader. ADDRESS and PORT are {node}'s address and Raft port. Also check the leader's routes and firewall."}]
   returning-node:
-    - {<<: *from-leader, text: "{?failed}Test the connection from the leader to {node}."}
+    - text: "{?failed}Test the connection from {first} to {node}."
+      command: *connect
+      reason: "Run this command on {first}. ADDRESS and PORT are {node}'s address and Raft port. Also check the routes and the firewall."
     - text: "Read {node}'s log file, and find out why {node} raised its term."
     - text: "Turn on PreVote, if your system has it."
       reason: With PreVote, a node raises its term only if a majority would vote for it. So a node that is cut off doesn't raise its term.
