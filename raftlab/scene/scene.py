@@ -113,11 +113,9 @@ class Show:
         for beat in self.beats:
             if beat.kind == "entry.old":
                 beat.facts["is_simple"] = True
-                text = tr("Entry {index} is older than the election, so {node} must wait.")
-                reason = tr(
-                    "When a majority has a new entry, {node} commits the older entries, too. Lesson 7 shows why."
-                )
-                beat.sentence, beat.reason = text.format(**beat.facts), reason.format(**beat.facts)
+                text = tr("{node} can't commit entry {index} yet.")
+                reason = tr("A new leader commits old entries only together with a new one. Lesson 7 shows why.")
+                beat.sentence, beat.reason = text.format(**beat.facts), reason
             elif beat.kind == "entry.commit" and beat.facts.get("with_older"):
                 beat.reason = tr("A majority has a new entry. So the new entry and all entries before it are safe.")
 

@@ -54,10 +54,12 @@ class Acting:
         self._cluster, self._give, self._hold, self._step = cluster, give, hold, step
         self.question: Question | None = None
         self._asked = 0
+        self._refusals = 0
+        self._was_refused = False
 
     def close(self) -> None:
         """Close the open dialog."""
-        self.question = None
+        self.question, self._was_refused = None, False
 
     # -- what `Menus` needs -------------------------------------------------------------------------------------------
 
@@ -73,6 +75,7 @@ class Acting:
 
     def refused(self, words: str) -> None:
         self.close()
+        self._refusals, self._was_refused = self._refusals + 1, True
         raise CommandError(words)
 
     def offers(self, word: str) -> bool:
@@ -123,7 +126,9 @@ class Acting:
         """Return the buttons for the commands, the page's own buttons in `more`, and the open dialog."""
         buttons = [button(label, partial(self._begin, it), data_keys=key) for key, label, it in self._buttons()]
         row = tag("div.row", buttons, more, role="group", aria_label=tr("Change the cluster"))
-        return tag("div.acting", bool(row.children) and row, self._dialog())
+        # After a refusal, the focus must leave the button. Otherwise, Enter and Space would press this button again.
+        focus = self._was_refused and self._refusals
+        return tag("div.acting", bool(row.children) and row, self._dialog(), tabindex=-1, data_focus=focus)
 
     def has_own_keys(self) -> bool:
         """Return whether the actions in `_KEYS` get their own buttons. Otherwise they are in the menu "More"."""

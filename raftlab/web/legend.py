@@ -35,7 +35,10 @@ def legend(browser: Browser) -> Element:
         tr("An **empty crown** marks an old leader. This node doesn't know yet that a higher term has begun."): (
             Row("n1", "old", term=1),
         ),
-        tr("The **colour and small number of a node** show its term. Each election starts a higher term."): (
+        tr(
+            "The **colour and small number of a node** show its term. Each election starts a higher term."
+            " The 6 colours repeat."
+        ): (
             Row("n1", term=1),
             Row("n2", term=2),
         ),

@@ -34,7 +34,7 @@ def test_after_an_early_crash_of_the_leader_the_waiting_entry_is_explained_witho
         reader.send({"tick": 1000})
         scenes.append(reader.host.page._player.scene())
 
-    assert any("Entry 4 is older than the election" in it.sentence for it in scenes)
+    assert any("can't commit entry 4 yet" in it.sentence for it in scenes)
     assert not any(bar.blocked for it in scenes for bar in it.after.bars)
     assert all("A term is" in it.reason for it in scenes if "term" in it.sentence + it.reason)
 

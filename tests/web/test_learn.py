@@ -305,10 +305,25 @@ def test_a_value_without_a_leader_closes_the_dialog_and_promises_no_election():
     learner.write("x=1")
     assert (
         learner.now["error"]
-        == "There is no leader now, so no node can store the value. Try again when there is a leader."
+        == "There is no leader now, so no node can store the value. Send it again when there is a leader."
     )
     assert learner.buttons()["space"].text == "Play"
     assert sum(it.attributes.get("data-keys") == "space" for it in learner.view.walk()) == 1
+
+
+def test_after_a_refusal_the_focus_leaves_the_button_so_that_enter_goes_on():
+    def focus():
+        return next(it for it in learner.view.walk() if it.attributes.get("class") == "acting").attributes.get(
+            "data-focus"
+        )
+
+    learner = at("why-logs", "break-one")
+    learner.use("Crash n1")
+    learner.press("p")
+    learner.write("x=1")
+    assert focus()
+    learner.press("enter")
+    assert not focus()
 
 
 def test_a_phone_keeps_no_room_for_bars_that_do_not_come():
