@@ -29,7 +29,7 @@ class _WithKinds(click.Command):
         groups: dict[str, list[str]] = {}
         for kind in Event.__subclasses__():
             groups.setdefault(kind.__module__.rpartition(".")[2], []).append(kind.__name__)
-        with formatter.section(tr("Kinds")):
+        with formatter.section(tr("Kinds, by topic (use a name from the right column)")):
             formatter.write_dl([(group, ", ".join(names)) for group, names in sorted(groups.items())])
         super().format_epilog(ctx, formatter)
 

@@ -123,7 +123,7 @@ def find_parts(what: str | None, kind: str | None, first: str | None, last: str 
     """
     from raftlab.session import parts
     from raftlab.session.opening import has_events, scenario_names
-    from raftlab.tutor.library import STRUCTURE, lesson_names, own_course
+    from raftlab.tutor.library import STRUCTURE, lesson_folders, lesson_names, own_course
 
     if what is None:
         _refuse_range(first, last)
@@ -142,9 +142,11 @@ def find_parts(what: str | None, kind: str | None, first: str | None, last: str 
         return parts.lecture_parts(path, short=short)
     if what in scenario_names():
         return [parts.scenario_part(what, first, last)]
-    if what in lesson_names():
+    # Some lessons have the name of a scenario. So a lesson also has a name with its number, such as "11-figure-8".
+    lessons = lesson_folders() | {it.name: it for it in lesson_folders().values()}
+    if what in lessons:
         _refuse_range(first, last)
-        return parts.lesson_parts(what)
+        return parts.lesson_parts(str(lessons[what]))
     if what == "lecture":
         _refuse_range(first, last)
         return parts.lecture_parts(data_path("lessons", "lecture", "lecture.yaml"), short=short)
@@ -152,7 +154,7 @@ def find_parts(what: str | None, kind: str | None, first: str | None, last: str 
         tr(
             "there is no file, scenario or lesson {what!r}. You can choose from {names}",
             what=what,
-            names=", ".join(names),
+            names=", ".join(dict.fromkeys(names)),
         )
     )
 

@@ -64,7 +64,7 @@ class Document:
             raise error(tr("the file is empty"), file=file, line=1, column=1)
         if "&" in text and _repeats_too_much(self.root):
             raise error(
-                tr("aliases such as `*name` repeat too many values. Use fewer aliases"), file=file, line=1, column=1
+                tr("the aliases (`*name`) make this file too large. Use fewer aliases"), file=file, line=1, column=1
             )
 
     def reader(self) -> Reader:

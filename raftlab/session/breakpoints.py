@@ -185,7 +185,7 @@ class Breakpoints:
         breakpoint.condition, breakpoint.track = condition, self.tracks.add(condition)
 
     def set_losses(self, positions: Collection[int]) -> None:
-        """Let "no leader" also stop at these positions. Only the diagnosis knows that the leader is lost there."""
+        """Add positions at which the breakpoint "no leader" stops the run. Only the diagnosis can find them."""
         self._losses = positions
         for it in self.all:
             if _says_no_leader(it.condition.text):

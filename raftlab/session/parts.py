@@ -172,8 +172,8 @@ def _files(folder: Path, name: str) -> list[str]:
     if not found:
         raise RaftlabError(
             tr(
-                "there is no recording {name!r}. Create a folder with this name beside the lecture. Put the"
-                " log files into this folder",
+                "there is no recording {name!r}. Create a folder with this name next to the lecture's YAML file. Put "
+                "the log files into this folder",
                 name=name,
             )
         )

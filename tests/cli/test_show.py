@@ -10,6 +10,7 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
+from raftlab.cli.show import find_parts
 from raftlab.content import data_path
 from raftlab.window import window
 from tests.cli.test_contract import raftlab
@@ -74,3 +75,9 @@ def test_a_range_is_refused_where_there_are_several_scenes(
     said = raftlab("show", *what, bound, "1s", code=2).output
 
     assert "--from and --to work only with a scenario" in said
+
+
+def test_a_lesson_with_the_name_of_a_scenario_opens_with_its_number() -> None:
+    scenario, lesson = (find_parts(it, None, None, None, short=False) for it in ("figure-8", "11-figure-8"))
+
+    assert len(scenario) == 1 < len(lesson)

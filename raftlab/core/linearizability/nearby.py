@@ -94,7 +94,7 @@ def _states(
     """Return a list that includes every possible state at the place `begin`. Return [] if there are too many."""
     choices: list[list[Value]] = []
     for key in keys:
-        # Each operation in `sure` shows the key's value. So ignore operations that ended before one of these began.
+        # Each operation in `sure` shows the key's value. So the state before the newest of them doesn't matter.
         sure = [it for it in before if answered.get(it, begin) < begin and held(operations[it], key) is not UNSET]
         since = max((asked[it] for it in sure), default=-1)
         values: dict[Value, None] = {} if sure else {initial.get(key): None}

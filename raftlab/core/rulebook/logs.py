@@ -41,8 +41,8 @@ LOGS: tuple[Rule, ...] = (
         "replicate",
         "5.3",
         tr(
-            "For each follower, a leader keeps `nextIndex`: the index of the next entry to send. The leader sends the "
-            "entry at this index and later entries. The message also has the index and term of the entry just before "
+            "For each follower, a leader keeps `nextIndex`: the index of the next entry to send. The leader sends "
+            "entries from this index on. The message also has the index and term of the entry just before "
             "`nextIndex`. With pipelining, the leader sends more entries before the answer arrives. It does not "
             "repeat the entries that it has already sent. If `max-inflight-msgs` is above 0, pipelining starts when "
             "the follower accepts an AppendEntries. Pipelining stops when the follower refuses new entries."

@@ -176,7 +176,7 @@ def snapshot_taken(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 
 def entry_applied(builder: Builder, member: Member, fact: Fact) -> None:
-    """Emit that an entry is committed and applied. etcd 3.5 logs each applied entry at the level debug."""
+    """Emit the events that commit and apply an entry. etcd 3.5 logs each applied entry at the level debug."""
     index = int(fact.args[0])
     builder.knows_commits = True
     member.commit(index)

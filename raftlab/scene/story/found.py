@@ -53,7 +53,7 @@ def found_beats(timeline: Timeline, stop: int) -> list[Beat]:
 
 
 def broken_reason(timeline: Timeline, position: int, broken: e.InvariantBroken) -> str:
-    """Return a text that explains how an invariant broke. Avoid revisions, because the picture doesn't show them."""
+    """Return a text that explains how an invariant broke. It names no revision, as the picture shows none."""
     if broken.invariant == "Linearizable Read":
         return _old_answer(timeline, position)
     if broken.invariant == "Log Matching" and broken.node:
