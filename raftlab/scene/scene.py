@@ -332,7 +332,7 @@ class Show:
                 earlier = picture
         sentence, question, reason = beat.caption, beat.question, beat.reason
         if self.lead_in(number) and at < self.moving_ms(number) - CHANGE_MS:
-            sentence, reason = self.lead_in(number), ""
+            sentence, reason = self.lead_in(number), beat.facts.get("whose", "")
         if question is not None:
             if is_revealed is None:
                 is_revealed = at_ms > self.result_ms(number) + ANSWER_MS

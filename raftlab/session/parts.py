@@ -150,6 +150,8 @@ def _scene(scene: LectureScene, folder: Path) -> Part:
             lane = recorded(scenario())
         lines = (*scene.beats, StoryLine(say=scene.rule)) if scene.rule else scene.beats
         show = Show(lane.timeline, lines=lines, only_lines=True, hidden=scene.hide, cuts=scene.cuts)
+        if scene.rule:
+            show.show_all_nodes(len(show.beats) - 1)
         return Player(lane, show, is_live=scene.is_live)
 
     def begin_without() -> Player:

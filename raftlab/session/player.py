@@ -12,9 +12,10 @@ from typing import TYPE_CHECKING, Final
 
 from raftlab.core.commands import Crash, Propose
 from raftlab.core.errors import CommandError
+from raftlab.core.events import ClientAsked
 from raftlab.core.model import CRASHED
 from raftlab.core.scenario import StoryLine
-from raftlab.language import sentences, tr
+from raftlab.language import listed, sentences, tr
 from raftlab.scene.reach import members, reached, runs
 from raftlab.scene.scene import Show
 
@@ -54,14 +55,26 @@ def _why_repeated(cluster: Cluster) -> str:
 
 
 def _name_other_client(show: Show, own: list[str]) -> None:
-    """If a leader commits another client's command, but lacks the user's last command in `own`, say so."""
+    """Say who sent a workload's command, in the first caption that names it. `own` has the user's commands.
+
+    If a leader commits such a command, but lacks the user's last command, say that, too.
+    """
+    timeline = show.timeline
+    writers = {name for name, it in timeline.state(0).clients.items() if it.workload and not it.workload.reads}
+    requests = map(timeline.event, timeline.postings("ClientAsked"))
+    sent = {it.text for it in requests if isinstance(it, ClientAsked) and it.client in writers} - set(own)
+    unnamed = set(sent)
     for beat in show.beats:
+        if new := [it for it in dict.fromkeys(f"{beat.sentence} {beat.reason}".split("`")[1::2]) if it in unnamed]:
+            unnamed -= set(new)
+            beat.facts["whose"] = tr("An automatic client sent {what}.", what=listed([f"`{it}`" for it in new]))
+            beat.reason = sentences(beat.facts["whose"], beat.reason)
         if own and beat.is_about("entry.commit", "entry.can"):
-            leader = show.timeline.state(beat.position).nodes[beat.facts["node"]]
+            leader = timeline.state(beat.position).nodes[beat.facts["node"]]
             entry = leader.log.entry(beat.facts["index"])
             is_missing = not leader.log.snapshot_index and all(it.text != own[-1] for it in leader.log)
-            if is_missing and entry and entry.text not in own:
-                text = tr("Another client sent {what}. Your `{command}` is not in {leader}'s log.")
+            if is_missing and entry and entry.text in sent:
+                text = tr("An automatic client sent {what}. Your `{command}` is not in {leader}'s log.")
                 beat.reason = text.format(what=beat.facts["what"], command=own[-1], leader=leader.name)
                 beat.marked = (own[-1],)
 

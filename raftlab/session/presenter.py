@@ -179,6 +179,8 @@ class Presenter:
         elif key == "o" and (with_rule := self._with_rule):
             del self.parts[self.at]  # Otherwise PageDown would lead to the scene without the rule again.
             self.at = self.parts.index(with_rule)
+        elif key == "o":
+            self._message = tr("In this scene, you can't switch a rule off.")
         elif key in ("?", "h"):
             self._helping = True
 

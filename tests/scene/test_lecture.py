@@ -7,6 +7,7 @@ from functools import cache
 import pytest
 
 from raftlab.content import data_path
+from raftlab.core.events import ClientAsked
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing import Drawing
 from raftlab.scene.scene import Show
@@ -147,9 +148,25 @@ def test_the_real_logs_that_a_caption_compares_are_all_in_its_picture() -> None:
 
 
 @pytest.mark.parametrize("number", [8, 9])
-def test_the_hall_sees_n5_in_term_4_before_term_5(number: int) -> None:
-    terms = [scene(number).act(step).end.row("n5").term for step in range(len(scene(number).beats))]
-    assert list(dict.fromkeys(terms))[:3] == [3, 4, 5]
+def test_n5_loses_term_4_and_needs_no_message_from_the_crashed_leader(number: int) -> None:
+    show = scene(number)
+    crash = steps(show, "fault")[0]
+    assert show.beats[crash + 1].sentence.startswith("n5 loses the election of term 4.")
+    assert show.act(crash).end.row("n5").term == 3
+
+
+def test_the_hall_hears_that_a_buyer_waits_while_3_nodes_are_down() -> None:
+    (step,) = steps(scene(5), "elect.lost")
+    beat = scene(5).beats[step]
+    requests = [it for it in scene(5).timeline.events(0) if isinstance(it, ClientAsked) and it.at_us < beat.at_us]
+    assert requests[-1].text == "t=4"
+    assert "waits for ticket 4" in beat.reason
+
+
+@pytest.mark.parametrize("number", [1, 2, 3, 4, 5, 6, 7, 8, 9, 11])
+def test_nothing_is_pale_under_the_rule_of_a_scene(number: int) -> None:
+    end = scene(number).act(len(scene(number).beats) - 1).end
+    assert not any(row.is_dim or (row.log and end.faint_logs) for row in end.rows)
 
 
 def test_no_message_crosses_the_line_that_the_author_has_drawn() -> None:

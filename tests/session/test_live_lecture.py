@@ -174,7 +174,7 @@ def test_logs_that_stay_different_get_their_reason_and_the_key_that_helps() -> N
 
 def test_a_client_that_asks_a_follower_is_sent_on_to_the_leader() -> None:
     it = at_first("crash-any-node", "own")
-    assert "a client" in scene_of(it).sentence
+    assert "client" in scene_of(it).sentence
     press(it, *"2c3c4c")
 
     (again,) = (beat for beat in it.player.show.beats if beat.kind == "client.again")

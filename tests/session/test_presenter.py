@@ -691,8 +691,27 @@ def test_a_commit_of_another_client_does_not_look_like_the_teachers_entry() -> N
     press(it, "4", "/", "w", "pagedown", "pagedown", "pagedown")
 
     assert scene_of(it).sentence == "n3 commits `x=2`."
-    assert scene_of(it).reason == "Another client sent `x=2`. Your `z=2` is not in n3's log."
+    assert scene_of(it).reason == "An automatic client sent `x=2`. Your `z=2` is not in n3's log."
     assert not any(row.is_dim for row in scene_of(it).after.rows)
+
+
+@pytest.mark.parametrize("keys", ["/L", "/Lw", "4c"])
+def test_the_first_caption_about_a_command_of_the_workload_says_whose_it_is(keys: str) -> None:
+    it = scenario_at("leader-crash", 4)
+    press(it, *keys)
+    show = it.player.show
+    first = next(number for number, beat in enumerate(show.beats) if "`x=2`" in beat.sentence)
+
+    for at_ms in (0, show.result_ms(first)):
+        assert show.scene(first, at_ms).reason.startswith("An automatic client sent `x=2`.")
+    assert not any("sent `z=2`" in beat.reason for beat in show.beats)
+
+
+def test_the_key_o_says_so_if_a_scene_has_no_rule_to_switch_off() -> None:
+    it = scenario_at("leader-crash", 4)
+    press(it, "o")
+
+    assert it.view().message == "In this scene, you can't switch a rule off."
 
 
 def test_the_logs_are_clear_if_the_caption_of_an_election_names_an_entry() -> None:
