@@ -37,7 +37,7 @@ class Period(Struct):
 
     The kinds are "leads", "old" (an old leader), "lost" (a lost election), "cut", "paused", "crashed" and "stopped".
     A "down" node doesn't run, but the files don't show if it crashed. A "silent" node ends at an unknown time.
-    In an "unsure" period, the files show nothing about a leader, so its role ends at an unknown time.
+    In an "unsure" period, the files show nothing about a leader, so its role begins or ends at an unknown time.
     In an "unknown" period, the node's log file doesn't show if the node runs.
     The kind "gap" has no node: it is a time without a leader.
     """
@@ -85,7 +85,15 @@ def periods(history: History, findings: Sequence[Finding], end_us: int) -> list[
     # The "old" periods use the shortened "leads" periods. The gaps don't, because the node may still have led.
     between = sorted([*old, *gaps], key=lambda it: it.from_us)
     stops = *_silent(history, findings, unsure), *_stops(history, findings, end_us), *pauses
-    return [*leads, *unsure, *between, *cuts, *stops, *_lost(history.signs)]
+    return [
+        *leads,
+        *_before_the_file(history, findings, leads),
+        *unsure,
+        *between,
+        *cuts,
+        *stops,
+        *_lost(history.signs),
+    ]
 
 
 def lifetimes(history: History, timeline: Timeline) -> tuple[dict[str, int], list[Period]]:
@@ -116,6 +124,17 @@ def _first_gap(history: History, findings: Sequence[Finding], leads: list[Period
     from_us = min((it.from_us for it in findings if it.kind in _FAILED_ELECTIONS), default=to_us)
     if from_us < to_us and not history.simulated:
         yield Period("gap", "", from_us, to_us)
+
+
+def _before_the_file(history: History, findings: Sequence[Finding], leads: list[Period]) -> Iterator[Period]:
+    """Yield the time from a node's first trouble to its first log line, if the node already leads at this line."""
+    for lead in leads:
+        sign = history.first("follows", lead.node, lead.from_us, lead.from_us)
+        if not sign or "already_leads" not in sign.values or history.first("line", lead.node, end_us=lead.from_us - 1):
+            continue
+        from_us = min((it.from_us for it in findings if lead.node in it.nodes), default=lead.from_us)
+        if from_us < lead.from_us and all((lead.term or 0) <= (it.term or 0) for it in leads):
+            yield Period("unsure", lead.node, from_us, lead.from_us, lead.term)
 
 
 def _silences(history: History, pauses: list[Period], lead: Period) -> Iterator[tuple[Period, bool]]:

@@ -56,8 +56,10 @@ def _observed(event: e.NodeObserved) -> Meaning:
         # If a node has applied entries before the first election, it was restored from a snapshot.
         restored = event.term <= 1 and event.applied > 0
         return "started", {"id": event.id, "term": event.term, "restored": restored}
-    if event.role is LEADER or (event.leader and event.leader is not UNKNOWN):
-        return "follows", {"peer": event.node if event.role is LEADER else event.leader, "term": event.term}
+    if event.role is LEADER:
+        return "follows", {"peer": event.node, "term": event.term, "already_leads": True}
+    if event.leader and event.leader is not UNKNOWN:
+        return "follows", {"peer": event.leader, "term": event.term}
     return "", {}
 
 

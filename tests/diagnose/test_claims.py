@@ -128,3 +128,12 @@ def test_a_note_about_the_data_directory_does_not_look_like_a_log_line() -> None
     notes = [getattr(it, "text", "") for it in timeline.events(0, len(timeline))]
 
     assert {it.partition(":")[0] for it in notes if "first-known" in it} == {"raftlab's own note, not a log line"}
+
+
+def test_the_limit_for_open_files_is_raised_before_the_node_starts(tmp_path: Path) -> None:
+    write_logs("healthy; 30 a fails too many open files", tmp_path / "logs")
+
+    limit, start, *_ = diagnosed(tmp_path / "logs").findings[0].do_first
+
+    assert "LimitNOFILE" in limit.text
+    assert "start it" in start.text

@@ -167,3 +167,16 @@ def test_a_node_is_not_down_at_its_own_line_or_before_the_proof(tmp_path: Path, 
 
     assert all(first[it.node] > it.position for it in history.signs if it.name == "connection-broke")
     assert first["c"] == history.all("down", "c")[0].position
+
+
+@pytest.mark.parametrize(
+    ("beginning", "expected"),
+    [("20 a is-slow 3s", ["unsure 17-20"]), ("20 a leads 2; 20 a is-slow 3s", [])],
+)
+def test_a_node_can_lead_before_its_file_begins(tmp_path: Path, beginning: str, expected: list[str]) -> None:
+    write_logs(f"{beginning}; 21 a sees-term b 3; 21 a loses a 3; 22 a follows b 3", tmp_path / "logs")
+    timeline = open_traces([str(tmp_path / "logs")]).timeline
+
+    found = periods(history_of(timeline), diagnose(timeline).findings, timeline.end_us)
+
+    assert [f"{it.kind} {second(it.from_us)}-{second(it.to_us)}" for it in found if it.kind == "unsure"] == expected

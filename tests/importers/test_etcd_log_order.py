@@ -87,3 +87,17 @@ def test_a_yearless_stamp_just_before_a_dated_one_of_the_new_year(tmp_path: Path
     times = [event.at_us for event in of(read([path]), BecameFollower)]
 
     assert times == [micros("2019-12-31 23:59:58"), micros("2020-01-01 00:00:01.5")]
+
+
+def test_a_line_with_whole_seconds_can_report_a_message_from_late_in_that_second(tmp_path: Path) -> None:
+    sender = write(
+        tmp_path / "a.log", zap34(9768, f"{A} sends MsgTimeoutNow to {B} immediately as {B} already has up-to-date log")
+    )
+    receiver = write(
+        tmp_path / "b.log",
+        f"raft2026/11/23 19:50:09 INFO: {B} [term 2] received MsgTimeoutNow from {A} "
+        "and starts an election to get leadership.\n",
+        f"raft2026/11/23 19:50:09 INFO: {B} became candidate at term 3\n",
+    )
+
+    assert of(read([sender, receiver]), BecameCandidate)[0].at_us == micros("2026-11-23 19:50:09.768")

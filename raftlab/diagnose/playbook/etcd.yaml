@@ -173,7 +173,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?panic}If {owner} is down, start it with its old data."
   empty-majority:
     - text: "If {rest} still <rest:runs|run>, stop <rest:it|them> at once. Then copy <rest:its|their> data <rest:directory|directories> to a safe place."
-      reason: Each new request can add new keys to the old data. If your copy has the old keys, you can restore these keys later.
+      reason: Each new request can add new keys to the old data. To check your copy, run `grep -cF OLD_KEY member/snap/db` in it. OLD_KEY is the name of an old key. If the result is above 0, you can probably restore this key.
     - text: If all nodes still have their old data, correct `--data-dir` or the mounts, and skip the restore.
     - text: Stop all nodes. Restore each node from the same snapshot file. This file must contain the old keys.
       wipes: true
@@ -541,9 +541,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "`--election-timeout` should be at least 10 times as long as a round trip between two nodes."
     - text: If the network is fast, check the disks and the CPUs.
   file-limit:
+    - text: Raise the limit for open files. Set `LimitNOFILE=65536` in etcd's systemd service.
+      reason: Then run `systemctl daemon-reload`. etcd gets the new limit only at its next start.
     - text: "{?ends}If {node} is still down, start it with its old data."
     - {text: Find the client with the most connections., command: ss -tnp | grep etcd}
-    - text: Raise the limit for open files. Set `LimitNOFILE=65536` in etcd's systemd service.
   restored: [*watchers]
   revision-back: [*watchers]
   slow-disk:

@@ -122,7 +122,7 @@ advice:
       reason: &keep-data "Don't delete the data of {others}. Perhaps this data contains the only copy of some entries."
     - {text: "{?all_reached}If there is no leader, start the nodes that are down.", reason: *keep-data}
     - {text: "{?moved}Turn on PreVote, if your system has it.", reason: "With PreVote, a node raises the term only if a majority would vote for it. In etcd 3.4 and newer, the flag is `--pre-vote=true`."}
-    - text: "Find out why {node} got no entries."
+    - text: "Find out why {node}'s log was behind."
       reason: A node misses entries while it is down or cut off. So check the node's log file and its network.
   votes-refused: [{text: "Also give raftlab the log files of {others}. These files show why the candidate didn't get the votes.", reason: Often the candidate's log is older than the voter's log.}]
   many-elections: [{text: Check that the election timeouts are random and much longer than a round trip.}]

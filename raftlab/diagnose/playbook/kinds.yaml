@@ -559,7 +559,7 @@ short-timeout:
   steps:
     first: "{node} starts with an election timeout of {setting}."
     asks: "{node} asks for votes."
-    ignored: "{ignored} thinks that the cluster still has a leader, so it ignores {node}'s request."
+    ignored: "{ignored} thinks that the cluster needs no new leader, so it ignores {node}'s request."
     stop: *stops
 rare-heartbeats:
   when: [followers_lose_patience]
@@ -906,7 +906,7 @@ one-way-network:
     - "From {time} to {end}, peer {node} asked for votes several times. This doesn't prove that the region was down. Region {region} works if its leader can reach a majority of the region's peers. raftlab can't tell whether client requests failed."
     - "From {time} to {end}, {node} asked for votes several times."
   steps:
-    first: "{first} thinks that the cluster still has a leader, so it ignores {node}'s request."
+    first: "{first} thinks that the cluster needs no new leader, so it ignores {node}'s request."
     first_try: "{node} hears nothing from a leader, and asks for votes."
     last: "{last} ignores one more request from {node}."
     back: &follows ["{?leads_itself}{node} is now the leader.", "{node} has a leader again: {back.peer}."]

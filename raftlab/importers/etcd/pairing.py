@@ -67,11 +67,16 @@ def pair(streams: Sequence[Sequence[Fact]]) -> dict[str, Fact | str]:
 
 
 def _link(arrival: Fact, key: Key, sendings: Sequence[Fact]) -> None:
-    latest = bisect_right(sendings, arrival.at_us + SLACK_US, key=attrgetter("at_us")) - 1
+    after = bisect_right(sendings, arrival.at_us + SLACK_US, key=attrgetter("at_us"))
+    in_time = bisect_right(sendings, arrival.at_us + arrival.rest_us + SLACK_US, key=attrgetter("at_us"))
+    latest = after - 1
     while latest >= 0 and sendings[latest].arrival is not None:
         latest -= 1
     if latest >= 0:
         sending = sendings[latest]
+    elif later := [it for it in sendings[after:in_time] if it.arrival is None]:
+        # The arrival's stamp has only whole seconds, so the sending can seem to come later.
+        sending = later[0]
     elif key[3] and key[0] in ONCE_A_TERM and sendings and sendings[0].arrival is None:
         # In one term, a node sends this message only once to each node. So we can ignore the times.
         sending = sendings[0]

@@ -29,7 +29,7 @@ _KINDS: Final = {
     "unknown": tr("perhaps not running"),
     "silent": tr("perhaps already down"),
     "leads": tr("leader"),
-    "unsure": tr("perhaps still the leader"),
+    "unsure": tr("perhaps the leader"),
     "old": tr("old leader"),
     "cut": tr("cut off"),
     "paused": tr("paused"),
