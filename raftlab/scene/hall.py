@@ -109,14 +109,17 @@ class Hall:
         if view.node is not None:
             found.append(Text("keys node", 1, x, 1035, view.node, 40, theme.ink, bold=True))
             x += width_of(view.node, 40, bold=True) + 40
-        for key, words in view.keys:
-            width = max(52, width_of(key, 36, bold=True) + 32)
+        widths = [max(52, width_of(key, 36, bold=True) + 32) for key, _ in view.keys]
+        needed = sum(widths) + sum(width_of(words, 38) + 64 for _, words in view.keys)
+        scale = min(1, (1920 - x) / max(1, needed))  # Many hints get smaller, so that all of them fit.
+        for (key, words), whole in zip(view.keys, widths, strict=True):
+            width = whole * scale
             found += [
                 Box(f"key {key}", 1, x, 992, width, 56, 12, theme.lit, theme.slot, 3),
-                Text(f"key {key} text", 1, x + width / 2, 1033, key, 36, theme.ink, "middle", bold=True),
-                Text(f"key {key} words", 1, x + width + 16, 1034, words, 38, theme.ink),
+                Text(f"key {key} text", 1, x + width / 2, 1033, key, 36 * scale, theme.ink, "middle", bold=True),
+                Text(f"key {key} words", 1, x + width + 16 * scale, 1034, words, 38 * scale, theme.ink),
             ]
-            x += width + 16 + width_of(words, 38) + 48
+            x += width + (width_of(words, 38) + 64) * scale
         return found
 
     def _cut(self, view: View, scene: Scene, place: int) -> Frame:

@@ -21,7 +21,7 @@ UPGRADE = (
 )
 CHANGES = {
     "5 c warns data dir = x; 9 c warns data dir = y; 12 c warns data dir = y": (
-        "c starts with `--data-dir` set to y instead of x."
+        "c starts, and reports y instead of x for `--data-dir`."
     ),
     "5 c warns data dir = x; 9 c warns data dir = y; 9 a voters 10 11; 700 a connects b": "",
     "5 ab warns etcd Version: 3; 5 c warns etcd Version: 2": (
@@ -62,7 +62,9 @@ def test_a_finding_names_new_flags_but_no_secret(error: str, tmp_path: Path) -> 
 
     text = as_text(diagnosed(tmp_path), 200)
 
-    assert all(it in text for it in ("--auto-tls=true", "--max-txn-ops=5", "http://y instead of http://x.  (a.log:4)"))
+    assert all(
+        it in text for it in ("--auto-tls=true", "--max-txn-ops=5", "http://y instead of http://x for", "(a.log:4)")
+    )
     assert "secret" not in text
     assert (
         "Ask your team whether this change was a mistake" in text.partition("Do this first:")[2].partition("Then:")[0]
@@ -81,7 +83,7 @@ PLAIN = "20 a gets-error c HTTP response to HTTPS"
 @pytest.mark.parametrize(
     ("outage", "words", "is_said"),
     [
-        (f"{MOVES}; 10 {DAMAGED}", "`--data-dir` set to y instead of x. Ask your team", True),
+        (f"{MOVES}; 10 {DAMAGED}", "y instead of x for `--data-dir`. Ask your team", True),
         (f"{MOVES}; 10 c {EMPTY}", "lost its data", False),
         (f"{MOVES}; 10 c {EMPTY}", "undo the change of `--data-dir`", True),
         (f"{MOVES}; 10 b {EMPTY}", "b lost its data", True),

@@ -598,6 +598,15 @@ def test_a_finished_membership_change_still_counts_after_the_last_voter_crashes(
     assert [beat.reason for beat in story.beats if beat.kind == "fault"] == ["No voter is running now."]
 
 
+def test_a_crash_does_not_rule_out_a_commit_whose_answers_are_on_the_way() -> None:
+    slow = "500ms, link: {from: n1, to: n2, both: true, latency: 20ms, jitter: 0ms}"
+    story = told_with("", slow, "600ms, crash: n3", "1s, propose: x=1", "1030ms, crash: n2")
+
+    crash, commit = (it for it in story.beats if it.at_us >= 1_030_000 and it.kind != "stays")
+    assert crash.reason.endswith("only entries that a majority has already stored.")
+    assert commit.sentence == "n1 commits `x=1`."
+
+
 def test_a_story_says_why_a_removed_node_starts_an_election() -> None:
     story = told_with("", "1s, members: [n1, n2]")
 

@@ -144,9 +144,10 @@ MEMBERS: tuple[Rule, ...] = (
         "leave_cluster",
         "6",
         tr(
-            "A leader steps down after committing a configuration in which it is not a voter. While the node uses "
-            "this configuration, it starts no elections. But a removed node might never receive this "
-            "configuration, or might not know that it is committed. Such a node can start elections. "
+            "A leader steps down after committing a configuration in which it is not a voter. A node that knows "
+            "that such a configuration is committed starts no elections. But a former voter can "
+            "miss this configuration or its commit. A restart can also make the node forget the commit. Such a node "
+            "can start elections. "
             "With `config-on: apply`, "
             "raftlab has one exception that etcd doesn't have. Suppose that a removed node or a learner refuses to "
             "vote because the candidate's log is behind. If this node has entries above its commit index, it can "

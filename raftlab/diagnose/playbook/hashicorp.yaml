@@ -32,7 +32,7 @@ advice:
   no-majority:
     - {text: "Check which nodes are running. If a node has stopped, start it with its old data.", command: *list, commands: *lists, reason: *others}
     - text: "If all nodes are running, check {node}'s network, CPU and disk at {time} and shortly before."
-    - text: Do this only if a majority is lost for ever. Stop all nodes, and write the same `raft/peers.json` on each node.
+    - text: Do this only if a majority is lost for ever. Stop all nodes. On each remaining node, write the same `raft/peers.json`, which lists only these nodes. For the file's format, search your system's manual for `peers.json`.
       reason: "Risk: you can lose committed entries. Copy the data directories first."
   never-joined:
     - text: "Let {node} join the cluster."

@@ -931,7 +931,7 @@ cut-off:
   headline:
     - "{?absent}{node} could not hear leader {leader}. The other nodes continued to work."
     - "{node} was cut off from the majority. The other nodes continued with leader {leader}."
-  effect: &no-leader ["{?nobody_leads}The cluster had no leader for {length}, from {time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} until at least {end}, {node} finds no leader."]
+  effect: &no-leader ["{?nobody_leads}The cluster had no leader for {length}, from {time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} to {end}, and perhaps for longer, {node} finds no leader."]
   steps: &search-steps
     first_try: ["{?one_try}{node} asks for votes. It gets no answer from {silent}.", "{?one_try}{node} asks for votes.", "{node} begins to ask for votes. It asks at least {tries}, and gets no answer from {silent}.", "{node} begins to ask for votes. It asks at least {tries}."]
     gave_up: *gives-up

@@ -459,6 +459,14 @@ def _voters_in_change(cluster: Cluster) -> set[str]:
     return {name for config in configs for name in voters_of(config)}
 
 
+def _commit_is_near(cluster: Cluster, config: Config) -> bool:
+    """Return whether a majority has stored the leader's next entry. Their answers can still be on the way."""
+    leader = cluster.leader()
+    if leader is None or leader.commit_index is UNKNOWN or not (entry := leader.log.entry(leader.commit_index + 1)):
+        return False
+    return is_quorum(config, [it.name for it in cluster.nodes.values() if it.log.entry(entry.index) == entry])
+
+
 def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
     """Return a text that says how many voters run after a crash, and whether they are a majority.
 
@@ -486,6 +494,8 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
     running = tr_count("{share} still runs.", "{share} still run.", left, share=share)
     if more:
         running = tr_count("{share} runs now.", "{share} run now.", left, share=share)
+    if not is_quorum(config, live) and _commit_is_near(cluster, config):
+        return sentences(running, tr("Now a leader can commit only entries that a majority has already stored."))
     if not is_quorum(config, live):
         return sentences(running, tr("Without a majority, no leader can commit new entries."))
     if not works and group:
