@@ -72,7 +72,10 @@ _ALLOWED: tuple[type[ast.AST], ...] = (
     ast.Constant, ast.Name, ast.Load, ast.Store, ast.Attribute, ast.Call, ast.GeneratorExp, ast.ListComp,
     ast.comprehension, ast.Tuple, ast.List, ast.IfExp,
 )  # fmt: skip
-_SIGNS: dict[type, str] = {ast.Mult: "`*`", ast.Div: "`/`", ast.FloorDiv: "`//`", ast.Mod: "`%`", ast.Pow: "`**`"}
+_SIGNS: dict[type, str] = {
+    ast.Mult: "`*`", ast.Div: "`/`", ast.FloorDiv: "`//`", ast.Mod: "`%`", ast.Pow: "`**`", ast.LShift: "`<<`",
+    ast.RShift: "`>>`", ast.BitAnd: "`&`", ast.BitOr: "`|`", ast.BitXor: "`^`", ast.Invert: "`~`",
+}  # fmt: skip
 _MOST_WORK = 300_000
 """raftlab refuses a query that needs more estimated steps than this. Three nested loops over the nodes are allowed."""
 _MOST_BITS = 10_000

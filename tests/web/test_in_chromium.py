@@ -104,6 +104,14 @@ def test_a_later_visit_starts_from_the_kept_memory_unless_it_is_damaged(chromium
             assert not come_again()
             assert come_again()
 
+        # This file has a right checksum, but the wrong content.
+        page.evaluate("""async () => {
+          const [folder] = await Array.fromAsync((await navigator.storage.getDirectory()).values());
+          const files = await Array.fromAsync(folder.values()), named = end => files.find(it => it.name.endsWith(end));
+          await (await named("boot.bin").getFile()).stream().pipeTo(await named("python.bin").createWritable());
+        }""")
+        assert not come_again()
+
 
 @pytest.fixture(scope="module")
 def with_early_files(chromium, site):

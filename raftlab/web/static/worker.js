@@ -17,6 +17,7 @@ const storage = (async () => {
   return top.getDirectoryHandle(`raftlab ${encodeURIComponent(site.pathname)}`, { create: true });
 })().catch(() => {});
 const toKeep = new Map(), memoryName = `memory-${language}`;
+let trustsKept = true;
 
 async function openKept(name, create) {
   return (await (await storage).getFileHandle(`${version} ${name}`, { create })).createSyncAccessHandle();
@@ -24,13 +25,15 @@ async function openKept(name, create) {
 
 function checksum(bytes) {
   const words = new Int32Array(bytes.buffer, 0, bytes.length >> 2);
+  const mix = (sum, word) => Math.imul((sum << 13) | (sum >>> 19), 0x9e3779b1) ^ word;
   let sum = bytes.length;
-  for (let at = 0; at < words.length; at++) sum = (Math.imul(sum, 31) + words[at]) | 0;
-  return bytes.subarray(4 * words.length).reduce((before, it) => (Math.imul(before, 31) + it) | 0, sum);
+  for (let at = 0; at < words.length; at++) sum = mix(sum, words[at]);
+  return bytes.subarray(4 * words.length).reduce(mix, sum);
 }
 
 // A file begins with a checksum. So we notice damage, for example if a tab was closed while it wrote the file.
 async function kept(name) {
+  if (!trustsKept) return;
   let file;
   try {
     file = await openKept(name, false);
@@ -197,10 +200,16 @@ function mount(file) {
   return `${folder}/${file.name}`;
 }
 
+// A kept file can be the reason why Python didn't start. So try once more, with files from the network.
+function startAgain(address) {
+  [trustsKept, reason] = [false, undefined];
+  return start(address);
+}
+
 let started;
 onmessage = async ({ data: { files, ...message } }) => {
   try {
-    const host = await (started ??= start(message.open));
+    const host = await (started ??= start(message.open).catch(() => startAgain(message.open)));
     reason = undefined;
     if (files) message.with = [files.map(mount)];
     const begin = performance.now(), answer = host.hear(JSON.stringify(message));
