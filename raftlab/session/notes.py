@@ -95,6 +95,11 @@ def _joined(old: Note | None, our: Note, their: Note) -> Note:
     return replace(our, text=" / ".join(it for it in (*added, our.text) if it))
 
 
+def _texts(note: Note | None) -> set[str]:
+    """Return the texts of a note. A note has several texts after `_joined` has combined them."""
+    return set(note.text.split(" / ")) - {""} if note else set()
+
+
 class _File:
     """A file of notes. `base` has the notes that the file had when raftlab last read or wrote it.
 
@@ -131,7 +136,7 @@ class _File:
             if content is not None:
                 theirs = self._read_and_back_up(content)
                 old, ours = ours, merged(self.base, ours, theirs)
-                if gone := {key: it for key, it in old.items() if it.text and key not in ours}:
+                if gone := {key: it for key, it in old.items() if _texts(ours.get(key)) < _texts(it)}:
                     text = tr("Somebody else has deleted notes. raftlab keeps them in {copy}")
                     self.news.append(text.format(copy=self._back_up(_written(gone), "deleted")))
             return _written(ours)

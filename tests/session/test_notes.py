@@ -543,3 +543,16 @@ def test_a_renamed_file_is_named_even_if_the_disk_is_full(trace: Path, monkeypat
     told = notes.put(1, 10, "new")
 
     assert ("damaged-1" in told, "Your notes are in" in told, notes.problem) == (True, True, "")
+
+
+def test_a_text_gets_a_backup_if_another_debugger_writes_the_file_without_it(tmp_path: Path) -> None:
+    first, second = Notes(tmp_path / "a.trace"), Notes(tmp_path / "a.trace")
+    first.put(1, 1, "one")
+    second.put(1, 1, "two")
+    (tmp_path / "a.trace.notes.yaml").unlink()
+    first.put(2, 2)
+
+    told = second.put(3, 3)
+
+    assert "deleted-1" in told
+    assert "one / two" in (tmp_path / "a.trace.notes.yaml.deleted-1").read_text("utf-8")
