@@ -81,8 +81,8 @@ def _signs(of_screen: Iterable[tuple[str, str]]) -> list[Line]:
         ("3 x=5", tr("an entry from term 3")),
         ("x=6", tr("no number: same term as the entry before")),
         *of_screen,
-        (tr("filled"), tr("committed, even if its node doesn't know it yet")),
-        (tr("dashed"), tr("an entry that isn't known to be committed")),
+        (tr("filled"), tr("committed, even if its node is unaware")),
+        (tr("dashed"), tr("not known to be committed")),
         ("● ✎ ⚑", tr("a breakpoint, a note, the marked event")),
     ]
     rows: list[Line] = [(Said(right_aligned(sign, _KEYS), "ink", BOLD), Said(f"   {words}")) for sign, words in signs]
