@@ -299,7 +299,7 @@ def test_quick_presses_of_enter_stop_at_the_explanation(visit):
         page.wait_for_selector("body:not([data-state=busy])")
 
     while not page.locator(".verdict").count():
-        press_enter_after(300)
+        press_enter_after(0)  # The explanation can appear just before this press. So the clock must not move yet.
     for _ in range(2):
         press_enter_after(300)
     assert "step 1 of 8" in page.inner_text("h1")
