@@ -155,7 +155,7 @@ def _advance(exploration: Exploration, search: SharedSearch | None, means: Means
     try:
         while not (exploration.done or stops or (means.max_seconds and time.monotonic() - begin > means.max_seconds)):
             if search is not None:
-                count = min(1000, (means.max_bytes - search.needed_bytes()) // _BYTES_FOR_A_STATE)
+                count = min(search.batch, (means.max_bytes - search.needed_bytes()) // _BYTES_FOR_A_STATE)
             if count < 1:
                 break
             exploration.advance(count)

@@ -66,7 +66,7 @@ class ClusterModel(Model):
     def __init__(
         self, off: tuple[str, ...], limits: Limits, guarantees: Collection[str] = GUARANTEES, reach: Query | None = None
     ) -> None:
-        self.limits, self.scenario, self._reach = limits, limits.scenario(off), reach
+        self.limits, self.scenario, self.reach = limits, limits.scenario(off), reach
         checked = {name for name in guarantees if limits.reads or name != "Linearizable Read"}
         entries = limits.commands + limits.retries + max(1, limits.terms) * (1 + limits.changes) + limits.changes
         sends_on = bool(reach or limits.messages or limits.window or limits.snapshots)
@@ -99,11 +99,11 @@ class ClusterModel(Model):
             lambda it: (self._shifts[it.node], cached(partial(self._moves_for, [it], ())))
         )
         self._own_by_counts: Memo[Counts, Moves] = Memo(lambda counts: cached(partial(self._own_moves, counts)))
-        self._own: Table[Moves] = cached(lambda past: self._own_by_counts[self._counts(past)])
+        self.own: Table[Moves] = cached(lambda past: self._own_by_counts[self._counts(past)])
         self._on_the_way: Memo[int, list[tuple[int, Moves]]] = Memo(
             lambda network: [self._arrivals[it] for it in self._messages(network)]
         )
-        self._losses = cached(self._lose)
+        self.losses = cached(self._lose)
 
     def successors(self, state: int) -> list[int]:
         """Return the state after each possible step."""
@@ -132,7 +132,7 @@ class ClusterModel(Model):
                         ends.append(end + received + difference)
                     elif received:
                         ends.append(end + received)
-            if self._only_won and type(action) is TimeOut and action.timer == "election":
+            if self._only_won and self.must_win(action):
                 ends = self._led_by(action.node, ends)
             reached += ends
         return self._with_losses(reached) if self.limits.messages else reached
@@ -142,8 +142,8 @@ class ClusterModel(Model):
 
         With `reach`, return the text of the condition if this state meets it.
         """
-        if self._reach is not None:
-            return self._reach.text if self._reach.holds(self.cluster(state)) else None
+        if self.reach is not None:
+            return self.reach.text if self.reach.holds(self.cluster(state)) else None
         past = self.pasts.key[state & FIELD]
         return past if type(past) is str else None
 
@@ -178,12 +178,20 @@ class ClusterModel(Model):
                         return [first, *chosen, *(it for it in actions[1:] if it.node == first.node)]
         raise AssertionError("no step leads to this state")
 
+    def must_win(self, action: Action) -> bool:
+        """Return whether the limits allow this action only if it makes its node the leader."""
+        return self._only_won and type(action) is TimeOut and action.timer == "election"
+
+    def actors(self, own: Moves, network: int) -> list[tuple[int, Moves]]:
+        """Return each table that `_moves` reads, with the bit position of the node that can make these moves."""
+        return [*self._on_the_way[network], *((shift, own) for shift in self._turns)]
+
     def _moves(self, state: int) -> list[Move]:
         moves: list[Move] = []
         if self.limits.messages:
             for shift, arrivals in self._on_the_way[state & NETWORK]:
                 moves += arrivals(state >> shift & FIELD)
-        own = self._own(state & FIELD)
+        own = self.own(state & FIELD)
         if state == self.start and self.n1_begins:
             return own(self.nodes.first[0])[:1]
         for shift in self._turns:
@@ -198,7 +206,7 @@ class ClusterModel(Model):
         return moves
 
     def _with_losses(self, states: list[int]) -> list[int]:
-        return [state + loss for state in states for loss in self._losses(state & NETWORK)]
+        return [state + loss for state in states for loss in self.losses(state & NETWORK)]
 
     def _led_by(self, name: str, states: list[int]) -> list[int]:
         shift, nodes = self._shifts[name], self.nodes.nodes

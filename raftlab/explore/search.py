@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections import deque
+from itertools import islice
 from typing import TYPE_CHECKING, Protocol
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Callable, Iterable, Sequence
 
 
 class Model(Protocol):
@@ -48,6 +50,7 @@ class Search:
 
     def __init__(self, model: Model, most_steps: int = 0) -> None:
         self.model = model
+        self.expand: Callable[[list[int], Search], None] = model.expand
         self.most_steps = most_steps
         self.parents: dict[int, int | None] = {model.start: None}
         self.frontier = [model.start]
@@ -90,8 +93,15 @@ class Search:
     def _expand_next(self, count: int) -> int:
         """Expand up to `count` states of the frontier, from `place` on. Return the number of these states."""
         states = self.frontier[self.place : self.place + count]
-        self.model.expand(states, self)
+        self.expand(states, self)
         return len(states)
+
+    def add(self, states: Iterable[int], parents: Iterable[int | None], generated: int) -> None:
+        """Add each state that is new, with its parent. The caller must check the properties."""
+        known = self.distinct
+        deque(map(self.parents.setdefault, states, parents), maxlen=0)  # This loop runs in C, which is faster.
+        self.following += list(islice(reversed(self.parents), self.distinct - known))[::-1]
+        self.generated += generated
 
     def path(self, state: int | None = None) -> list[int]:
         """Return the states from the start to `state`, which is `found` by default. If both are None, return []."""

@@ -20,7 +20,9 @@ if TYPE_CHECKING:
 
     from numpy.typing import NDArray
 
-    from raftlab.explore import Search
+    from raftlab.explore.search import Model, Search
+
+    Integers = NDArray[np.int64]
 
 _LITTLE: repeat[Literal["little"]] = repeat("little")
 
@@ -34,6 +36,36 @@ class Packet(Struct, frozen=True):
     examples: list[tuple[bytes, int, bytes]]
     states: bytes
     stuck: bool
+
+
+class Layout:
+    """Converts states between three forms: integers, bytes, and rows with one column for each bit field."""
+
+    def __init__(self, model: Model) -> None:
+        # Count the fields in the start state. With only one node, the last field is 0, so assume at least 3 fields.
+        self.shifts = range(0, max(model.start.bit_length(), 3 * BITS), BITS)
+        self.size = (len(self.shifts) * BITS + 7) // 8
+
+    def data(self, states: Sequence[int]) -> bytes:
+        """Return the bytes of these states. They end with 8 spare bytes, because we read whole words."""
+        return b"".join([*map(int.to_bytes, states, repeat(self.size), _LITTLE), bytes(8)])
+
+    def rows(self, data: bytes) -> Integers:
+        """Return one row for each state in `data`."""
+        return np.column_stack([self._words(data, shift) >> shift % 8 & FIELD for shift in self.shifts])
+
+    def states(self, rows: Integers) -> list[int]:
+        """Return each row as one integer."""
+        data = bytearray(len(rows) * self.size + 8)
+        for shift, column in zip(self.shifts, rows.T, strict=True):
+            words = self._words(data, shift)
+            words |= column << shift % 8
+        return list(map(int.from_bytes, np.frombuffer(data[:-8], f"V{self.size}").tolist(), _LITTLE))
+
+    def _words(self, data: bytes | bytearray, shift: int) -> Integers:
+        """Return a view with one 64-bit word for each state. The word has the field at the bit position `shift`."""
+        count = (len(data) - 8) // self.size
+        return np.ndarray(count, "<i8", data, shift // 8 if count else 0, (self.size,))
 
 
 class _Table:
@@ -50,7 +82,7 @@ class _Table:
     def one(self, key: int) -> int:
         return int(self._values[key]) if key < len(self._values) else -1
 
-    def many(self, keys: NDArray[np.int64]) -> NDArray[np.int64]:
+    def many(self, keys: Integers) -> Integers:
         return self._values.take(keys, mode="clip")
 
 
@@ -59,20 +91,17 @@ class Translator:
 
     def __init__(self, search: Search) -> None:
         self._model, self._parents = search.model, search.parents
-        # Count the fields in the start state. With only one node, the last field is 0, so assume at least 3 fields.
-        self._shifts = range(0, max(self._model.start.bit_length(), 3 * BITS), BITS)
-        self._size = (len(self._shifts) * BITS + 7) // 8
-        self._explained = {shift: _Table() for shift in self._shifts}
-        self._ours = {shift: _Table() for shift in self._shifts}
+        self._layout = Layout(search.model)
+        self._explained = {shift: _Table() for shift in self._layout.shifts}
+        self._ours = {shift: _Table() for shift in self._layout.shifts}
         self._examples: list[tuple[bytes, int, bytes]] = []
         for tables in (self._explained, self._ours):
             _note(tables, self._model.start, self._model.start)
 
     def pack(self, states: Sequence[int]) -> Packet:
         """Return a packet with these states. The search must have found them already."""
-        data = b"".join([*map(int.to_bytes, states, repeat(self._size), _LITTLE), bytes(8)])
-        for shift, explained in self._explained.items():
-            numbers = self._words(data, shift) >> shift % 8 & FIELD
+        data = self._layout.data(states)
+        for explained, numbers in zip(self._explained.values(), self._layout.rows(data).T, strict=True):
             new = np.flatnonzero(explained.many(numbers) < 0)
             for place in new[np.unique(numbers[new], return_index=True)[1]]:
                 self._explain(states[place])
@@ -88,22 +117,10 @@ class Translator:
             self._model.nodes.stuck = True
         for before, step, after in packet.examples:
             self._learn(int.from_bytes(before), step, int.from_bytes(after))
-        data = bytearray(len(packet.states))
-        for shift, ours in self._ours.items():
-            numbers = ours.many(self._words(packet.states, shift) >> shift % 8 & FIELD)
-            if (numbers < 0).any():
-                raise ValueError("a number has no example")  # not for people
-            words = self._words(data, shift)
-            words |= numbers << shift % 8
-        return list(map(int.from_bytes, np.frombuffer(data[:-8], f"V{self._size}").tolist(), _LITTLE))
-
-    def _words(self, data: bytes | bytearray, shift: int) -> NDArray[np.int64]:
-        """Return a view with one 64-bit word for each state. The word contains the field at the bit position `shift`.
-
-        `data` must end with 8 spare bytes.
-        """
-        count = (len(data) - 8) // self._size
-        return np.ndarray(count, "<i8", data, shift // 8 if count else 0, (self._size,))
+        rows = np.column_stack(list(map(_Table.many, self._ours.values(), self._layout.rows(packet.states).T)))
+        if (rows < 0).any():
+            raise ValueError("a number has no example")  # not for people
+        return self._layout.states(rows)
 
     def _is_new(self, state: int) -> bool:
         return any(table.one(state >> shift & FIELD) < 0 for shift, table in self._explained.items())
@@ -116,7 +133,7 @@ class Translator:
             self._add_example(parent, self._model.successors(parent).index(state), state)
 
     def _add_example(self, parent: int, step: int, state: int) -> None:
-        self._examples.append((parent.to_bytes(self._size), step, state.to_bytes(self._size)))
+        self._examples.append((parent.to_bytes(self._layout.size), step, state.to_bytes(self._layout.size)))
         _note(self._explained, state, state)
 
     def _learn(self, before: int, step: int, after: int) -> None:

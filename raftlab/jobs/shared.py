@@ -23,6 +23,7 @@ from uuid import uuid4
 from msgspec import Struct
 
 from raftlab.explore import Search
+from raftlab.jobs.batches import BATCH, fastest_expand
 from raftlab.jobs.packets import Packet, Translator
 from raftlab.jobs.reactions import News, Reactions
 from raftlab.jobs.workers import memory_bytes
@@ -38,7 +39,6 @@ FEWEST_STATES = 3000
 _OWN_PART: Final = 0.85
 """The main process's first part is a little less than an equal share, because it must also add all new states."""
 SMALLEST_PIECE = 600
-_LARGEST_PIECE: Final = 25_000
 _MOST_REMEMBERED: Final = 2_000_000
 
 
@@ -84,10 +84,16 @@ class SharedSearch(Search):
 
     def __init__(self, new: Search, question: Question, workers: list[Executor]) -> None:
         super().__init__(new.model, new.most_steps)
+        self.expand = fastest_expand(self.model)
         self.workers = [_Worker(executor, self) for executor in workers]
         self._level: Iterator[int] = iter(())
         for begun in [worker.executor.submit(_begin, worker.name, question) for worker in self.workers]:
             begun.result()
+
+    @property
+    def batch(self) -> int:
+        """Return a good `count` for `advance`. A young search runs many rules for each state, so it gets less."""
+        return min(max(1000, self.distinct // 16), BATCH)
 
     def needed_bytes(self) -> int:
         """Return the bytes that this process and its local workers use, plus room for `parents` to grow."""
@@ -121,7 +127,7 @@ class SharedSearch(Search):
         taken: list[tuple[int, Search]] = []
         while done < own or front < back or given:
             # The last pieces are small, so that all processes finish at nearly the same time.
-            size = min(max((back - front + own - done) // (6 * processes), SMALLEST_PIECE), _LARGEST_PIECE)
+            size = min(max((back - front + own - done) // (6 * processes), SMALLEST_PIECE), BATCH)
             for worker in self.workers:
                 worker.read_news()
                 while len(worker.running) < 3 and front < back:
@@ -130,7 +136,7 @@ class SharedSearch(Search):
                     front += len(piece)
             if done < own:
                 piece = states[done : min(done + size, own)]
-                self.model.expand(piece, self)
+                self.expand(piece, self)
                 done += len(piece)
                 yield len(piece)
             elif given[0][2].done():
@@ -141,7 +147,7 @@ class SharedSearch(Search):
                 yield 0
             else:
                 piece, part = states[max(back - size, front) : back], Search(self.model)
-                self.model.expand(piece, part)
+                self.expand(piece, part)
                 taken.append((len(piece), part))
                 back -= len(piece)
                 yield 0
@@ -158,11 +164,7 @@ class SharedSearch(Search):
         return len(piece)
 
     def _add(self, states: list[int], parents: Iterable[int | None], generated: int, found: bool) -> None:
-        known = self.distinct
-        # Only the main process can do this work. `deque` and `map` run the loop in C, which is faster.
-        deque(map(self.parents.setdefault, states, parents), maxlen=0)
-        self.following += list(islice(reversed(self.parents), self.distinct - known))[::-1]
-        self.generated += generated
+        self.add(states, parents, generated)  # Only the main process can do this work.
         if found:
             self.found = self.following[-1]
 
@@ -175,6 +177,7 @@ _searches: dict[str, tuple[Search, Translator, Reactions]] = {}
 def _begin(name: str, question: Question) -> None:
     gc.set_threshold(1_000_000)  # A search makes little garbage, so run the collector less often.
     search = question.search()
+    search.expand = fastest_expand(search.model)
     _searches[name] = search, Translator(search), Reactions(search.model)
 
 
@@ -192,7 +195,7 @@ def _expand(name: str, news: News, packet: Packet) -> Answer:
         search.parents.clear()
     states = translator.unpack(packet)
     search.following, search.generated = [], 0
-    search.model.expand(states, search)
+    search.expand(states, search)
     places: dict[int | None, int] = dict(zip(states, range(len(states)), strict=True))
     newest = islice(reversed(search.parents.values()), len(search.following))
     parents = list(map(places.__getitem__, newest))[::-1]

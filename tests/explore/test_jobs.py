@@ -27,7 +27,7 @@ from raftlab.explore import Limits, Progress, Search, default_limits, defaults, 
 from raftlab.explore.cluster import ClusterModel
 from raftlab.explore.reference import LIMITS
 from raftlab.exports.state_graph import state_graph
-from raftlab.jobs import checkpoint, shared
+from raftlab.jobs import batches, checkpoint, shared
 from raftlab.jobs.packets import Translator
 from raftlab.jobs.question import Question
 from raftlab.jobs.reactions import Reactions
@@ -47,6 +47,7 @@ QUESTIONS = [
 def share_small_searches(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(shared, "FEWEST_STATES", 0)
     monkeypatch.setattr(shared, "SMALLEST_PIECE", 20)
+    monkeypatch.setattr(batches, "FEWEST_STATES", 2)
 
 
 @pytest.fixture(scope="module")
@@ -78,6 +79,26 @@ def test_workers_and_a_checkpoint_change_nothing(question: Question, others: lis
         checkpoint.load(search, question, path)
 
         assert finished(search) == finished(alone)
+
+
+@pytest.mark.parametrize(
+    "question",
+    [
+        *QUESTIONS,
+        Question(limits=Limits(terms=3, commands=2, elections="won")),
+        Question(limits=Limits(terms=2, commands=1, messages=1, elections="won", depth=5)),
+        Question(limits=Limits(terms=1, commands=1, restarts=1, snapshots=1, disk="slow", depth=7)),
+        Question(limits=Limits(nodes=4, terms=1, commands=1, learners=1, depth=4)),
+        Question(("several-at-once",)),
+        Question(reach="two leaders at once"),
+    ],
+)
+def test_batches_find_the_same_states_in_the_same_order(question: Question) -> None:
+    def parents(search: Search) -> tuple[object, ...]:
+        facts, places = finished(search), {state: place for place, state in enumerate(search.parents)}
+        return facts, [places.get(parent) for parent in search.parents.values()]
+
+    assert parents(shared.SharedSearch(question.search(), question, [])) == parents(question.search())
 
 
 class SlowWorker(ThreadPoolExecutor):

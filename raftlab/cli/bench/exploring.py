@@ -45,7 +45,7 @@ def _run(question: Question, jobs: int) -> dict[str, float]:
         search = SharedSearch(question.search(), question, others)
         begin_s, begin_cpu_s = time.perf_counter(), time.process_time()
         while not search.done:
-            search.advance(1000)
+            search.advance(search.batch)
         seconds, cpu_s = (
             time.perf_counter() - begin_s,
             max([time.process_time() - begin_cpu_s, *(it.cpu_s for it in search.workers)]),
