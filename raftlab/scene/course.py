@@ -12,7 +12,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core import events as e
-from raftlab.scene.acts import Act
+from raftlab.scene.acts import ROUND_TRIP_MS, Act
 from raftlab.view.quorum import configuration
 
 if TYPE_CHECKING:
@@ -70,6 +70,8 @@ class Course:
         earlier = self._stops[-1] if self._stops else Stop(act, self._start - 1, self._start - 1)
         following = next((it for it in map(_origin, self._beats[number + 1 :]) if it is not beat), None)
         start = self._moved(act.start, earlier.shown) if act.start.position < earlier.shown else act.start
+        if number == 0 and beat.kind == "entry.commit":
+            act = _without_arrived(act, start)
         last = max(earlier.last, director.after(max(beat.position, beat.facts.get("last", 0))))
         if beat.kind == "down.term" and following and following.kind == "log.drop" and following.facts["start"] <= last:
             # One message makes the leader step down and delete entries. The next beat shows the deletion.
@@ -129,6 +131,15 @@ def _origin(beat: Beat) -> Beat:
     while beat.facts.get("of") is not None:
         beat = beat.facts["of"]
     return beat
+
+
+def _without_arrived(act: Act, start: Picture) -> Act:
+    """Return a commit's animation. If the entry has already arrived in the picture `start`, keep only the answers."""
+    have = {(row.name, it.term) for row in start.rows for it in row.log if it.index == start.lit}
+    if not all((it.target, it.term) in have for it in act.flights if it.kind == "entry"):
+        return act
+    answers = (replace(it, after_ms=it.after_ms - ROUND_TRIP_MS) for it in act.flights if it.kind != "entry")
+    return replace(act, flights=tuple(answers))
 
 
 def _styled(row: Row, drawn: Row | None, old_role: str | None) -> Row:

@@ -117,7 +117,8 @@ class LessonShow:
         # beat, while the other one finishes. Then its timers must stop with the clock of its picture.
         compares_timers = len(self.players) > 1 and any(it.kind == "timers" for it in tables)
         if self._now is not None or self._is_ahead or compares_timers:
-            seen = player.beat - (player.at_ms < player.show.result_ms(player.beat))
+            is_still = player.show.beats[player.beat].kind == "own"  # Such a beat shows its result from the start.
+            seen = player.beat - (not is_still and player.at_ms < player.show.result_ms(player.beat))
             timeline = player.show.timeline
             position = player.show.last_of(seen) if seen >= 0 else self._first_positions()[cluster]
             beats = player.show.beats
@@ -376,6 +377,11 @@ class LessonShow:
         player = self.players[self.front]
         player.go(self._now.beat)
         player.begin()
+        if self._queue and (other := self._queue[0]).cluster != self.front:
+            # An author's beat for a moment belongs to both clusters. Show it in both, so that their clocks agree.
+            beat, twin = player.show.beats[player.beat], self.players[other.cluster].show.beats[other.beat]
+            if beat.kind == twin.kind == "own" and beat.sentence == twin.sentence:
+                self.players[other.cluster].go(self._queue.pop(0).beat)
 
     def _catch_up(self) -> None:
         """Run the lesson's clusters up to the current beat. So far, only their copies have run that far."""

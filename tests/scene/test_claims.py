@@ -184,7 +184,7 @@ CLAIMS: dict[str, Callable[..., object]] = {
     r"Entry . is on (.*)": lambda m, count: m.counts(
         count, {it for it in m.nodes if m.nodes[it].log.term_at(m.index) == m.node.log.term_at(m.index)}
     ),
-    r"No voter is running": lambda m: not m.node or not m.voters() & m.running,
+    r"No (?:voter|node) is running": lambda m: not m.node or not m.voters() & m.running,
     r"of the new voters still run": lambda m: not m.node or m.is_majority(m.running),
     r"[Nn]o part of the network": lambda m: not m.node or not m.is_majority(m.can_answer() & m.running),
     r"no leader can commit new|can't commit it": lambda m: not m.commits_soon(),

@@ -388,7 +388,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         (
             "late-candidate-term-1",
             "n5 asks the others for their votes.",
-            "Its election timer has run out. n5 needs votes from 3 of 5 voters.",
+            "Its election timer has run out. n5 needs 3 of 5 votes.",
         ),
         (
             "leader-crashes-during-read",

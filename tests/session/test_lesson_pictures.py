@@ -46,7 +46,7 @@ def pictures(name: str, step: int) -> list[str]:
 @pytest.mark.parametrize(
     ("name", "step", "expected"),
     [
-        ("why-logs", 3, "1 shop="),
+        ("why-logs", 4, "1 shop="),
         ("uses", 4, "missing"),
         ("snapshots", 1, "1–4 5 6 7 8"),
         ("final-exam", 5, "1 +n4 1 +n5"),
@@ -163,22 +163,25 @@ def test_the_last_picture_has_the_votes_that_the_explanation_counts(
     assert {bar.node: len(bar.counted) for bar in show.players[0].scene().after.bars} == votes
 
 
-@pytest.mark.parametrize(("step", "entries"), [(3, [4, 3, 2]), (7, [5]), (8, [7, 6])])
-def test_the_picture_shows_how_the_leader_goes_back_in_the_log(step: int, entries: list[int]) -> None:
-    show = at("log-replication", step)
+@pytest.mark.parametrize(
+    ("name", "step", "entries"),
+    [("log-replication", 3, [4, 3, 2]), ("log-replication", 9, [4]), ("figure-7", 6, [10, 6])],
+)
+def test_the_picture_shows_how_the_leader_goes_back_in_the_log(name: str, step: int, entries: list[int]) -> None:
+    show = at(name, step)
     show.solve()
     story = show.players[0].show
     acts = map(story.act, range(len(story.beats)))
     assert [act.end.lit for act in acts if any(it.kind == "no" for it in act.flights)] == entries
 
 
-@pytest.mark.parametrize(("step", "label"), [(3, "heartbeat"), (6, "x=2"), (9, "y=3")])
+@pytest.mark.parametrize(("step", "label"), [(3, "heartbeat"), (6, "x=2"), (9, "y=5")])
 def test_a_question_about_a_message_shows_this_message(step: int, label: str) -> None:
     assert [it.flight.text for it in at("log-replication", step).players[0].scene().flying] == [label]
 
 
 def test_a_message_with_a_committed_entry_is_not_dashed() -> None:
-    scene = at("log-replication", 9).players[0].scene()
+    scene = at("log-replication", 6).players[0].scene()
     without_message = replace(scene, flying=())
 
     in_cells = ("".join(CellDrawing(98, 38, DARK).draw(it).lines()).count("┆") for it in (scene, without_message))
@@ -216,11 +219,64 @@ def test_a_loser_that_the_caption_names_is_not_dimmed() -> None:
     assert not any(it.is_dim for it in picture.rows)
 
 
-@pytest.mark.parametrize("step", [7, 8])
-def test_the_caption_of_a_repair_names_the_highlighted_entry(step: int) -> None:
-    scene = last_scenes("log-replication", step)[0]
+def test_the_caption_of_a_repair_names_the_highlighted_entry() -> None:
+    scene = last_scenes("figure-7", 6)[0]
 
     assert re.findall(r"[Ee]ntry (\d)", scene.reason) == [str(scene.after.lit)]
+
+
+def test_the_first_step_of_the_course_has_no_bar_and_no_pale_node() -> None:
+    for _ in results(show := at("why-logs", 1)):
+        picture = show.players[0].scene().after
+        assert not picture.bars
+        assert not any(it.is_dim for it in picture.rows)
+
+
+def test_a_commit_does_not_send_an_entry_that_has_already_arrived() -> None:
+    show = at("why-logs", 2)
+    show.solve()
+
+    assert [it.kind for it in show.players[0].show.act(0).flights] == ["vote"]
+
+
+def test_both_clusters_of_the_race_show_the_same_time_in_every_frame() -> None:
+    show = at("split-votes", 4)
+    show.solve()
+    while show.telling:
+        narrow, wide = (it.scene().at_us for it in show.players)
+        assert round(narrow, -3) == round(wide, -3)
+        show.tick(200)
+
+
+def test_a_table_changes_together_with_a_picture_without_movement() -> None:
+    show = at("split-votes", 4)
+    show.solve()
+    at_first = show.tables()
+    show.skip()
+
+    assert show.tables() == at_first
+
+
+def test_the_first_lesson_says_node_instead_of_voter() -> None:
+    show = at("why-logs", 6)
+    for node in ("n1", "n2", "n3"):
+        show.do(Crash(node))
+        assert not any("voter" in it.sentence + it.reason for it in show.players[0].show.beats)
+        show.finish()
+
+
+def test_a_follower_that_commits_too_far_ends_with_wrong_data() -> None:
+    show = at("commit", 6)
+    show.solve()
+    show.finish()
+
+    assert show.tables()[0][1].text.split() == ["n1:", "2", "n2:", "3", "n3:", "3"]
+
+
+@pytest.mark.parametrize("name", lesson_names()[:6])
+def test_the_explanations_of_the_first_lessons_leave_room_for_the_task(name: str) -> None:
+    for step, words in open_lesson(name)[1].steps.items():
+        assert max(len(it.split()) for it in (words.right, *words.wrong.values())) <= 55, step
 
 
 def test_a_caption_that_two_clusters_share_gives_the_time_of_each() -> None:
@@ -235,7 +291,7 @@ def test_the_caption_of_the_map_stays_true_while_paris_fails() -> None:
 
 
 def test_the_table_shows_a_request_as_soon_as_the_leader_stores_it() -> None:
-    show = at("why-logs", 2)
+    show = at("why-logs", 3)
     show.solve()
 
     assert "shop=5" in show.players[0].show.beats[0].sentence

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import Crash, Heal, Partition, Pause, Propose, Read, Restart, TakeSnapshot
 from raftlab.core.errors import CommandError
+from raftlab.scene.tables import Table
 from raftlab.session.changes import parameter_change
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
@@ -304,7 +305,7 @@ def test_a_follower_with_a_longer_log_is_not_called_behind() -> None:
 
 def test_after_a_return_a_wrong_answer_is_not_shown_as_a_right_one() -> None:
     (lesson, words), progress = open_lesson("why-logs"), Progress()
-    first = LessonPlay(lesson, words, progress, lesson.steps[1].id)
+    first = LessonPlay(lesson, words, progress, "two-people")
     first.answer("1")
     first.conclude()
     first.next()
@@ -338,7 +339,9 @@ def test_an_early_lesson_explains_an_uncommitted_entry_on_a_majority_without_ter
 
 
 def test_the_table_of_a_solved_task_shows_the_result_of_the_last_beat() -> None:
-    show = course_step("why-logs", "stop-all-writes")
+    lesson, words = open_lesson("why-logs")
+    with_tables = replace(lesson, steps=tuple(replace(it, tables=(Table("clients", ("you",)),)) for it in lesson.steps))
+    show = LessonShow(LessonPlay(with_tables, words, Progress(), "stop-all-writes"))
     for command in (Crash("n2"), Crash("n3"), Read("shop", "n1", consistency="serializable")):
         show.do(command)
         told(show)

@@ -7,20 +7,25 @@ import pytest
 from raftlab.core.commands import AnyCommand, Crash, Partition, Pause, Propose, Read, SetTimer
 from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK
+from raftlab.session.lesson_play import LessonPlay
+from raftlab.session.lesson_show import LessonShow
 from raftlab.tui.modal import Box
+from raftlab.tutor import Progress
+from raftlab.tutor.lesson_file import read_lesson
+from raftlab.tutor.text_file import read_words
 from tests.tui.screens import SMALL, given, showing, watching, words_in
 from tests.tui.test_task_keys import screen_at
 
 
 async def test_p_offers_a_value_that_is_not_in_the_log() -> None:
-    async with showing(lambda: screen_at("why-logs", 3)) as (app, pilot):
+    async with showing(lambda: screen_at("why-logs", 4)) as (app, pilot):
         await pilot.press("p", "enter")
 
         assert given(app)[-1] == Propose("shop=6")
 
 
 async def test_without_a_leader_a_running_node_is_offered_for_a_read() -> None:
-    async with showing(lambda: screen_at("why-logs", 5)) as (app, pilot):
+    async with showing(lambda: screen_at("why-logs", 6)) as (app, pilot):
         await pilot.press("c", "2", "c", "1", "m", "2", "enter", "enter")
 
         assert given(app)[-1] == Read("shop", "n3", "serializable")
@@ -56,7 +61,7 @@ def test_a_vote_request_raises_no_term_before_it_arrives() -> None:
 
 
 async def test_after_a_refused_command_the_picture_shows_the_crash_before_it(monkeypatch: pytest.MonkeyPatch) -> None:
-    screen = screen_at("why-logs", 3)
+    screen = screen_at("why-logs", 4)
     monkeypatch.setattr(screen.show, "tick", lambda _: None)  # The learner is faster than the picture.
     async with showing(lambda: screen, size=SMALL) as (_, pilot):
         await pilot.press("c", "enter", "p", "enter")
@@ -68,12 +73,12 @@ async def test_after_a_refused_command_the_picture_shows_the_crash_before_it(mon
 
 
 async def test_the_first_question_fits_below_its_picture_on_a_small_screen() -> None:
-    async with showing(lambda: screen_at("why-logs", 2), size=SMALL) as (app, _):
+    async with showing(lambda: screen_at("why-logs", 3), size=SMALL) as (app, _):
         assert "n1 leads" in words_in(app, "#cluster0")
 
 
 async def test_after_the_answer_the_last_line_offers_no_hint() -> None:
-    async with showing(lambda: screen_at("why-logs", 2)) as (app, pilot):
+    async with showing(lambda: screen_at("why-logs", 3)) as (app, pilot):
         assert "h hint" in words_in(app, "#keys")
 
         await pilot.press("1", "enter")
@@ -124,14 +129,13 @@ def test_the_caption_says_that_a_leader_is_alone() -> None:
     assert show.players[0].show.beats[0].reason == "Leader n1 is alone on its side, so it has no majority."
 
 
-@pytest.mark.parametrize(("step", "before", "after"), [(2, "n3: 4", "n3: 5"), (9, "n3: 0", "n3: 3")])
-def test_a_question_about_what_n3_knows_shows_its_commit_index(step: int, before: str, after: str) -> None:
-    show = screen_at("log-replication", step).show
-    assert [show.tables()[0][0].text, show.tables()[0][1].text[-5:]] == ["commit index", before]
+def test_a_question_about_what_n3_knows_shows_its_commit_index() -> None:
+    show = screen_at("log-replication", 2).show
+    assert [show.tables()[0][0].text, show.tables()[0][1].text[-5:]] == ["commit index", "n3: 4"]
 
     show.solve()
     show.finish()
-    assert show.tables()[0][1].text.endswith(after)
+    assert show.tables()[0][1].text.endswith("n3: 5")
 
 
 def test_the_repair_task_ends_before_a_new_leader_needs_the_rule_of_lesson_7() -> None:
@@ -155,7 +159,7 @@ async def test_the_dialog_explains_how_a_pause_differs_from_a_crash() -> None:
     ("lesson", "step", "fault", "command", "reply"),
     [
         ("odd-node-sizing", 3, Partition((("n1", "n2"), ("n3", "n4"))), Propose("x=2", "n3"), "n3 refuses `x=2`"),
-        ("why-logs", 3, Crash("n2"), Propose("x=2", "n2"), "n2 isn't running"),
+        ("why-logs", 4, Crash("n2"), Propose("x=2", "n2"), "n2 isn't running"),
     ],
 )
 def test_a_command_that_no_leader_gets_does_not_vanish_silently(
@@ -186,7 +190,7 @@ async def test_when_the_text_names_the_space_key_a_narrow_last_line_has_it() -> 
 
 
 def test_a_chinese_command_that_fills_a_dashed_box_leaves_its_right_edge() -> None:
-    show = screen_at("why-logs", 3).show
+    show = screen_at("why-logs", 4).show
     show.do(Propose("商店=六"))
     show.skip()
 
@@ -206,17 +210,18 @@ async def test_a_hint_appears_below_a_text_that_fills_a_small_screen(lesson: str
 async def test_a_menu_has_its_size_from_the_first_moment(monkeypatch: pytest.MonkeyPatch) -> None:
     heights: list[int] = []
     monkeypatch.setattr(Box, "on_resize", lambda box: heights.append(box.size.height))
-    async with showing(lambda: screen_at("why-logs", 3)) as (_, pilot):
+    async with showing(lambda: screen_at("why-logs", 4)) as (_, pilot):
         await pilot.press("c")
         await pilot.pause()
 
         assert len(set(heights)) == 1
 
 
-@pytest.mark.parametrize(("step", "columns"), [(7, 6), (8, 8)])
-def test_short_logs_of_terms_get_no_long_row_of_indexes(step: int, columns: int) -> None:
-    show = screen_at("log-replication", step).show
-    show.solve()
-    show.finish()
+@pytest.mark.parametrize(("entries", "columns"), [(5, 6), (8, 8)])
+def test_short_logs_of_terms_get_no_long_row_of_indexes(entries: int, columns: int) -> None:
+    cluster = f"{{nodes: 3, histories: {{n1: {{term: 1, log: {[1] * entries}}}}}}}"
+    lesson = read_lesson(f"minutes: 1\nclusters: {{a: {cluster}}}\nsteps: [{{read: one}}]", "x", "f")
+    words = read_words("# Logs\nShort logs\n## clusters\n### a\nThree nodes\n## one\nLook.", lesson, "f")
+    show = LessonShow(LessonPlay(lesson, words, Progress()))
 
     assert len(show.players[0].scene().after.columns) == columns

@@ -466,12 +466,12 @@ def test_files_that_are_dropped_one_by_one_before_python_open_together(chromium,
 @pytest.mark.parametrize("how", ["mouse", "keyboard"])
 def test_the_focus_does_not_move_to_another_node_after_a_crash(visit, how):
     page = visit("#/learn/why-logs", reduced_motion="reduce")
-    for number, keys in enumerate(["n n", "2 Enter n", "h h s n"], 1):
+    for number, keys in enumerate(["n n", "n n", "2 Enter n", "h h s n"], 1):
         for key in keys.split():
             if f"step {number} of" in page.inner_text("h1"):
                 page.keyboard.press(key)
                 page.wait_for_selector("body:not([data-state=busy])")
-    while "step 5 of" not in page.inner_text("h1"):
+    while "step 6 of" not in page.inner_text("h1"):
         page.keyboard.press("n")
         page.wait_for_selector("body:not([data-state=busy])")
 

@@ -397,9 +397,12 @@ class Elections:
         text, needs = tr("{node} asks the others for their votes.", node=election.node), need_words(election.config)
         if any(it.position < election.position for it in rivals):
             text = tr("{node} also asks the others for their votes.", node=election.node)
-        because = sentences(
-            election.cause, tr("{node} needs votes from {needs} voters.", node=election.node, needs=needs)
+        goal = (
+            tr("{node} needs votes from {needs} voters.")
+            if election.config.outgoing
+            else tr("{node} needs {needs} votes.")
         )
+        because = sentences(election.cause, goal.format(node=election.node, needs=needs))
         start = self._note("elect.start", election.position, election, text=text, because=because)
         # If a rival won, its beats already show who voted for it. So we skip the refusals of these nodes.
         won = max((rival.won for rival in rivals), default=0)

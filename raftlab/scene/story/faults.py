@@ -479,7 +479,8 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
     """
     live = [name for name in voters_of(config) if runs(cluster, name)]
     if not live:
-        return tr("No voter is running now.")
+        are_all_voters = len(voters_of(config)) == len(cluster.nodes)
+        return tr("No node is running now.") if are_all_voters else tr("No voter is running now.")
     parts = sides(cluster, only_running=True)
     works = any(is_quorum(config, part) for part in parts)
     for part in parts:
