@@ -70,74 +70,100 @@ rules:
     protects: Election Safety
     also_breaks: [Leader Completeness, Linearizable Read]
     why: Two majorities always have a common node. If this node votes only once, only one candidate can win the term.
+    with_rule: n2 has already voted for n1, so it refuses to vote for n3. Term 1 has only one leader.
   forget-vote-at-restart:
     title: Remember the vote
     sentence: A node still knows its vote after a restart.
     protects: Election Safety
     also_breaks: [Leader Completeness, Log Matching, State Machine Safety, Linearizable Read]
     why: A node can restart in the middle of a term. If it forgets its vote, it can help a second candidate to win. So the vote must be on disk.
+    with_rule: After its restart, n2 still knows its vote for n1. So it refuses to vote for n3, and term 1 has only one leader.
   count-vote-twice:
     title: Count each voter once
     sentence: A candidate counts the voters, not their messages.
     protects: Election Safety
     also_breaks: [Log Matching, State Machine Safety]
     why: The network can deliver a message twice. If a candidate counts both copies, it can win without a majority. Then another candidate can win, too.
+    with_rule: The copies of the votes don't count. Each candidate has only 2 of 4 votes, so term 1 gets no leader.
+    remarks:
+      1: n1 counts n2 only once. So n1 has 2 of 4 votes, but it needs 3 votes.
   stand-without-raising-term:
     title: Start a new term
     sentence: A node raises its term when it starts an election.
     protects: Election Safety
     also_breaks: [Log Matching, State Machine Safety, Linearizable Read]
     why: A candidate votes for itself. In its old term, this could be its second vote. In a new term, it has not voted yet.
+    with_rule: n1 wins term 1, and n2 wins term 2. Two leaders are safe if their terms differ.
   lead-on-in-higher-term:
     title: Step down
-    sentence: A leader becomes a follower when it sees a higher term.
+    sentence: A leader or candidate becomes a follower when it sees a higher term.
     protects: Election Safety
     also_breaks: [Leader Completeness, Linearizable Read]
     why: The votes for a leader are valid for only one term. Another node can win the higher term. So the old leader must step down.
+    with_rule: n1 sees term 2, and becomes a follower. So n2 is the only leader of term 2.
   vote-without-comparing:
     title: Compare logs before a vote
     sentence: A node doesn't vote for a candidate whose log is behind.
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
     why: Each committed entry is on a majority of the nodes. A candidate needs a majority, too. Two majorities always have a common node. This node won't vote for a candidate without the entry.
+    with_rule: n2 doesn't have `x=1`, so n3 refuses to vote for n2. n2 doesn't become the leader.
   append-without-comparing:
     title: Check the entry before
     sentence: A follower stores an entry only if the previous entry matches.
     protects: Log Matching
     also_breaks: [Leader Completeness]
     why: A follower can have an old leader's entries. So each message names the previous entry and its term. If that entry doesn't match, the follower refuses. Then the leader also sends the previous entry.
+    with_rule: n1 refuses `x=3` at first, because its entry 1 differs. Then n3 sends both entries, and the two logs are the same.
   truncate-without-conflict:
     title: Delete only after a conflict
     sentence: A follower deletes entries only if the leader sends different ones.
     protects: Leader Completeness
     why: A late message can have fewer entries than the follower's log. Perhaps the leader has already committed the other entries. So the follower must keep them.
+    with_rule: The late message deletes nothing. So the new leader n2 has both committed entries.
+    remarks:
+      5: The message has only `x=1`, and n2 already has this entry. So n2 keeps its log.
   commit-past-message:
     title: Commit only checked entries
     sentence: A follower commits only as far as its log matches the leader's log.
     protects: State Machine Safety
     why: The leader sends only the index of its last committed entry. A follower can have a different entry at this index. So the follower must compare the logs first.
+    with_rule: n1 commits entry 1 only after it has compared this entry. Here n2's message has `x=2`, so n1 applies `x=2`. After an empty heartbeat, n1 would apply nothing.
     on_note: In the bad run, the leader also sent an extra heartbeat. This search doesn't send it, so its result doesn't show that the rule helps.
   acknowledge-past-message:
     title: Confirm only checked entries
     sentence: A follower confirms entries only up to the end of the leader's message.
     protects: Leader Completeness
     why: Later entries in the follower's log can differ from the leader's entries. If the follower confirms them, the leader counts copies that don't exist. Then the leader commits without a majority.
+    with_rule: n1 doesn't confirm an entry that it never got from n2. So n2 counts only one copy of `x=2`, and doesn't commit it.
+    remarks:
+      5: n1 steps down. It confirms no entry, because the heartbeat has none.
+      8: No other node has confirmed entry 1, so n2 can't commit it.
   commit-old-term-by-counting:
     title: Count only in your own term
     sentence: A leader commits an older entry only together with an entry of its term.
     protects: Leader Completeness
-    why: Here, n1 and n3 have `x=1` from term 1. But n2's last entry is from term 2, so n3 still votes for n2. With the rule, n1 doesn't commit `x=1` yet. It waits until it has a new entry of term 3. When n3 has this entry, too, n3 refuses to vote for n2. Then `x=1` is safe.
+    why: Here, n1 and n3 had `x=1` from term 1. But n2's last entry was from term 2, so n3 still voted for n2. With the rule, n1 doesn't commit `x=1` yet. It waits until it has a new entry of term 3. When n3 has this entry, too, n3 refuses to vote for n2. Then `x=1` is safe.
+    mistake: n1 commits `x=1` from term 1, although no node has an entry of term 3.
+    goes_on: true
+    with_rule: n2 still replaces `x=1`. But this time, n1 has not committed `x=1`, and no client has heard "done". So no promise is broken.
+    remarks:
+      8: n3 stores `x=1`. But this entry is from an older term, so n1 doesn't commit it.
   acknowledge-before-fsync:
     title: Save before you answer
     sentence: A node saves its entries and its vote on disk before it answers.
     protects: Leader Completeness
     also_breaks: [Election Safety, Log Matching]
     why: A leader commits an entry when a majority has confirmed it. But a crash deletes a copy that is only in memory. Then the nodes without the entry can be a majority.
+    with_rule: n2 saves `x=1` before it confirms this entry. So the crash deletes nothing, and the new leader n2 has `x=1`.
+    remarks:
+      5: Now n2 can confirm the entry.
   change-before-own-commit:
     title: Commit before a membership change
     sentence: A new leader commits an entry of its term before it adds or removes a voter.
     protects: Leader Completeness
     why: Here, n2 misses n1's change, and makes another change. So n1 and n3 are a majority of one list, and n2 and n4 of the other. With the rule, n2 first commits an entry of term 2. Then no leader can commit n1's change.
+    with_rule: n1 and n2 have committed no entry, so they refuse both changes. The list still has 4 voters. So n1 can't win with only n3's vote and its own.
     on_limits: [commands=1, depth=6]
     on_note: This search adds one command, so that a leader can commit and then change the voters. It tries only short runs.
   read-at-once:
@@ -145,11 +171,15 @@ rules:
     sentence: A leader answers a read only if a majority still follows it.
     protects: Linearizable Read
     why: A leader that is cut off can miss a new leader's data. So a leader first sends heartbeats. Answers from a majority prove that no new leader existed when the read arrived.
+    with_rule: n1 asks the other nodes before it answers. It learns about term 2, and steps down. So the client gets no old value.
+    remarks:
+      8: "n1 first sends heartbeats. n2 and n3 refuse them: they are in term 2."
   no-pre-vote:
     title: Ask before an election
     sentence: With PreVote, a node starts an election only if a majority would vote for it.
     protects: Liveness
     why: A node that can't hear the leader starts elections. The node's higher term makes a healthy leader step down. With PreVote, the node keeps its term until a majority says yes.
+    with_rule: n3 asks first, but hears no "yes". So n3 stays in term 1, and n1 stays the leader. n1 commits all 30 commands.
 
 famous:
   double-vote:

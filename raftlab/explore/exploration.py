@@ -24,6 +24,7 @@ from raftlab.trace.query import Query
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
+    from raftlab.explore.actions import Action
     from raftlab.trace import Timeline
 
 EXAMPLES: Final = {"two leaders at once": "len(leaders) >= 2", "no leader": "leader is None"}  # not for people
@@ -128,9 +129,12 @@ class AllRuns(SearchedRuns):
         """Return `limits` as a text for `--limit`. The text means the same with and without the broken rules."""
         return limits.text(default_limits(self.off), TRUE_RULES)
 
+    def actions(self, path: list[int]) -> list[Action]:
+        """Return the actions that lead through the states in `path`."""
+        return [action for step in pairwise(path) for action in self.model.actions(*step)]
+
     def _found(self, path: list[int], name: str) -> tuple[Timeline, list[str]]:
-        actions = [action for step in pairwise(path) for action in self.model.actions(*step)]
-        timeline, broken = replay(self.model, actions, "" if self.reach else name)
+        timeline, broken = replay(self.model, self.actions(path), "" if self.reach else name)
         steps = len(path) - 1
         shortest = tr(
             "The run has {steps} steps. One line above can tell several steps, or only a part of a step. No run "

@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
     from raftlab.core.events import Event
+    from raftlab.trace import Timeline
 
 MOST_RUNS: Final = 1000
 MOST_FAULTS: Final = 4
@@ -146,7 +147,7 @@ class RandomRuns:
         self.off, self.setting = off, setting
         self.done = False
         self._runs = self._credit = 0
-        self._found: Scenario | None = None
+        self.found: Scenario | None = None
         self._work = self._search()
 
     def advance(self, count: int) -> None:
@@ -162,7 +163,7 @@ class RandomRuns:
     def result(self) -> Result:
         """Return the result so far. `complete` is always False, because random runs prove nothing about other runs."""
         limits: dict[str, int | str] = {"nodes": len(self.setting.scenario.nodes), "faults": MOST_FAULTS}
-        name, found = self.setting.property, self._found
+        name, found = self.setting.property, self.found
         if found is None:
             sentences = [
                 tr("No random run has broken {name} so far.", name=shown(name)),
@@ -170,8 +171,7 @@ class RandomRuns:
                 *self.setting.about,
             ]
             return Result(False, False, None, None, self.progress(), limits, tuple(sentences))
-        timeline = empty_timeline(found)
-        text = self._broken(found, timeline.append)
+        timeline, text = self.play(found)
         sentences = [tr("A run breaks {name}. {text}.", name=shown(name), text=shown(text))]
         if name == "Linearizable Read":  # The checker's text has revision numbers, which the user doesn't see.
             sentences = [tr("A run breaks {name}: a node answers a read with old data.", name=shown(name))]
@@ -190,16 +190,21 @@ class RandomRuns:
         )
         return Result(True, False, name, timeline, self.progress(), limits, tuple(sentences))
 
+    def play(self, scenario: Scenario) -> tuple[Timeline, str]:
+        """Return the trace of a scenario, and a text that says how it breaks the guarantee (or "")."""
+        timeline = empty_timeline(scenario)
+        return timeline, self._broken(scenario, timeline.append)
+
     def _search(self) -> Iterator[bool]:
         """Find a failing run, and then remove its needless faults. Yield False ("not done") after each try."""
         seed, first = 0, len(self.setting.scenario.script)
-        while self._found is None and self._runs < MOST_RUNS:
+        while self.found is None and self._runs < MOST_RUNS:
             seed += 1
             self._try(self._draw(seed))
             yield False
         place = first
-        while self._found is not None and place < len(script := self._found.script):
-            fails = self._try(replace(self._found, script=script[:place] + script[place + 1 :]))
+        while self.found is not None and place < len(script := self.found.script):
+            fails = self._try(replace(self.found, script=script[:place] + script[place + 1 :]))
             place = first if fails else place + 1
             yield False
 
@@ -212,14 +217,14 @@ class RandomRuns:
         return replace(plain, seed=seed, off=self.off, script=(*plain.script, *faults))
 
     def _try(self, scenario: Scenario) -> bool:
-        """Return whether a scenario fails because of the broken rule. If so, store the scenario in `_found`."""
+        """Return whether a scenario fails because of the broken rule. If so, store the scenario in `found`."""
         if self.setting.property == LIVENESS:
             copies = [replace(scenario, seed=scenario.seed + number) for number in range(SEEDS)]
             fails = all(self._fails(it) and not self._fails(replace(it, off=())) for it in copies)
         else:
             fails = self._fails(scenario)
         if fails:
-            self._found = scenario
+            self.found = scenario
         return fails
 
     def _fails(self, scenario: Scenario) -> bool:

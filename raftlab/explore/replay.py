@@ -48,8 +48,10 @@ def empty_timeline(scenario: Scenario, found: str = "") -> Timeline:
     )
 
 
-def replay(model: ClusterModel, actions: list[Action], guarantee: str = "") -> tuple[Timeline, list[Broken]]:
-    """Replay the actions until `guarantee` breaks.
+def replay(
+    model: ClusterModel, actions: list[Action], guarantee: str = "", *, stops: bool = True
+) -> tuple[Timeline, list[Broken]]:
+    """Replay the actions until `guarantee` breaks. If `stops` is False, replay all of them.
 
     Return the trace, and the broken guarantees that the checker found.
     """
@@ -58,7 +60,7 @@ def replay(model: ClusterModel, actions: list[Action], guarantee: str = "") -> t
     simulation = Planned(plan, replace(model.scenario, end_us=plan.end_us), timeline, checker)
     for at_us, action in plan.actions:
         simulation.take(action, at_us)
-        if any(it.invariant == guarantee for it in checker.broken):
+        if stops and any(it.invariant == guarantee for it in checker.broken):
             break
     return timeline, checker.broken
 

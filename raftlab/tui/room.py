@@ -58,6 +58,7 @@ class RoomScreen(Acting):
         shown("e", "ask_for('timer')", tr_as("key", "election"), tr("start an election on a node")),
         # A narrow window leaves out the last keys. So the key for a repair comes directly after the key for its fault.
         *(it for action in _ACTIONS[:-1] for it in Acting.BINDINGS if isinstance(it, Binding) and it.action == action),
+        hidden("p", "press('p')"),  # This comes after the actions, because `p` sends a command in an experiment.
         shown("m", "ask_for('read')", tr_as("key", "read"), tr("read a value")),
         shown("q", "app.go_back", tr_as("key", "quit"), tr("go back, or leave")),
     ]

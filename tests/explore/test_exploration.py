@@ -80,7 +80,7 @@ def test_only_the_broken_rule_in_its_full_limits_breaks_a_guarantee(variant: str
         ("commit-old-term-by-counting", "Leader Completeness", "The entry is from term 1, but n1 leads term 3."),
         ("count-vote-twice", "Election Safety", "n1 gets another copy of n2's vote."),
         ("append-compacted-again", "Log Matching", "n3 gets a late message from n1."),
-        ("count-vote-twice", "Election Safety", "Here n1 makes a mistake, because all nodes follow a wrong rule."),
+        ("count-vote-twice", "Election Safety", "Here n1 makes a mistake, because a rule is off."),
         ("count-vote-twice", "Election Safety", "But a majority needs 3 of 4 votes."),
         ("read-before-own-commit", "Linearizable Read", "n3 lacks entry 1"),
         ("lease-without-drift", "Linearizable Read", "with old data: `x=8`."),
@@ -88,7 +88,7 @@ def test_only_the_broken_rule_in_its_full_limits_breaks_a_guarantee(variant: str
         (
             "commit-past-message",
             "State Machine Safety",
-            "Here n1 makes a mistake, because all nodes follow a wrong rule.",
+            "Here n1 makes a mistake, because a rule is off.",
         ),
         ("commit-on-rejection", "State Machine Safety", "their logs differ at entry 1. n1 applies `x=1`."),
         ("quorum-of-the-union", "Leader Completeness", "Its list of voters is: n1, n2, n3 (old) and n1 (new)."),
@@ -117,7 +117,7 @@ def test_a_wrong_membership_change_is_marked_before_its_commit() -> None:
 
     assert (
         "stores a new list of voters"
-        in sentences[sentences.index("Here n1 makes a mistake, because all nodes follow a wrong rule.") - 1]
+        in sentences[sentences.index("Here n1 makes a mistake, because a rule is off.") - 1]
     )
 
 
@@ -127,7 +127,7 @@ def test_a_wrong_win_is_marked_before_the_empty_entry() -> None:
     sentences = [beat.sentence for beat in tell(timeline).beats]
 
     assert (
-        sentences[sentences.index("Here n2 makes a mistake, because all nodes follow a wrong rule.") - 1]
+        sentences[sentences.index("Here n2 makes a mistake, because a rule is off.") - 1]
         == "n2 becomes the leader of term 2."
     )
 
@@ -258,7 +258,7 @@ def test_the_story_of_a_random_run_names_the_wrong_rule(variant: str, rule: str)
     found = finished(explore((variant,))).timeline
     assert found is not None
 
-    assert any(beat.reason.startswith(f"The wrong rule: {rule}") for beat in tell(found).beats)
+    assert any(beat.reason.startswith(f"A rule is off, so this happens: {rule}") for beat in tell(found).beats)
 
 
 def test_a_slow_clock_breaks_the_true_rules_only_with_the_default_drift() -> None:
@@ -328,8 +328,8 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
 @pytest.mark.parametrize(
     ("arguments", "code", "text"),
     [
-        ("--off vote-twice", 1, "Here n2 makes a mistake, because all nodes follow a wrong rule."),
-        ("--off acknowledge-past-message", 1, "n1 confirms entry 1, although the message doesn't have this entry."),
+        ("--off vote-twice", 1, "Here n2 makes a mistake, because a rule is off."),
+        ("--off acknowledge-past-message", 1, "n1 confirms entry 1, although n2's log is empty."),
         ("--off acknowledge-past-message", 1, "But n2 believes that the entry is also on n1."),
         ("--off read-before-own-commit", 1, "n3 lacks entry 1, but accepts n2 as the leader."),
         ("--off vote-twice --limit step=message", 1, "The run has 6 steps."),
@@ -341,10 +341,10 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         (
             "--off commit-old-term-by-counting --property state-machine-safety",
             1,
-            "Here n1 makes a mistake, because all nodes follow a wrong rule.",
+            "Here n1 makes a mistake, because a rule is off.",
         ),
         ("--off vote-twice --property at-most-once --limit commands=2 --limit retries=1 --limit depth=5", 0, "No run"),
-        ("--off change-before-own-commit", 1, "Here n1 makes a mistake, because all nodes follow a wrong rule."),
+        ("--off change-before-own-commit", 1, "Here n1 makes a mistake, because a rule is off."),
         ("--off vote-twice --property log-matching --limit commands=2", 1, "A run breaks Log Matching"),
         ("--off commit-old-term-by-counting --limit terms=2", 0, "terms=4"),
         ("--off append-compacted-again --limit commands=1 --limit nodes=2 --limit depth=30", 0, "ignored these steps"),

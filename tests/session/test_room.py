@@ -51,10 +51,17 @@ def test_a_reader_predicts_watches_and_checks_the_true_rule(guess: str, verdict:
         reader.use("Next")
         last_picture = before
     assert verdict in last_picture
-    reader.use("with the rule on")
+    reader.use("Watch the same run with the rule on")
+    assert all(it in reader.view.text for it in ("This rule is on", "n2 restarts"))
+    reader.use("Next")
+    assert content().rules["forget-vote-at-restart"].with_rule in reader.view.text
+    reader.use("Search with the rule on")
     reader.wait()
     assert "found no run that goes wrong" in reader.view.text
     assert all(it in reader.view.text for it in ("for 3 nodes", "no term higher than 1", "not a proof"))
+    reader.use("Back")
+    assert "With the rule on:" in reader.view.text
+    reader.use("Back")
     reader.use("Back")
     assert "Why the rule exists" in reader.view.text
     reader.use("Back")
@@ -67,7 +74,8 @@ def test_a_search_works_in_slices_and_stops_at_its_limit(monkeypatch: pytest.Mon
     room = Room("figure-8")
     press(room, "1")
     room.tick(0)
-    press(room, "enter")
+    assert not any("enter" in it.key for it in room.panel().buttons)
+    press(room, "p")
     assert not room.is_moving()
     press(room, "enter")
     while room.is_moving():
@@ -221,15 +229,17 @@ def test_the_reason_against_a_guess_is_true_in_each_experiment_that_goes_wrong(s
 def test_after_a_win_no_page_asks_whether_the_player_is_new() -> None:
     room = game_with("vote-twice")
     assert "new to Raft" in room.panel().text
-    press(room, "n", "1", "enter")
+    press(room, "n", "1", "enter", "enter", "enter")
+    assert room.panel().id == "experiments"
     assert "new to Raft" not in room.panel().text
     press(room, "L")
     assert "new to Raft" not in room.panel().text
 
 
-def test_a_player_who_leaves_after_a_win_returns_to_a_new_game() -> None:
+@pytest.mark.parametrize("keys", [(), ("enter",)])
+def test_a_player_who_leaves_after_a_win_returns_to_a_new_game(keys: tuple[str, ...]) -> None:
     room = game_with("vote-twice")
-    press(room, "n", "1", "L", "g")
+    press(room, "n", "1", *keys, "L", "g")
     assert room.panel().id == "experiments"
 
 
@@ -435,12 +445,14 @@ def test_figure_8_explains_the_heartbeat_the_mistake_and_the_last_vote() -> None
     story = " ".join(f"{beat.sentence} {beat.reason}" for beat in player.show.beats)
 
     assert "n1's heartbeat also checks the log. n3 refuses n1's message" in story
-    assert "n1 makes a mistake, because all nodes follow a wrong rule. The wrong rule: A leader commits" in story
+    assert "n1 makes a mistake, because a rule is off. n1 commits `x=1` from term 1" in story
     assert "term 4. n3 votes for n2. n2's last entry has a higher term than n3's." in story
     assert story.count("last entry has a higher term") == 1
     assert "Entry 1 is on n1 and n3. The entry is from term 1, but n1 leads term 3." in story
+    assert "n3 deletes `x=1`." in story
+    assert "n1 deletes `x=1`." in player.show.beats[-2].reason
     press(room, "enter")
-    assert "n1 and n3 have `x=1` from term 1" in room.panel().news
+    assert "n1 and n3 had `x=1` from term 1" in room.panel().news
     assert player.show.timeline.state(player.show.beats[-1].position).nodes["n2"].log.last_term == 2
 
 
@@ -576,7 +588,7 @@ def test_the_player_can_step_through_the_run_after_a_win() -> None:
     press(room, "n", "1", "left")
     assert room.game.run.player.beat == len(room.game.run.player.show.beats) - 2
     press(room, "enter")
-    assert room.panel().buttons[0].label == "Play again"
+    assert room.panel().buttons[0].label == "Watch experiment 2 with the rule on"
 
 
 @pytest.mark.parametrize("keys", [(), ("7",), ("2", "enter")])
@@ -632,6 +644,83 @@ def test_each_other_problem_that_can_happen_has_an_example() -> None:
     }
 
     assert pairs == content().examples.keys()
+
+
+def story_of(room: Room) -> list[str]:
+    player = room.panel().player
+    assert player is not None
+    return [f"{beat.sentence} {beat.reason}" for beat in player.show.beats]
+
+
+WITH_THE_RULE = {
+    "vote-twice": "n2 refuses to vote for n3",
+    "forget-vote-at-restart": "n2 refuses to vote for n3",
+    "count-vote-twice": "another copy of n2's vote. n1 counts n2 only once",
+    "stand-without-raising-term": "n2 becomes the leader of term 2",
+    "lead-on-in-higher-term": "n1 steps down",
+    "vote-without-comparing": "n3 refuses to vote for n2",
+    "append-without-comparing": "n1 deletes `x=1`. n1 stores `x=2` as entry 1. n1 stores `x=3`",
+    "truncate-without-conflict": "late message from n1. The message has only",
+    "commit-past-message": "n1 applies `x=2`",
+    "acknowledge-past-message": "without entries. n1 steps down. It confirms no entry",
+    "commit-old-term-by-counting": "n1 sends `x=1`. n3 stores `x=1`. But",
+    "acknowledge-before-fsync": "n2 saves `x=1` on its disk. Now n2 can confirm",
+    "change-before-own-commit": "n2 refuses to change the voters",
+    "read-at-once": "asks n1 for `x`. n1 first sends heartbeats",
+    "no-pre-vote": "It stays in term 1",
+}
+"""The texts in break-raft.yaml describe these moments. If a search finds another run, write the texts again."""
+
+
+@pytest.mark.parametrize("variant", content().rules)
+def test_the_same_run_with_the_rule_on_differs_and_breaks_no_guarantee(variant: str) -> None:
+    room = at_the_end(variant, "1")
+    bad = story_of(room)
+
+    press(room, "enter", "enter")
+
+    panel, good = room.panel(), story_of(room)
+    assert panel.player is not None
+    assert panel.switch == (content().rules[variant].sentence, True)
+    assert not panel.player.show.timeline.postings("InvariantBroken")
+    assert [it for it in good[panel.player.beat :] if WITH_THE_RULE[variant] in it and it not in bad]
+    assert not panel.news
+    while not room.panel().news:
+        press(room, "enter")
+    assert content().rules[variant].with_rule in room.panel().news
+
+
+@pytest.mark.parametrize("secret", suspects())
+def test_after_a_win_the_experiment_goes_well_with_the_rule_on(secret: str) -> None:
+    room = game_with(secret)
+    press(room, "n", str(suspects().index(secret) + 1), "enter")
+    assert not room.panel().news
+    while not room.panel().news:
+        press(room, "enter")
+
+    assert not room.game.run.broken
+    assert next(it.answer for it in content().experiments if it.finds == secret) in room.panel().news
+    assert room.panel().buttons[0].label == "Play again"
+
+
+@pytest.mark.parametrize("guess", "15")
+def test_the_end_of_a_run_explains_the_name_of_the_guarantee(guess: str) -> None:
+    note = at_the_end("stale-read", guess).panel().note
+
+    assert "A client reads an old value." in note
+    assert note.endswith("The guarantee “Linearizable Read” forbids this.")
+
+
+def test_the_story_of_a_false_confirmation_says_that_the_log_of_the_leader_is_empty() -> None:
+    story = " ".join(story_of(at_the_end("acknowledge-past-message", "2")))
+
+    assert "n1 confirms entry 1, although n2's log is empty." in story
+
+
+def test_the_last_hint_offers_one_rule_or_the_other() -> None:
+    room = after_experiment("vote-twice", "2")
+    press(room, "h", "h")
+    assert "**Vote only once** or the rule **Remember the vote**" in room.panel().news
 
 
 def test_no_timer_runs_out_in_the_game() -> None:

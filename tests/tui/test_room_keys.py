@@ -2,7 +2,9 @@
 
 import pytest
 
+from raftlab.core.commands import Propose
 from raftlab.session.room import Room
+from raftlab.session.room.trial import Trial
 from raftlab.tui.home import HomeScreen
 from raftlab.tui.keys import bindings_of, is_enabled
 from raftlab.tui.pane import Pane
@@ -44,6 +46,16 @@ async def test_a_wide_window_shows_the_search_beside_the_buttons() -> None:
         assert "has found a run" in "".join(beside.render_line(row).text for row in range(beside.size.height))
 
 
+async def test_only_p_pauses_a_search(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Trial, "work", lambda _: None)
+    room = Room("double-vote")
+    async with showing(lambda: RoomScreen(room), SMALL) as (_, pilot):
+        await pilot.press("1", "enter")
+        assert room.is_moving()
+        await pilot.press("p")
+        assert not room.is_moving()
+
+
 async def test_a_game_continues_after_a_visit_to_the_home_screen() -> None:
     async with showing(HomeScreen, WIDE) as (app, pilot):
         await pilot.press("b", "g")
@@ -52,3 +64,12 @@ async def test_a_game_continues_after_a_visit_to_the_home_screen() -> None:
 
         assert isinstance(app.screen, RoomScreen)
         assert app.screen.room.game is first.room.game
+
+
+async def test_p_sends_a_command_in_an_experiment() -> None:
+    room = Room("game")
+    async with showing(lambda: RoomScreen(room), WIDE) as (_, pilot):
+        await pilot.press("7", "e", "1", "p", "enter")
+        await pilot.pause()
+
+        assert isinstance(room.game.run.commands[-1], Propose)

@@ -45,7 +45,7 @@ ELECTIONS: tuple[Rule, ...] = (
         (
             Variant(
                 "lead-on-in-higher-term",
-                tr("A leader adopts a higher term but does not become a follower. So one term can have two leaders."),
+                tr("A leader or candidate takes a higher term, but keeps its role. So one term can have two leaders."),
                 "old-leader-returns",
                 ("Election Safety", "State Machine Safety", "Log Matching"),
                 tr("paper 5.1"),

@@ -243,6 +243,9 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
             config = Config.parse(entry.text)
             sentence = tr("{name} stores a new list of voters: {voters}.", name=name, voters=", ".join(config.voters))
             return sentence, *_voter_changes(step.before.config, config)
+    if any(it.reason == "own term" for it in step.all(e.ConfigRefused)):  # not for people
+        why = tr("It has not committed an entry of its own term yet.")
+        return tr("{name} refuses to change the voters.", name=name), why
     if step.all(e.NodeCrashed):
         lost = step.before.log.between(node.log.last_index + 1, step.before.log.last_index)
         notes = [tr("{name} loses {entries}.", name=name, entries=_named(lost))] if lost else []
@@ -399,11 +402,13 @@ def _effects(step: NodeStep) -> Iterator[str]:
     for answer in [it.message for it in step.all(e.MessageSent) if isinstance(it.message, m.AppendEntriesReply)]:
         sent_index = message.prev_log_index + len(message.entries) if isinstance(message, m.AppendEntries) else None
         if answer.success and sent_index is not None and answer.match_index > max(sent_index, new.commit_index):
-            yield tr(
-                "{name} confirms entry {index}, although the message doesn't have this entry.",
-                name=name,
-                index=answer.match_index,
+            leader = step.timeline.state(step.start).nodes[step.all(e.MessageReceived)[0].sender]
+            text = (
+                tr("{name} confirms entry {index}, although the message doesn't have this entry.")
+                if leader.log.last_index
+                else tr("{name} confirms entry {index}, although {leader}'s log is empty.")
             )
+            yield text.format(name=name, index=answer.match_index, leader=leader.name)
     if step.all(e.SnapshotInstalled):
         yield tr("{name} installs the leader's snapshot.", name=name)
     elif step.all(e.CommitAdvanced):
@@ -548,10 +553,10 @@ def _add_mistakes(steps: list[NodeStep], beats: list[Beat]) -> None:
             if beat in beats and (beat.kind == "elect.win" or e.ConfigRefused in map(type, correct)):
                 place = beats.index(beat) + 1  # The mistake is the win or the membership change, not what follows it.
             sentence, facts = (
-                tr("Here {name} makes a mistake, because all nodes follow a wrong rule.", name=step.name),
+                tr("Here {name} makes a mistake, because a rule is off.", name=step.name),
                 {"node": step.name, "start": step.start},
             )
-            reason = tr("The wrong rule: {sentence}", sentence=variant.sentence)
+            reason = tr("Without the rule: {sentence}", sentence=variant.sentence)
             beats.insert(place, Beat("found.mistake", beat.position, beat.at_us, facts, 99, sentence, reason))
 
 

@@ -506,7 +506,7 @@ class Others:
         elif set(cluster.off) == {"lease-without-drift"} and event.invariant == "Linearizable Read":
             text, because = self._lease_read(event.node, text)
         elif len(wrong) == 1 and event.invariant == "Liveness":
-            because = tr("The wrong rule: {sentence}", sentence=wrong[0].sentence)
+            because = tr("A rule is off, so this happens: {sentence}", sentence=wrong[0].sentence)
         elif cluster.off:
             because = tr("A rule of Raft is off in this run.")
         elif event.invariant == "Linearizable Read" and cluster.parameters.read_mode == "lease":

@@ -14,6 +14,9 @@ from raftlab.language import sentences, tr
 class Switch(Struct, frozen=True):
     """A switch turns one rule off. Then the search finds a run that breaks the guarantee in `protects`.
 
+    `mistake` can replace the general reason of the picture with the mistake. With `goes_on`, the run continues after
+    the broken guarantee. `with_rule` says what the rule does in the same run. `remarks` replaces the reasons of some
+    beats in the run with the rule on, because a story can't tell what a node doesn't do. Beats count from 0.
     The user can repeat the search with the rule on. `on_limits` changes the limits of this second search, for example
     to allow one more command. `on_note` explains this change to the user.
     `also_breaks` lists more guarantees that can break without the rule. The variant's own scenario doesn't break them.
@@ -23,6 +26,10 @@ class Switch(Struct, frozen=True):
     sentence: str
     protects: str
     why: str
+    with_rule: str
+    mistake: str = ""
+    goes_on: bool = False
+    remarks: dict[int, str] = {}
     also_breaks: tuple[str, ...] = ()
     on_limits: tuple[str, ...] = ()
     on_note: str = ""
@@ -95,9 +102,23 @@ def harm_of(guarantee: str) -> str:
 def content() -> Content:
     """Load break-raft.yaml, and translate its texts."""
     found = msgspec.yaml.decode(data_path("lessons", "break-raft.yaml").read_bytes())
-    texts = ("title", "sentence", "why", "on_note", "about", "question", "hint", "answer", "damage", "start")
+    texts: tuple[str, ...] = (
+        "title",
+        "sentence",
+        "why",
+        "on_note",
+        "about",
+        "question",
+        "hint",
+        "answer",
+        "damage",
+        "start",
+    )
+    texts += ("with_rule", "mistake")
     for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"], *found["safe"]):
         item |= {key: tr(item[key]) for key in texts if key in item}
+    for item in found["rules"].values():
+        item["remarks"] = {beat: tr(text) for beat, text in item.get("remarks", {}).items()}
     for item in found["experiments"]:
         item["purposes"] = {move: tr(text) for move, text in item.get("purposes", {}).items()}
     found["words"] = [tr(text) for text in found["words"]]

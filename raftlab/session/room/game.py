@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import partial
-from typing import Final
+from typing import Final, Literal
 
 from raftlab.core.commands import AnyCommand, Crash, Heal, Partition, Propose, Read, Restart, SetTimer
 from raftlab.core.errors import CommandError
 from raftlab.core.model import Cluster
 from raftlab.explore import GUARANTEES
-from raftlab.language import listed, sentences, shown, tr
+from raftlab.language import sentences, shown, tr
 from raftlab.session.experiment import VARIANTS
 from raftlab.session.room.content import Experiment, content, harm_of
-from raftlab.session.room.panel import Button, Panel, is_last, paragraphs, step_on
+from raftlab.session.room.panel import Button, Panel, is_last, paragraphs, start_at_difference, step_on
 from raftlab.session.room.secret_run import NODES, SecretRun
 
 ALLOWED: Final = ("timer", "propose", "read", "partition", "heal", "crash", "restart")
@@ -89,7 +89,7 @@ class Game:
 
     def renew(self) -> None:
         """Start a new game if the player has won the last one. A game that isn't finished continues."""
-        if self.panel == self._won:
+        if self.panel in (self._won, self._with_rule):
             self._begin()
 
     def _show(self, panel: Callable[[], Panel]) -> None:
@@ -134,14 +134,14 @@ class Game:
         number, experiment = _experiment_for(self._secret)
         guarantee = content().rules[self._secret].protects
         pair = suspects().index(self._secret) // 2 * 2
-        titles = [f"**{content().rules[name].title}**" for name in suspects()[pair : pair + 2]]
+        one, other = (content().rules[name].title for name in suspects()[pair : pair + 2])
         hints = (
             tr("**Hint:** Look for the following problem. {symptom}", symptom=content().symptoms[guarantee]),
             tr("**Hint:** Experiment {number} shows the mistake more clearly. Try it, too.", number=number)
             if any(self._results.values())
             else tr("**Hint:** Try experiment {number}.", number=number),
             tr("**Hint:** Watch the end of experiment {number}. {hint}", number=number, hint=experiment.hint),
-            tr("**Hint:** One of these rules is off: {rules}.", rules=listed(titles)),
+            tr("**Hint:** Either the rule **{one}** or the rule **{other}** is off.", one=one, other=other),
         )
         first_useful = 2 if self._results.get(experiment) else int(guarantee in self._results.values())
         position = max(self._hints % len(hints), first_useful)
@@ -156,6 +156,12 @@ class Game:
         else:
             self._wrong.add(variant)
             self._news = sentences(tr("**Not yet.**"), self._evidence_against(variant))
+
+    def _switch_on(self) -> None:
+        experiment = _experiment_for(self._secret)[1]
+        self.run = _whole_run("", experiment)
+        start_at_difference(self.run.player, _whole_run(self._secret, experiment).player)
+        self._show(self._with_rule)
 
     def _evidence_against(self, variant: str) -> str:
         """Say why a guess is wrong. If possible, name an experiment that would end differently with `variant`."""
@@ -279,7 +285,8 @@ class Game:
 
     def _won(self) -> Panel:
         rule, (number, experiment) = content().rules[self._secret], _experiment_for(self._secret)
-        player, main, damage = self.run.player, Button(tr("Play again"), self._begin, "enter"), experiment.damage
+        player, damage = self.run.player, experiment.damage
+        main = Button(tr("Watch experiment {number} with the rule on", number=number), self._switch_on, "enter")
         if not is_last(player):
             main, damage = Button(tr("Next"), partial(step_on, player), "enter"), ""
         if self.run.commands == [command for _, command in moves_of(experiment)]:
@@ -296,6 +303,16 @@ class Game:
             buttons=[main, self._previous_button(), _LEAVE],
             player=player,
         )
+
+    def _with_rule(self) -> Panel:
+        player, experiment = self.run.player, _experiment_for(self._secret)[1]
+        main, news = Button(tr("Next"), partial(step_on, player), "enter"), ""
+        if is_last(player):
+            main = Button(tr("Play again"), self._begin, "enter")
+            news = tr("**With the rule on:** {text}", text=experiment.answer)
+        buttons, switch = [main, self._previous_button(), _LEAVE], (content().rules[self._secret].sentence, True)
+        look: Literal["good", "plain"] = "good" if news else "plain"
+        return Panel("won", _numbered(experiment), experiment.question, news, buttons, switch, player=player, look=look)
 
 
 def _symptom(guarantee: str) -> str:

@@ -67,6 +67,18 @@ def is_last(player: Player) -> bool:
     return player.beat == len(player.show.beats) - 1
 
 
+def start_at_difference(player: Player, bad: Player) -> None:
+    """Show the last picture that a run shares with the `bad` run. If there is none, play the first beat."""
+    own, other = (
+        [(it.sentence, it.reason) for it in one.show.beats if it.kind != "found.mistake"] for one in (player, bad)
+    )
+    shared = next((place for place, it in enumerate(own) if [it] != other[place : place + 1]), len(own) - 1)
+    if shared:
+        player.go(shared - 1)
+    else:
+        player.start()
+
+
 def step_on(player: Player) -> None:
     """Play the next beat, even if the animation of the current beat has not ended."""
     player.finish()

@@ -32,7 +32,7 @@ _CLUSTER: Final = Scenario("game", nodes=NODES, parameters=_TIMERS, link=LinkMod
 
 
 class SecretRun:
-    """Simulates the commands on a cluster that has the mistake `variant`.
+    """Simulates the commands on a cluster that has the mistake `variant`. With "", all rules are on.
 
     `player` starts at the last command. `broken` names the first broken guarantee, or is "".
     If the commands begin with the preparation of an `experiment`, one beat shows the result of this preparation.
@@ -50,7 +50,7 @@ class SecretRun:
                 )
             )
         self.commands, self.broken = commands, ""
-        lane = Lane.begin(replace(_CLUSTER, off=(variant,)))
+        lane = Lane.begin(replace(_CLUSTER, off=(variant,) if variant else ()))
         timeline, start = lane.timeline, 0
         about = tr("No node is the leader yet, and each node is in term 0. You start all elections.")
         beats = [_beat(lane, tr("The 3 nodes wait for you."), about)]
@@ -92,9 +92,6 @@ def _quiet_reason(command: AnyCommand) -> str:
     """Return the second line for a command that causes no beat, or ""."""
     if isinstance(command, Heal):  # A heartbeat here would end experiments 5 and 6 before their last move.
         return tr("In this game, a leader sends no regular heartbeats. It waits for a command or a read.")
-    for group in command.groups if isinstance(command, Partition) else ():
-        if len(group) == 2:
-            return tr("All links are cut, except the link between {one} and {other}.", one=group[0], other=group[1])
     return ""
 
 

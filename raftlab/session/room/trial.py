@@ -8,13 +8,14 @@ from typing import Final
 
 from raftlab.explore import AllRuns, Exploration, Result, default_limits, explore, needs_clocks
 from raftlab.explore.result import ABOUT_STATES
-from raftlab.language import sentences, tr
+from raftlab.explore.two_runs import two_runs
+from raftlab.language import sentences, shown, tr
 from raftlab.scene.scene import Show
 from raftlab.session.experiment import VARIANTS
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.session.room.content import content, harm_of
-from raftlab.session.room.panel import Button, Panel, is_last, paragraphs, step_on
+from raftlab.session.room.panel import Button, Panel, is_last, paragraphs, start_at_difference, step_on
 
 SLICE_S: Final = 0.04
 """The search pauses after this many seconds, so that the display can handle keys."""
@@ -24,15 +25,16 @@ _LEAVE: Final = Button(tr("All rules"), "", "escape")
 
 
 class Trial:
-    """Guides the user through one broken variant. At the end, the same search can run with the rule on."""
+    """Guides the user through one broken variant. At the end, the same run and search have the rule on."""
 
     def __init__(self, variant: str, title: str, about: str = "") -> None:
         self._variant, self._rule, self._title, self._about = variant, content().rules[variant], title, about
         self._guess = self._broken = ""
         self._search: Exploration | None = None
-        self._player: Player | None = None
+        self._players: list[Player] = []  # The bad run, and the same run with the rule on.
+        self._first_beat = 0
         self.result: Result | None = None
-        self.is_searching = self._is_on = self._shows_why = False
+        self.is_searching = self._is_on = self._shows_why = self._searches_again = False
 
     def work(self) -> None:
         """Continue the search for about `SLICE_S` seconds."""
@@ -56,23 +58,37 @@ class Trial:
 
     def _watch(self) -> None:
         assert self.result is not None
-        assert self.result.timeline is not None
-        show, self._broken = Show(self.result.timeline), self.result.property or ""
-        self._player = Player(Lane(show.timeline), show)
-        self._player.start()
+        assert self._search is not None
+        self._broken = self.result.property or ""
+        self._players = [Player(Lane(it), Show(it)) for it in two_runs(self._search, goes_on=self._rule.goes_on)]
+        bad, good = self._players
+        for beat in bad.show.beats:
+            if beat.kind == "found.mistake":
+                beat.reason = self._rule.mistake or beat.reason
+        for number, remark in self._rule.remarks.items():
+            good.show.beats[number].reason = remark
+        bad.start()
 
     def _switch_on(self) -> None:
-        self._search = explore((), default_limits((self._variant,)).changed(self._rule.on_limits))
-        self.result = None
-        self.is_searching = self._is_on = True
+        bad, good = self._players
+        start_at_difference(good, bad)
+        self._is_on, self._first_beat = True, good.beat
 
     def _switch_off(self) -> None:
-        self.is_searching = self._is_on = False
+        self._is_on = False
+
+    def _search_again(self) -> None:
+        self._search = explore((), default_limits((self._variant,)).changed(self._rule.on_limits))
+        self.result = None
+        self.is_searching = self._searches_again = True
+
+    def _leave_search(self) -> None:
+        self.is_searching = self._searches_again = False
 
     def panel(self) -> Panel:
         """Return what the screen shows now."""
-        if self._player and not self._is_on:
-            return self._story(self._player)
+        if self._players and not self._searches_again:
+            return self._story_with_rule(self._players[1]) if self._is_on else self._story(self._players[0])
         if self._search:
             return self._searching(self._search)
         options = [
@@ -108,7 +124,9 @@ class Trial:
         text = paragraphs(text, self._rule.on_note if self._is_on else "", count if result is None else "")
         if result is None:
             news = tr("**raftlab is searching.**") if self.is_searching else tr("**The search is paused.**")
-            buttons = [Button(tr("Pause") if self.is_searching else tr("Go on"), self._pause, "enter"), _LEAVE]
+            # People press `enter` to go on, so this key never pauses the search.
+            label, key = (tr("Pause"), "p") if self.is_searching else (tr("Go on"), "enter p")
+            buttons = [Button(label, self._pause, key), _LEAVE]
         elif result.found:
             news = tr("**raftlab has found a run that goes wrong.** One such run is enough, so the search has stopped.")
             buttons = [Button(tr("Watch the run"), self._watch, "enter"), _LEAVE]
@@ -116,7 +134,7 @@ class Trial:
             news = sentences(tr("**raftlab has found no run that goes wrong.**"), _not_tried(search))
             buttons = [Button(tr("Break another rule"), "", "enter"), _LEAVE]
         if self._is_on:
-            buttons.insert(1, Button(tr("Back"), self._switch_off, "left"))
+            buttons.insert(1, Button(tr("Back"), self._leave_search, "left"))
         stage = "searching" if result is None else "searched"
         return Panel(stage, self._title, text, news, buttons, self._switch())
 
@@ -131,17 +149,42 @@ class Trial:
         if self._shows_why:
             text = ""
             news = tr("**Why the rule exists:** {why}", why=self._rule.why)
-            main = Button(tr("Search with the rule on"), self._switch_on, "enter")
-            if needs_clocks(self._variant):
-                main = Button(tr("Break another rule"), "", "enter")
+            main = Button(tr("Watch the same run with the rule on"), self._switch_on, "enter")
         buttons = [main, Button(tr("Back"), self._toggle_why if self._shows_why else player.back, "left"), _LEAVE]
         stage, harm = ("why", harm_of(self._broken)) if news else ("story", "")
         return Panel(stage, self._title, "", news, buttons, self._switch(), player=player, note=text, harm=harm)
 
+    def _story_with_rule(self, player: Player) -> Panel:
+        note, news = tr("You see the same run again. But now the nodes follow the rule."), ""
+        main = Button(tr("Next"), partial(step_on, player), "enter")
+        if player.beat == self._first_beat > 0:
+            note = sentences(note, tr("The earlier pictures have not changed."))
+        if is_last(player):
+            note, news = "", tr("**With the rule on:** {text}", text=self._rule.with_rule)
+            main = Button(tr("Search with the rule on"), self._search_again, "enter")
+            if needs_clocks(self._variant):
+                main = Button(tr("Break another rule"), "", "enter")
+        back = Button(tr("Back"), self._switch_off if player.beat in (0, self._first_beat) else player.back, "left")
+        buttons = [main, back, _LEAVE]
+        return Panel(
+            "rule-on",
+            self._title,
+            "",
+            news,
+            buttons,
+            self._switch(),
+            player=player,
+            note=note,
+            look="good" if news else "plain",
+        )
+
     def _judged(self, prediction: str) -> str:
         """Return the prediction, what raftlab knows about it, and what the run shows."""
+        name = tr("The guarantee “{name}” forbids this.", name=shown(self._broken))
+        if self._broken == "Liveness":  # not for people
+            name = tr("Liveness means that the cluster keeps working.")
         if self._broken == self._guess:
-            return sentences(prediction, tr("**You were right.**"))
+            return sentences(prediction, tr("**You were right.**"), name)
         # The lists below don't have every possible effect. So a prediction that isn't listed can still be right.
         verdict = tr("**raftlab doesn't know whether that can happen, too.** It has tried only some runs.")
         if self._guess == "Liveness":  # not for people
@@ -154,7 +197,7 @@ class Trial:
                 verdict = sentences(tr("**That can't happen here.**"), it.why)
         symptom = content().symptoms.get(self._broken, "")
         return paragraphs(
-            sentences(prediction, verdict), sentences(tr("**This run shows a different problem.**"), symptom)
+            sentences(prediction, verdict), sentences(tr("**This run shows a different problem.**"), symptom, name)
         )
 
 

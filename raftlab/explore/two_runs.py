@@ -1,0 +1,95 @@
+"""Repeat a found run with all rules on, to show what the missing rule would have done."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from msgspec.structs import replace
+
+from raftlab.core.messages import AppendEntriesReply
+from raftlab.core.model import LEADER
+from raftlab.explore.actions import Action, Change, Propose, Read, Receive, Save, TimeOut
+from raftlab.explore.cluster import ClusterModel
+from raftlab.explore.exploration import AllRuns
+from raftlab.explore.random_runs import RandomRuns
+from raftlab.explore.replay import replay
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from raftlab.explore.result import Exploration
+    from raftlab.trace import Timeline
+
+
+def two_runs(search: Exploration, *, goes_on: bool = False) -> tuple[Timeline, Timeline]:
+    """Return the trace of the bad run that a search has found, and the trace of the same run with all rules on.
+
+    With `goes_on`, the bad run doesn't stop at the broken guarantee: the new leader repairs the other logs.
+    """
+    if isinstance(search, RandomRuns):
+        assert search.found is not None
+        return search.play(search.found)[0], search.play(replace(search.found, off=()))[0]
+    assert isinstance(search, AllRuns)
+    path, bad = search.search.path(), _Run(search.model)
+    for action in search.actions(path):
+        sent = bad.take(action)
+    bad.deliver(sent if goes_on else (), confirms=False)  # A confirmation could lead to a second mistake.
+    good = _with_rules_on(bad)
+    guarantee = search.model.broken(path[-1]) or ""
+    return replay(bad.model, bad.actions, guarantee, stops=not goes_on)[0], replay(good.model, good.actions)[0]
+
+
+def _with_rules_on(bad: _Run) -> _Run:
+    """Repeat a run with all rules on. Timeouts, commands and restarts happen as before, if they are still possible.
+
+    A message arrives if its counterpart arrived in the bad run. Counterparts come from the same action, and have the
+    same kind and receiver. Their content can differ.
+    """
+    good = _Run(ClusterModel((), bad.model.limits))
+    counterparts: dict[Receive, Receive | None] = {}
+    for action, bad_sent in zip(bad.actions, bad.sent, strict=True):
+        sent = {_route(it): it for it in good.take(counterparts[action] if isinstance(action, Receive) else action)}
+        counterparts |= {it: sent.get(_route(it)) for it in bad_sent}
+    # A rule can send extra messages at the end, as before a read. Only their replies show what the rule does.
+    good.deliver(it for route, it in sent.items() if route not in map(_route, bad.sent[-1]))
+    return good
+
+
+def _route(it: Receive) -> tuple[str, type]:
+    return it.node, type(it.message)
+
+
+class _Run:
+    """Does actions in a model. `sent` has the messages that each of the `actions` has caused."""
+
+    def __init__(self, model: ClusterModel) -> None:
+        self.model, self._state = model, model.start
+        self.actions: list[Action] = []
+        self.sent: list[tuple[Receive, ...]] = []
+
+    def take(self, action: Action | None) -> tuple[Receive, ...]:
+        """Do an action if it is possible, and return the messages that the node sends."""
+        if action is None or not self._is_possible(action):
+            return ()
+        self._state, sent = self.model.after(self._state, action)
+        self.actions.append(action)
+        self.sent.append(sent)
+        if self.model.cluster(self._state).nodes[action.node].held:  # These messages wait for the disk.
+            return sent + self.take(Save(action.node))
+        return sent
+
+    def deliver(self, messages: Iterable[Receive], *, confirms: bool = True) -> None:
+        """Let the messages arrive, and then all messages that they cause. Without `confirms`, lose confirmations."""
+        waiting = list(messages)
+        while waiting:
+            it = waiting.pop(0)
+            if confirms or not (isinstance(it.message, AppendEntriesReply) and it.message.success):
+                waiting += self.take(it)
+
+    def _is_possible(self, action: Action) -> bool:
+        node = self.model.cluster(self._state).nodes[action.node]
+        if isinstance(action, TimeOut):
+            return (node.role is LEADER) == (action.timer == "heartbeat")
+        if isinstance(action, Save):
+            return node.disk is not None
+        return node.role is LEADER or not isinstance(action, (Propose, Read, Change))
