@@ -115,6 +115,7 @@ host.prepare()
 saved = set(sys.modules)
 host.Host().hear('{"open": ""}')
 assert not (late := set(sys.modules) - saved), late
+assert "yaml" not in saved, "YAML would make the first visit slower"
 """
     subprocess.run([sys.executable, "-c", script], check=True)
 

@@ -10,7 +10,6 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER, Config
 from raftlab.core.times import format_span
 from raftlab.core.widths import cells
-from raftlab.documents.settings import PARAMETERS
 from raftlab.language import sentences, tr, tr_as, tr_count
 from raftlab.scene.reach import config_of, loses_all, members, reached, runs, share_in_words, sides, weakest
 from raftlab.scene.story.words import list_or_count
@@ -52,7 +51,6 @@ _ON_LINKS: Final = {
 """Each change has three sentences: for one direction, for both directions between two nodes, and for other cases."""
 _BACK: Final = (e.NodeRestarted, e.NodeResumed)
 _SETTINGS: Final = {"pre_vote": "PreVote", "check_quorum": "CheckQuorum"}
-_WORDS: Final = {field: word for word, setting in PARAMETERS.items() for field in setting.fields}
 """This maps the name of each parameter to the key that scenario files use for it."""
 
 
@@ -298,7 +296,7 @@ class Faults:
         ]
         parameters = self.walk.cluster.parameters
         on = [it.name for it, _ in now if isinstance(it, e.ParameterSet) and it.value is True]
-        on = [_SETTINGS.get(name, f"`{_WORDS.get(name, name)}`") for name in on if getattr(parameters, name, True)]
+        on = [_setting_name(name) for name in on if getattr(parameters, name, True)]
         for event, _ in now:
             if isinstance(event, e.ClockChanged) and event.rate_ppm == 1_000_000:
                 said.append(tr("{node}'s clock runs at normal speed.", node=event.node))
@@ -518,3 +516,12 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
         )
     enough = _is_enough(True) if more else tr_as("after a crash", "That is a majority.")
     return sentences(running, enough) if _can_elect(cluster, config, live) else running
+
+
+def _setting_name(field: str) -> str:
+    from raftlab.documents.settings import (
+        PARAMETERS,
+    )  # This loads YAML, and the site's home page must start without it.
+
+    key = next((key for key, setting in PARAMETERS.items() if field in setting.fields), field)
+    return _SETTINGS.get(field, f"`{key}`")
