@@ -5,7 +5,6 @@ The tour runs a simulation, and prints its events in four chapters: election, re
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Iterator
 
 from msgspec import Struct
@@ -80,7 +79,9 @@ CHAPTERS = (
 
 def home() -> None:
     """Open the home screen, or print the tour."""
-    if sys.stdin.isatty() and sys.stdout.isatty():
+    from raftlab.tui.terminal import has_terminal
+
+    if has_terminal():
         from raftlab.tui.starting import home_screen
 
         home_screen()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 import sys
 from collections.abc import Callable
@@ -110,3 +111,14 @@ def test_every_command_of_the_table_exists_and_shows_an_example(name: str) -> No
 
 def test_without_a_terminal_a_tour_ends_with_the_first_lesson() -> None:
     assert f"`raftlab learn {lesson_names()[0]}`" in CliRunner().invoke(main, []).stdout
+
+
+def test_the_home_screen_is_never_drawn_into_a_file() -> None:
+    ours, terminal = os.openpty()
+    ended = subprocess.run(
+        [sys.executable, "-m", "raftlab"], stdin=terminal, stdout=terminal, stderr=subprocess.PIPE, timeout=30
+    )
+    os.close(terminal)
+    os.close(ours)
+
+    assert (ended.returncode, ended.stderr) == (0, b"")

@@ -25,8 +25,8 @@ def finished(exploration: Exploration) -> Result:
     return exploration.result()
 
 
-def breaks(variant: str) -> Result:
-    result = finished(explore((variant,)))
+def breaks(variant: str, result: Result | None = None) -> Result:
+    result = result or finished(explore((variant,)))
     assert result.timeline is not None, variant
     show = Show(result.timeline)
     for number in range(len(show.beats)):
@@ -63,8 +63,9 @@ def main(variants: list[str]) -> None:
     for variant in variants:
         gc.collect()
         begin = time.process_time()
-        result = breaks(variant)
+        result = finished(explore((variant,)))
         print(f"{variant}: {result.property} in {time.process_time() - begin:.1f} s. {result.progress.words()}")
+        breaks(variant, result)
         if result.property != "Liveness":  # there, the search itself compares with the true rules
             print(f"  with the true rules: {true_rules_are_clean(variant).progress.words()}", flush=True)
         if not needs_clocks(variant):

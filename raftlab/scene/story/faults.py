@@ -296,7 +296,7 @@ class Faults:
         ]
         parameters = self.walk.cluster.parameters
         on = [it.name for it, _ in now if isinstance(it, e.ParameterSet) and it.value is True]
-        on = [_setting_name(name) for name in on if getattr(parameters, name, True)]
+        on = [_SETTINGS.get(name) or f"`{_key_of(name)}`" for name in on if getattr(parameters, name, True)]
         for event, _ in now:
             if isinstance(event, e.ClockChanged) and event.rate_ppm == 1_000_000:
                 said.append(tr("{node}'s clock runs at normal speed.", node=event.node))
@@ -326,7 +326,7 @@ class Faults:
                     )
                 said += [] if text in said else [text]
             elif isinstance(event, e.ParameterSet) and event.value is not True:
-                name = _WORDS.get(event.name, event.name)
+                name = _key_of(event.name)
                 value = f"{int(event.value) / 1000:g} ms" if event.name.endswith("_us") else event.value
                 said.append(tr("`{name}` is {value} now.", name=name, value=str(value).replace("_", "-")))
         return [*said, tr("The cluster now uses {settings}.", settings=list_or_count(on))] if on else said
@@ -518,10 +518,8 @@ def _who_is_left(cluster: Cluster, config: Config, more: bool) -> str:
     return sentences(running, enough) if _can_elect(cluster, config, live) else running
 
 
-def _setting_name(field: str) -> str:
-    from raftlab.documents.settings import (
-        PARAMETERS,
-    )  # This loads YAML, and the site's home page must start without it.
+def _key_of(field: str) -> str:
+    """Return the YAML key that sets this field of the parameters."""
+    from raftlab.documents.settings import PARAMETERS  # The site's home page must start without the YAML library.
 
-    key = next((key for key, setting in PARAMETERS.items() if field in setting.fields), field)
-    return _SETTINGS.get(field, f"`{key}`")
+    return next((key for key, setting in PARAMETERS.items() if field in setting.fields), field)
