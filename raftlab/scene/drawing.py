@@ -12,7 +12,7 @@ from raftlab.language import tr
 from raftlab.scene.acts import NO
 from raftlab.scene.colours import mix, term_colour, term_line, text_on_term
 from raftlab.scene.measure import size_to_fit, two_lines, width_of
-from raftlab.scene.picture import COLUMNS, EMPTY_LOG, UNTOLD, short_name, snapshot_text
+from raftlab.scene.picture import COLUMNS, EMPTY_LOG, JOINT, UNTOLD, short_name, snapshot_text
 from raftlab.scene.places import PILL, Places, wide
 from raftlab.scene.reach import share_of
 from raftlab.scene.shapes import DASHED, DOTTED, SOLID, Box, Circle, Path, Shape, Text, between, faded, moved
@@ -420,6 +420,12 @@ class Painting:
         """Draw the text of an entry, in a size that fits into the width `room`."""
         borders = 26 if room == self.places.column - 8 else 14  # Beside a term, the text has only one border.
         size = size_to_fit(cell.text, 36, room - borders, mono=True)
+        if cell.text == JOINT and size < 30 and self.cell_height >= 70:  # In two lines, the letters can be larger.
+            size, (old, new) = size_to_fit("+new", 34, room - 14, mono=True), JOINT.split("+")
+            return [
+                Text(f"{key} text {line}", 1, x + room / 2, y + down * size, line, size, colour, "middle", mono=True)
+                for line, down in ((old, -0.08), (f"+{new}", 0.76))
+            ]
         return [Text(f"{key} text", 1, x + room / 2, y + size * 0.35, cell.text, size, colour, "middle", mono=True)]
 
     def _snapshot(self, row: Row, y: float) -> list[Shape]:

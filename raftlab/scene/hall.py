@@ -30,6 +30,7 @@ class View(Struct, frozen=True):
     """The content of the lecture window: a black screen, a `scene`, a list of scenes, or the summary.
 
     Attributes:
+        heading: This title of the scene appears above the sentence.
         titles: These scenes are on the current page of the list. `pictures` has their previews.
         first: This is the number of the first scene on the page, from 0.
         node: The row of this node is highlighted.
@@ -39,6 +40,7 @@ class View(Struct, frozen=True):
     """
 
     scene: Scene | None = None
+    heading: str = ""
     black: bool = False
     titles: tuple[str, ...] = ()
     pictures: tuple[Scene, ...] = ()
@@ -82,6 +84,8 @@ class Hall:
         moving = frame.moving
         if view.keys:
             moving = [shape for shape in moving if not shape.key.startswith(("beat", "clock"))] + self._keys(view)
+        if view.heading:
+            moving = [Text("title", 1, 72, 50, view.heading, 40, self.theme.gold, bold=True), *moving]
         has_text = any(shape.key == "text 0" for shape in frame.still)  # A slide's text leaves no room for a reason.
         if view.message and not (has_text and view.keys):
             hidden, y = (("beat", "clock"), 1035) if has_text else (("reason",), 172)
@@ -169,7 +173,7 @@ class Hall:
             size = size_to_fit(name, 40, 552 - indent, bold=True)
             found.append(Text(f"scene {place} number", 1, x + 4, y + 326, number, 38, theme.muted))
             found.append(Text(f"scene {place} title", 1, x + indent, y + 326, name, size, theme.ink, bold=True))
-        keys = (("← → PageUp", tr("choose")), ("enter PageDown", tr("show")), ("a–z", tr("find another one")))
+        keys = (("PageUp PageDown", tr("choose")), ("enter b", tr("show")), ("a–z", tr("find another one")))
         return [*found, *self._keys(View(keys=(*keys, ("esc", tr("back")))))]
 
     def _rules(self, rules: tuple[str, ...]) -> list[Shape]:

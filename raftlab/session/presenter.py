@@ -141,10 +141,10 @@ class Presenter:
         self._leaving = self._leaving and key in NEXT
         if self._black:
             self._black = False  # Any key brings the picture back.
-        elif key in BLACK and not self._typed:
-            self._black = True
         elif self._listing:
             self._choose(key)
+        elif key in BLACK:
+            self._black = True
         elif self._cut is not None:
             self._move_cut(key)
         elif self._node is not None:
@@ -255,10 +255,10 @@ class Presenter:
             self._chosen = min(self._chosen + 1, max(0, len(found) - 1))
         elif key in ("left", "up"):
             self._chosen = max(0, self._chosen - 1)
-        elif key == "pageup":  # A remote control has only two keys: one chooses, and the other one opens.
-            self._chosen = (self._chosen - 1) % max(1, len(found))
-        elif key in ("enter", "pagedown") or (key == "space" and not self._typed):
-            self._open(found, self._chosen)  # A remote control can leave the list only in this way.
+        elif key in ("pageup", "pagedown"):
+            self._chosen = (self._chosen + (1 if key == "pagedown" else -1)) % max(1, len(found))
+        elif key == "enter" or (key in ("space", *BLACK) and not self._typed):  # A remote control has no Enter key.
+            self._open(found, self._chosen)
         elif digits in numbers or key in numbers:
             self._open(found, int(digits if digits in numbers else key) - 1)
         elif any(it.startswith(digits) for it in numbers):
@@ -465,4 +465,7 @@ class Presenter:
         if self._leaving and self.part.is_live and self.part.rule and not self.player.question_waits_for:
             # Show the rule now, because the students have just seen its effect.
             scene = replace(scene, sentence=self.part.rule, question=None)
+        if self._rules and not self.player.beat and not self.player.has_acted:  # A scene of a lecture begins.
+            keys = (("1-9", tr("node")), ("c", tr("crash"))) if self.part.is_live else ()
+            return View(scene, heading=self.part.title, keys=keys, message=self._message)
         return View(scene, message=self._message)

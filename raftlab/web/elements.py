@@ -87,6 +87,20 @@ def highlighted(element: Element, text: str) -> Element:
     return Element(element.tag, element.attributes, list(_flat(map(parts, element.children))))
 
 
+def abbreviated(element: Element, short: dict[str, str]) -> Element:
+    """Return a copy of the element with the `short` form of each long name. Code and log lines keep the long names."""
+    if not short or element.tag in ("pre", "code", "cite", "svg") or element.attributes.get("class") == "raw":
+        return element
+
+    def parts(child: Element | str) -> Child:
+        if isinstance(child, Element):
+            return abbreviated(child, short)
+        pieces = re.split(rf"(?a)(?<![\w/.-])({'|'.join(map(re.escape, short))})(?![\w+/-]|\.\w)", child)
+        return (tag("abbr", short[it], title=it) if place % 2 else it for place, it in enumerate(pieces))
+
+    return Element(element.tag, element.attributes, list(_flat(map(parts, element.children))))
+
+
 def button(label: str, action: Callable[[], object] | None, *, main: bool = False, **attributes: Any) -> Element:
     """Return a button. A `main` button is highlighted, because most readers need it next."""
     return tag("button.button.main" if main else "button.button", marked(label), on_click=action, **attributes)

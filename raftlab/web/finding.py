@@ -93,14 +93,19 @@ def _advice(first: Action, *later: Action) -> Element:
             bool(reason) and tag("p.muted", _words(reason)),
         )
 
-    def then(action: Action) -> Child:
-        words = tag("b", tr("Otherwise:") if action.is_fallback else tr("Then:")), " ", _words(action.text)
+    def then(number: int, action: Action) -> Child:
+        words = (
+            tag("b", f"{number}. ", tr("Otherwise:") if action.is_fallback else tr("Then:")),
+            " ",
+            _words(action.text),
+        )
         if action.command or action.around_command()[0]:
             return tag("p", words), how(action)
         return tag("p", words, " ", tag("span.muted", _words(action.reason)))
 
-    title = tag("p.muted", tr("Do this first")), tag("h2", _words(first.text))
-    return tag("aside", title, how(first), map(then, later))
+    title = tag("p.muted", bool(later) and "1. ", tr("Do this first"), data_centre=first.text)
+    actions = tag("h2", _words(first.text)), how(first), (then(*it) for it in enumerate(later, 2))
+    return tag("aside", tag("div.scrolls", title, actions, tabindex=0))
 
 
 def _words(text: str) -> Child:

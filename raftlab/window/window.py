@@ -144,7 +144,7 @@ class Window:
         elif event.type == pygame.KEYDOWN:
             self._key(event)
         elif event.type == pygame.MOUSEBUTTONDOWN and event.button in (1, 3):
-            self.presenter.press("pagedown" if event.button == 1 else "pageup")
+            self.presenter.press("space" if event.button == 1 else "pageup")
         elif event.type == pygame.VIDEORESIZE:
             self._surface = pygame.display.get_surface() or self._surface
         return event.type in (pygame.KEYDOWN, pygame.MOUSEBUTTONDOWN, pygame.VIDEORESIZE, pygame.WINDOWEXPOSED)

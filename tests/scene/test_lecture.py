@@ -239,3 +239,9 @@ def test_the_label_of_a_real_log_never_disappears() -> None:
     for name in ("n1", "n2", "n3"):
         has_label = [bool(it.row(name).last) for it in ends]
         assert has_label == sorted(has_label)
+
+
+def test_the_entry_with_both_lists_has_large_letters() -> None:
+    shapes = Drawing(DARK).painting(scene(11).act(7).end).shapes()
+
+    assert min(it.size for it in shapes if isinstance(it, Text) and it.key.startswith("n1 entry 3")) >= 32

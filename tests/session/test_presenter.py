@@ -154,7 +154,7 @@ def test_a_question_lights_each_option_and_then_the_right_one() -> None:
 
 def test_a_clicker_leaves_the_list_of_scenes() -> None:
     it = presenter("healthy-cluster", "leader-crash")
-    press(it, "pagedown", "escape", "pagedown")
+    press(it, "pagedown", "escape", "b")
 
     assert not it.view().titles
     assert it.part.name == "healthy-cluster"
@@ -574,7 +574,7 @@ def test_the_list_of_scenes_gives_back_the_place() -> None:
     it = presenter()
     press(it, "pagedown", "pagedown", "pagedown")
     beat = it.player.beat
-    press(it, "escape", "pagedown")
+    press(it, "escape", ".")
 
     assert it.player.beat == beat > 0
 
@@ -747,11 +747,27 @@ def test_x_without_a_cut_stays_in_the_step() -> None:
     assert (it.player.beat, it.view().message) == (2, "The network isn't cut.")
 
 
-def test_a_clicker_chooses_a_scene_with_page_up() -> None:
-    it = presenter("healthy-cluster", "leader-crash")
-    press(it, "escape", "pageup", "pagedown")
+@pytest.mark.parametrize(("key", "scene"), [("pagedown", "leader-crash"), ("pageup", "figure-8")])
+def test_a_clicker_moves_both_ways_in_the_list_of_scenes(key: str, scene: str) -> None:
+    it = presenter("healthy-cluster", "leader-crash", "figure-8")
+    press(it, "escape", key, ".")
 
-    assert (it.part.name, it.player.beat) == ("leader-crash", 0)
+    assert (it.part.name, it.player.beat, it.view().black) == (scene, 0, False)
+
+
+def test_the_first_step_of_a_lectures_scene_shows_the_title() -> None:
+    it = lecture()
+    assert Hall(DARK).frame(it.view()).moving[0].text == "One"
+
+    press(it, "pagedown", "pagedown")
+    assert not it.view().heading
+
+
+def test_a_live_scene_shows_its_keys_outside_of_the_text_for_the_handout() -> None:
+    it = Presenter(lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[4:5])
+
+    assert ("c", "crash") in it.view().keys
+    assert "press" not in it.player.scene().reason
 
 
 def test_a_new_crown_stays_below_the_caption() -> None:

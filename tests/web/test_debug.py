@@ -24,10 +24,10 @@ from raftlab.scene.picture import short_name
 from raftlab.session import Lane, Opened
 from raftlab.session.opening import open_traces
 from raftlab.trace import Timeline
-from raftlab.web.elements import tag
-from raftlab.web.finding import _advice
+from raftlab.web.elements import abbreviated, tag
+from raftlab.web.finding import _advice, command
 from raftlab.web.page import Browser
-from raftlab.web.pages.debug import files
+from raftlab.web.pages.debug import files, run
 from raftlab.web.pages.debug.run import RunView
 from raftlab.web.pages.debug.stepper import Stepper
 from raftlab.web.pages.debug.time_scale import TimeScale
@@ -70,7 +70,7 @@ def test_the_list_of_all_events_marks_the_line_of_the_step_on_the_card(tmp_path)
 
     rows = [it.text for it in reader.view.walk() if it.attributes.get("data-centre")]
     assert texts(reader, "sentence") == ["c gets a signal and shuts down."]
-    assert "signal" in rows[0]
+    assert "signal" in rows[-1]
     assert "signal" in texts(reader, "raw")[0]
 
 
@@ -854,8 +854,29 @@ def test_the_caption_says_why_the_picture_does_not_show_a_leader_without_a_log_f
 def test_a_removed_voter_that_caused_the_outage_is_drawn():
     reader = dropped(*sorted((OUTAGES / "addlate-35").glob("*.gz")))
 
-    assert "3d58d89fff6995b7" in texts(reader, "time-scale")[0]
-    assert "3d58" in texts(reader, "picture")[0]
+    assert "3d5" in texts(reader, "text")
+    assert "3d5" in texts(reader, "picture")[0]
+
+
+def test_a_node_without_a_name_has_one_short_name_but_a_command_has_its_whole_id():
+    reader = outage("addlate-35")
+
+    assert "3d5" in texts(reader, "abbr")
+    assert "3d58" not in "".join(texts(reader, "h1") + texts(reader, "proof") + texts(reader, "event"))
+    assert abbreviated(command("remove abc1"), {"abc1": "a"}).text == "remove abc1Copy"
+
+
+def test_nodes_keep_their_whole_names_if_the_short_names_are_equal():
+    nodes = {"5b6620c8d9ee1f04", "5b6720c8d9ee1f04", "127.0.0.1:1", "127.0.0.1:2", "10.9.0.9:8300", "n1"}
+
+    assert run._short_names(nodes) == {"10.9.0.9:8300": "10.9.0.9"}
+
+
+def test_only_advice_with_several_actions_has_numbers():
+    actions = Action("A."), Action("B."), Action("C.", is_fallback=True)
+
+    assert _advice(*actions).text == "1. Do this firstA.2. Then: B. 3. Otherwise: C. "
+    assert _advice(actions[0]).text == "Do this firstA."
 
 
 def test_the_page_says_which_node_has_another_name_in_the_picture():

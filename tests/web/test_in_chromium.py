@@ -236,6 +236,7 @@ def test_a_key_hides_the_lectures_buttons_under_a_resting_mouse(visit):
     bar = page.locator(":fullscreen .hall nav")
     bar.hover()
     assert bar.evaluate("it => getComputedStyle(it).opacity") == "1"
+    assert page.locator(".picture").bounding_box()["y"] >= bar.bounding_box()["height"]
 
     page.keyboard.press("PageDown")
     assert bar.evaluate("it => getComputedStyle(it).opacity") == "0"
@@ -283,12 +284,42 @@ def test_the_debug_page_has_room_for_events_and_their_log_line_and_shows_code_in
 
     line = page.locator(".raw").bounding_box()
     assert line["y"] + line["height"] <= 850
-    assert page.locator(".scrolls").bounding_box()["height"] > 280
+    assert page.locator("#panel-events .scrolls").bounding_box()["height"] > 280
 
     page.click(".panel-names >> text=Breakpoints")
     page.fill("#panel-breaks input", "new leader")
     page.keyboard.press("Enter")
     assert page.inner_text("#error code") == "no leader"
+
+
+def test_long_advice_leaves_room_for_the_time_scale(visit):
+    page = visit("#/debug")
+    page.set_input_files("input[type=file]", sorted(Path(__file__).parents[1].glob("data/outages/emptymajority-35/*")))
+
+    scale = page.locator(".time-scale").bounding_box()
+    assert scale["y"] + scale["height"] <= 900
+
+
+def test_a_click_on_a_node_counts_even_if_the_node_moves_away(visit):
+    page = visit("", reduced_motion="reduce")
+    page.hover("#node-n1")
+    page.mouse.down()
+    page.eval_on_selector("#node-n1", "it => (it.style.left = 0)")  # A follower moves when it becomes a candidate.
+    page.mouse.up()
+
+    page.wait_for_selector("body:not([data-state=busy])")
+    assert page.get_attribute("#node-n1", "aria-label") == "Restart n1"
+
+
+def test_a_double_click_on_a_node_does_not_undo_the_crash(visit):
+    page = visit("")
+    page.hover("#node-n1")
+    for count in (1, 2):
+        page.mouse.down(click_count=count)
+        page.mouse.up(click_count=count)
+        page.wait_for_selector("body:not([data-state=busy])")
+
+    assert page.get_attribute("#node-n1", "aria-label") == "Restart n1"
 
 
 def test_a_long_sentence_on_the_debug_page_ends_with_three_dots(visit):

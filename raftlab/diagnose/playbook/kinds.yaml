@@ -1013,14 +1013,14 @@ log-behind:
   unless: [any]
   headline:
     - "{node} forced {moved} to move to term {term}. But {node} could not win the election: its log was behind."
-    - "{callers} could not reach {unreached}. Also, {others} refused to vote for {node}, whose log was behind."
+    - "{callers} could not reach {unreached}, and {node}'s log was behind."
     - "{node} could not become the leader: its log was behind."
   effect:
     - "After that, the cluster had no leader for {leaderless}. It had a leader again at {new_leader.time}."
-    - "It is correct to refuse a candidate whose log is behind: this protects the newer entries. Another node must win, and it might need {unreached} for a majority. So first repair the connection to {unreached}."
+    - "A candidate doesn't get the vote of a node with a newer log. This protects the newer entries. So another candidate might have to win, and it might need {unreached} for a majority."
     - "From {time} on, {others} refused to vote for {node}."
   steps:
-    first: "{first} refuses to vote for {node}, because {first} has a newer log."
+    first: "{first} refuses to vote for {node}, whose log is behind."
     raised: "{raised} sees {node}'s higher term, and moves to term {term}."
     failure:
       - "{?refused}{failure} can't reach {failure.peer}: this address refuses connections. This often means that the process isn't running."

@@ -151,7 +151,7 @@ class Lecture(Page):
             "main", picture(self._draw, _AREA, self.title, label, scenes, self._nodes(view)),
             words, description(view.scene.after) if view.scene else None, id="screen",
             tabindex=0 if self._is_embedded else -1,
-            data_focus=not self._is_embedded and str(self._clicks), on_click=partial(self.press, "pagedown"),
+            data_focus=not self._is_embedded and str(self._clicks), on_click=partial(self.press, "space"),
         )  # fmt: skip
         colours = "".join(f"--{name}:{it};" for name, it in asdict(self._hall.theme).items() if it[0] == "#")
         bar, keys = (None, self._leaving_keys(view)) if self._is_embedded else (self._bar(), None)

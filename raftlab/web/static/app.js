@@ -222,6 +222,7 @@ function pauseAtExplanation() {
 addEventListener("click", ({ target, clientX, clientY, detail }) => {
   const [clicked, pointed, copied] = ["on-click", "on-point", "data-copy"].map((name) => target.closest(`[${name}]`));
   if (clicked?.hasAttribute("aria-disabled")) return;
+  if (detail > 1 && target.matches(".home .node")) return; // A double click would restart the crashed node at once.
   if (target.matches("button.language")) return changeLanguage(target.lang);
   if (target.closest("[data-restart]")) return start();
   if (target.closest("[data-fullscreen]")) changeFullScreen();
@@ -233,6 +234,9 @@ addEventListener("click", ({ target, clientX, clientY, detail }) => {
   if (clicked) act(clicked, "on-click");
   else if (box) act(pointed, "on-point", (clientX - box.x) / box.width, (clientY - box.y) / box.height);
 });
+
+// A node can move while the mouse button is down. The click must still go to this node.
+addEventListener("pointerdown", ({ target, pointerId }) => target.matches("button.node") && target.setPointerCapture(pointerId));
 
 addEventListener("input", ({ target }) => {
   if (!target.files) return act(target, "on-input", target.value);

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+from collections import Counter
 from collections.abc import Callable
 from functools import partial
 from pathlib import PurePath
@@ -10,11 +12,13 @@ from typing import Final
 from msgspec.structs import replace
 
 from raftlab.core.commands import AnyCommand
+from raftlab.core.model import is_etcd_id, original_name
 from raftlab.diagnose.answer import Finding, Step, diagnose, fill, history_of
 from raftlab.diagnose.ending import SENTENCES, state_at_the_end
 from raftlab.diagnose.history import UNNAMED, History
 from raftlab.diagnose.periods import down_ranges, hidden_losses, lifetimes, periods, shown_at
 from raftlab.language import listed, sentences, shown, tr, tr_count
+from raftlab.scene.picture import short_name
 from raftlab.session import Lane, Opened
 from raftlab.session.clock import short_time
 from raftlab.session.debug_view import words_of
@@ -23,7 +27,7 @@ from raftlab.trace import Timeline
 from raftlab.view.clock_words import clock_note, span
 from raftlab.view.modified import modified_label, variants_of
 from raftlab.web.acting import Acting, switch
-from raftlab.web.elements import Child, button, marked, tag
+from raftlab.web.elements import Child, abbreviated, button, marked, tag
 from raftlab.web.finding import Findings
 from raftlab.web.page import Browser
 from raftlab.web.pages.debug.stepper import Stepper, table
@@ -94,11 +98,12 @@ class RunView:
         lines = (history.first("line", it) for it in history.files if it.startswith(UNNAMED))
         labels = {it.node: name for it in lines if it and (name := timeline.event(it.position).node)}
         self.stepper.unnamed = {name: node.removeprefix(UNNAMED) for node, name in labels.items()}
+        self._short = _short_names({*lanes, *self.stepper.nodes, *(it.peer for it in history.signs)})
         steps = [step for it in found.findings for step in it.steps]
         begins_us, unknown = lifetimes(history, timeline)
         self._scale = TimeScale(
             self._browser, timeline, lanes, times + unknown, is_unsure=is_unsure, steps=steps, added_us=begins_us,
-            labels=labels,
+            labels=labels | self._short,
         )  # fmt: skip
 
     def _as_shown(self, finding: Finding, history: History) -> Finding:
@@ -129,10 +134,9 @@ class RunView:
         stepper, finding = self.stepper, self._findings.chosen
         is_acting = stepper.front == "what-if"
         scale = self._scale.view(finding.steps if finding else (), stepper.lane.position, stepper.seek)
-        return (
-            self._runs(),
-            self._findings.view(stepper.lane.position),
-            tag("div.run-views", scale, stepper.view(self._acting.picture if is_acting else None)),
+        views = tag("div.run-views", scale, stepper.view(self._acting.picture if is_acting else None))
+        return self._runs(), *(
+            abbreviated(it, self._short) for it in (self._findings.view(stepper.lane.position), views)
         )
 
     # -- what if? -----------------------------------------------------------------------------------------------------
@@ -181,6 +185,15 @@ class RunView:
         lane.move_to(self.stepper.lane.now_us)
         self.stepper.turn_to(lane)
         self._diagnose()
+
+
+def _short_names(nodes: set[str]) -> dict[str, str]:
+    """Shorten each ID as the picture does, and each IP address by its port. Skip nodes that would look the same."""
+    forms = {
+        it: short_name(it) if is_etcd_id(original_name(it)) else re.sub(r"^([\d.]{7,}):\d+$", r"\1", it) for it in nodes
+    }
+    counts = Counter(forms.values())
+    return {node: form for node, form in forms.items() if form != node and counts[form] == 1}
 
 
 def _new_names(history: History, timeline: Timeline) -> str:

@@ -455,7 +455,7 @@ class Stepper:
         rows = [[field, *(cell(name, field) for name in nodes)] for field in fields]
         if any(logs := [log_words(it) for it in nodes.values()]):
             rows.append([tr("log, newest first"), *([tag("p", line) for line in log] for log in logs)])
-        return tag("div.scrolls", table([["", *map(_narrow, nodes)], *rows]), tabindex=0)
+        return tag("div.scrolls", table([["", *nodes], *rows]), tabindex=0)
 
     def _breakpoints(self) -> Child:
         breakpoints = self._workbench.breakpoints
