@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Sized
 
     from raftlab.explore.cluster import Answers, Differences, Exchange, Move, Moves
-    from raftlab.explore.search import Search
+    from raftlab.explore.search import Model, Search
     from raftlab.explore.tables import Table
     from raftlab.jobs.packets import Integers
 
@@ -35,15 +35,12 @@ _SLOT_BITS: Final = 17
 _MIX: Final = 0x5851F42D4C957F2D
 
 
-def use_batches(search: Search) -> Batches | None:
-    """Let the search expand its states in batches, if its model allows that. Otherwise return None."""
-    model = search.model
+def fastest_expand(model: Model) -> Callable[[list[int], Search], None]:
+    """Return a function that does the same as `model.expand`."""
     # A condition and a membership change depend on the whole cluster, so they have no tables.
-    if not isinstance(model, ClusterModel) or model.reach is not None or model.limits.changes:
-        return None
-    batches = Batches(model)
-    search.expand = batches.expand
-    return batches
+    if isinstance(model, ClusterModel) and model.reach is None and not model.limits.changes:
+        return _Batches(model).expand
+    return model.expand
 
 
 class _Cache:
@@ -68,9 +65,7 @@ class _Cache:
         return rows.T[1:]
 
 
-class Batches:
-    """Expands many states of one model at once."""
-
+class _Batches:
     def __init__(self, model: ClusterModel) -> None:
         self._model, self._layout = model, Layout(model)
         self._objects: list[Any] = [None]
@@ -91,25 +86,15 @@ class Batches:
         self._leads = _Cache(objects, 1, lambda nodes, node: (nodes[node].role is LEADER,))
 
     def expand(self, states: list[int], search: Search) -> None:
-        """Do the same as `ClusterModel.expand`."""
-        if step := self.step(self._layout.rows(states)):
-            origins, rows, generated = step
-            search.add(self._layout.states(rows), map(states.__getitem__, origins.tolist()), generated)
-        else:
-            self._model.expand(states, search)
-
-    def step(self, rows: Integers) -> tuple[Integers, Integers, int] | None:
-        """Return the index of each successor's parent, the successors without most repeats, and their full number.
-
-        Return None for a small batch, or if a guarantee breaks. The model's own loop then stops at the right state.
-        """
-        if len(rows) < FEWEST_STATES:
-            return None
-        origins, rows = self._successors(rows)
-        if any(map(self._model.broken, np.flatnonzero(np.bincount(rows[:, _PAST])).tolist())):
-            return None
-        kept = _without_most_repeats(rows)
-        return origins[kept], rows.take(kept, axis=0), len(rows)
+        if len(states) >= FEWEST_STATES:
+            origins, rows = self._successors(self._layout.rows(self._layout.data(states)))
+            pasts = np.flatnonzero(np.bincount(rows[:, _PAST])).tolist()
+            if not any(map(self._model.broken, pasts)):  # Otherwise the model's own loop stops at the right state.
+                kept = _without_most_repeats(rows)
+                parents = map(states.__getitem__, origins[kept].tolist())
+                search.add(self._layout.states(rows.take(kept, axis=0)), parents, len(rows))
+                return
+        self._model.expand(states, search)
 
     def _successors(self, rows: Integers) -> tuple[Integers, Integers]:
         """Return the index of each successor's parent, and the successors. Compare `ClusterModel.successors`."""

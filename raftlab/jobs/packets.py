@@ -16,7 +16,7 @@ from msgspec import Struct
 from raftlab.explore.cluster import BITS, FIELD, ClusterModel
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
+    from collections.abc import Sequence
 
     from numpy.typing import NDArray
 
@@ -46,29 +46,21 @@ class Layout:
         self.shifts = range(0, max(model.start.bit_length(), 3 * BITS), BITS)
         self.size = (len(self.shifts) * BITS + 7) // 8
 
-    def rows(self, states: Sequence[int]) -> Integers:
-        """Return one row for each state."""
-        return self.read(b"".join([*map(int.to_bytes, states, repeat(self.size), _LITTLE), bytes(8)]))
+    def data(self, states: Sequence[int]) -> bytes:
+        """Return the bytes of these states. They end with 8 spare bytes, because we read whole words."""
+        return b"".join([*map(int.to_bytes, states, repeat(self.size), _LITTLE), bytes(8)])
 
-    def states(self, rows: Integers) -> list[int]:
-        """Return each row as one integer."""
-        return list(map(int.from_bytes, np.frombuffer(self.write(rows)[:-8], f"V{self.size}").tolist(), _LITTLE))
-
-    def state(self, row: Integers) -> int:
-        """Return one row as an integer."""
-        return sum(map(int.__lshift__, row.tolist(), self.shifts))
-
-    def read(self, data: bytes) -> Integers:
+    def rows(self, data: bytes) -> Integers:
         """Return one row for each state in `data`."""
         return np.column_stack([self._words(data, shift) >> shift % 8 & FIELD for shift in self.shifts])
 
-    def write(self, rows: Integers) -> bytes:
-        """Return the bytes of these rows. They end with 8 spare bytes, because we read and write whole words."""
+    def states(self, rows: Integers) -> list[int]:
+        """Return each row as one integer."""
         data = bytearray(len(rows) * self.size + 8)
         for shift, column in zip(self.shifts, rows.T, strict=True):
             words = self._words(data, shift)
             words |= column << shift % 8
-        return bytes(data)
+        return list(map(int.from_bytes, np.frombuffer(data[:-8], f"V{self.size}").tolist(), _LITTLE))
 
     def _words(self, data: bytes | bytearray, shift: int) -> Integers:
         """Return a view with one 64-bit word for each state. The word has the field at the bit position `shift`."""
@@ -99,57 +91,49 @@ class Translator:
 
     def __init__(self, search: Search) -> None:
         self._model, self._parents = search.model, search.parents
-        self.layout = Layout(search.model)
-        self._explained = {shift: _Table() for shift in self.layout.shifts}
-        self._ours = {shift: _Table() for shift in self.layout.shifts}
+        self._layout = Layout(search.model)
+        self._explained = {shift: _Table() for shift in self._layout.shifts}
+        self._ours = {shift: _Table() for shift in self._layout.shifts}
         self._examples: list[tuple[bytes, int, bytes]] = []
         for tables in (self._explained, self._ours):
             _note(tables, self._model.start, self._model.start)
 
     def pack(self, states: Sequence[int]) -> Packet:
         """Return a packet with these states. The search must have found them already."""
-        return self.pack_rows(self.layout.rows(states), lambda place: self._parents[states[place]])
-
-    def pack_rows(self, rows: Integers, parent_at: Callable[[int], int | None]) -> Packet:
-        """Return a packet with these rows. `parent_at` gets the index of a row, and returns the state before it."""
-        for explained, numbers in zip(self._explained.values(), rows.T, strict=True):
+        data = self._layout.data(states)
+        for explained, numbers in zip(self._explained.values(), self._layout.rows(data).T, strict=True):
             new = np.flatnonzero(explained.many(numbers) < 0)
             for place in new[np.unique(numbers[new], return_index=True)[1]]:
-                self._explain(self.layout.state(rows[place]), parent_at(place))
+                self._explain(states[place])
         examples, self._examples = self._examples, []
-        return Packet(
-            examples, self.layout.write(rows), isinstance(self._model, ClusterModel) and self._model.nodes.stuck
-        )
+        return Packet(examples, data, isinstance(self._model, ClusterModel) and self._model.nodes.stuck)
 
     def unpack(self, packet: Packet) -> list[int]:
         """Return the packet's states in this process's numbering.
 
         A damaged packet can raise ValueError or IndexError.
         """
-        return self.layout.states(self.unpack_rows(packet))
-
-    def unpack_rows(self, packet: Packet) -> Integers:
-        """Do the same as `unpack`, but return rows."""
         if packet.stuck and isinstance(self._model, ClusterModel):
             self._model.nodes.stuck = True
         for before, step, after in packet.examples:
             self._learn(int.from_bytes(before), step, int.from_bytes(after))
-        rows = np.column_stack(list(map(_Table.many, self._ours.values(), self.layout.read(packet.states).T)))
+        rows = np.column_stack(list(map(_Table.many, self._ours.values(), self._layout.rows(packet.states).T)))
         if (rows < 0).any():
             raise ValueError("a number has no example")  # not for people
-        return rows
+        return self._layout.states(rows)
 
     def _is_new(self, state: int) -> bool:
         return any(table.one(state >> shift & FIELD) < 0 for shift, table in self._explained.items())
 
-    def _explain(self, state: int, parent: int | None) -> None:
+    def _explain(self, state: int) -> None:
         if self._is_new(state):
+            parent = self._parents[state]
             assert parent is not None
-            self._explain(parent, self._parents.get(parent))
+            self._explain(parent)
             self._add_example(parent, self._model.successors(parent).index(state), state)
 
     def _add_example(self, parent: int, step: int, state: int) -> None:
-        self._examples.append((parent.to_bytes(self.layout.size), step, state.to_bytes(self.layout.size)))
+        self._examples.append((parent.to_bytes(self._layout.size), step, state.to_bytes(self._layout.size)))
         _note(self._explained, state, state)
 
     def _learn(self, before: int, step: int, after: int) -> None:

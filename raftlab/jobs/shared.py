@@ -23,7 +23,7 @@ from uuid import uuid4
 from msgspec import Struct
 
 from raftlab.explore import Search
-from raftlab.jobs.batches import BATCH, Batches, use_batches
+from raftlab.jobs.batches import BATCH, fastest_expand
 from raftlab.jobs.packets import Packet, Translator
 from raftlab.jobs.reactions import News, Reactions
 from raftlab.jobs.workers import memory_bytes
@@ -84,7 +84,7 @@ class SharedSearch(Search):
 
     def __init__(self, new: Search, question: Question, workers: list[Executor]) -> None:
         super().__init__(new.model, new.most_steps)
-        self._own_part = 0 if use_batches(self) else _OWN_PART
+        self.expand = fastest_expand(self.model)
         self.workers = [_Worker(executor, self) for executor in workers]
         self._level: Iterator[int] = iter(())
         for begun in [worker.executor.submit(_begin, worker.name, question) for worker in self.workers]:
@@ -121,7 +121,7 @@ class SharedSearch(Search):
         """
         processes = len(self.workers) + 1
         # Our first part ends at `own`. The workers have got `states[own:front]`, and we have taken `states[back:]`.
-        own = front = done + int((len(states) - done) * self._own_part / processes)
+        own = front = done + int((len(states) - done) * _OWN_PART / processes)
         back = len(states)
         given: deque[tuple[_Worker, list[int], Future[Answer]]] = deque()
         taken: list[tuple[int, Search]] = []
@@ -141,7 +141,7 @@ class SharedSearch(Search):
                 yield len(piece)
             elif given[0][2].done():
                 yield self._add_answer(*given.popleft())
-            elif front == back or not self._own_part:
+            elif front == back:
                 with suppress(TimeoutError):
                     given[0][2].exception(timeout=0.1)  # This call only waits for the task.
                 yield 0
@@ -171,13 +171,14 @@ class SharedSearch(Search):
 
 # -- in a worker -------------------------------------------------------------------------------------------------
 
-_searches: dict[str, tuple[Search, Translator, Reactions, Batches | None]] = {}
+_searches: dict[str, tuple[Search, Translator, Reactions]] = {}
 
 
 def _begin(name: str, question: Question) -> None:
     gc.set_threshold(1_000_000)  # A search makes little garbage, so run the collector less often.
     search = question.search()
-    _searches[name] = search, Translator(search), Reactions(search.model), use_batches(search)
+    search.expand = fastest_expand(search.model)
+    _searches[name] = search, Translator(search), Reactions(search.model)
 
 
 def _forget(name: str) -> None:
@@ -188,28 +189,15 @@ def _expand(name: str, news: News, packet: Packet) -> Answer:
     if name not in _searches:  # Dask has restarted this worker.
         raise BrokenExecutor
     begin_s = thread_time()
-    search, translator, reactions, batches = _searches[name]
+    search, translator, reactions = _searches[name]
     reactions.read(news)
-    piece, layout = translator.unpack_rows(packet), translator.layout
-    if step := batches and batches.step(piece):
-        origins, rows, generated = step
-        packet, parents = (
-            translator.pack_rows(rows, lambda place: layout.state(piece[origins[place]])),
-            origins.tolist(),
-        )
-    else:
-        parents = _expand_one_by_one(layout.states(piece), search)
-        packet, generated = translator.pack(search.following), search.generated
-    found = search.found is not None
-    return Answer(packet, reactions.write(), parents, generated, found, thread_time() - begin_s, memory_bytes())
-
-
-def _expand_one_by_one(states: list[int], search: Search) -> list[int]:
-    """Put the new successors into `search.following`. Return the index of each one's parent in `states`."""
     if search.distinct > _MOST_REMEMBERED:
         search.parents.clear()
+    states = translator.unpack(packet)
     search.following, search.generated = [], 0
-    search.model.expand(states, search)
+    search.expand(states, search)
     places: dict[int | None, int] = dict(zip(states, range(len(states)), strict=True))
     newest = islice(reversed(search.parents.values()), len(search.following))
-    return list(map(places.__getitem__, newest))[::-1]
+    parents = list(map(places.__getitem__, newest))[::-1]
+    packet, found = translator.pack(search.following), search.found is not None
+    return Answer(packet, reactions.write(), parents, search.generated, found, thread_time() - begin_s, memory_bytes())

@@ -7,7 +7,7 @@ import re
 import signal
 import sys
 from concurrent.futures import BrokenExecutor, CancelledError, Executor, Future, ProcessPoolExecutor, ThreadPoolExecutor
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import ExitStack, contextmanager
 from functools import partial
 from hashlib import sha256
 from multiprocessing import get_context, parent_process
@@ -90,20 +90,10 @@ class _LocalWorker(ProcessPoolExecutor):
         # Otherwise we wait for ever if the worker ends in the middle of a message.
         vars(self)["_result_queue"]._writer.close()
         vars(self)["_call_queue"]._reader.close()
-        _widen(vars(self)["_result_queue"]._reader.fileno())
-        _widen(vars(self)["_call_queue"]._writer.fileno())
 
     def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
         self._process.kill()  # A worker that hangs would never end. All its open tasks now fail.
         super().shutdown(wait)
-
-
-def _widen(pipe: int) -> None:
-    """Make room for a whole task or answer, so that the writer doesn't wait for the reader. Only Linux can do this."""
-    import fcntl
-
-    with suppress(AttributeError, OSError):
-        fcntl.fcntl(pipe, fcntl.F_SETPIPE_SZ, 1 << 20)
 
 
 def _end_with_parent() -> None:
