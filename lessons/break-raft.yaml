@@ -128,8 +128,7 @@ rules:
     sentence: A follower commits only as far as its log matches the leader's log.
     protects: State Machine Safety
     why: The leader sends only the index of its last committed entry. A follower can have a different entry at this index. So the follower must compare the logs first.
-    with_rule: n1 commits entry 1 only after it has compared this entry. Here n2's message has `x=2`, so n1 applies `x=2`. After an empty heartbeat, n1 would apply nothing.
-    on_note: In the bad run, the leader also sent an extra heartbeat. This search doesn't send it, so its result doesn't show that the rule helps.
+    with_rule: The heartbeat doesn't show that n1 has the same entry 1 as n2. So n1 doesn't commit its own `x=1`, and applies nothing wrong.
   acknowledge-past-message:
     title: Confirm only checked entries
     sentence: A follower confirms entries only up to the end of the leader's message.
@@ -137,16 +136,16 @@ rules:
     why: Later entries in the follower's log can differ from the leader's entries. If the follower confirms them, the leader counts copies that don't exist. Then the leader commits without a majority.
     with_rule: n1 doesn't confirm an entry that it never got from n2. So n2 counts only one copy of `x=2`, and doesn't commit it.
     remarks:
-      5: n1 steps down. It confirms no entry, because the heartbeat has none.
+      5: n1 steps down. n2's log is empty, so n1 has no entry to confirm.
       8: No other node has confirmed entry 1, so n2 can't commit it.
   commit-old-term-by-counting:
     title: Count only in your own term
     sentence: A leader commits an older entry only together with an entry of its term.
     protects: Leader Completeness
-    why: Here, n1 and n3 had `x=1` from term 1. But n2's last entry was from term 2, so n3 still voted for n2. With the rule, n1 doesn't commit `x=1` yet. It waits until it has a new entry of term 3. When n3 has this entry, too, n3 refuses to vote for n2. Then `x=1` is safe.
+    why: Here, n1 and n3 had `x=1` from term 1. But n2's last entry was from term 2, so n3 still voted for n2. With the rule, n1 doesn't commit `x=1` yet. It first needs an entry of term 3 on a majority. With such an entry, n3 would refuse to vote for n2. Then `x=1` would be safe.
     mistake: n1 commits `x=1` from term 1, although no node has an entry of term 3.
     goes_on: true
-    with_rule: n2 still replaces `x=1`. But this time, n1 has not committed `x=1`, and no client has heard "done". So no promise is broken.
+    with_rule: n2 still replaces `x=1`. But this time, n1 has not committed `x=1`, and no client has heard "done". So no promise is broken. A client's next command would have given n1 an entry of term 3.
     remarks:
       8: n3 stores `x=1`. But this entry is from an older term, so n1 doesn't commit it.
   acknowledge-before-fsync:

@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core.messages import AppendEntriesReply, InstallSnapshotReply, RequestVoteReply
 from raftlab.core.model import LEADER
 from raftlab.core.rulebook.rule import GUARANTEES
+from raftlab.engine import Rules
 from raftlab.explore.actions import Action, Change, Receive, TimeOut, possible
 from raftlab.explore.guarantees import Fact, Past, Used, remember
 from raftlab.explore.nodes import NodeStates, Reaction
@@ -61,17 +62,29 @@ class ClusterModel(Model):
     """The states and steps of a cluster within limits (see search.Model).
 
     If the condition `reach` is given, the search looks for a state that meets it. `broken` then reports that state.
+    `rules` replaces the rules that `off` would choose.
     """
 
     def __init__(
-        self, off: tuple[str, ...], limits: Limits, guarantees: Collection[str] = GUARANTEES, reach: Query | None = None
+        self,
+        off: tuple[str, ...],
+        limits: Limits,
+        guarantees: Collection[str] = GUARANTEES,
+        reach: Query | None = None,
+        rules: Rules | None = None,
     ) -> None:
         self.limits, self.scenario, self.reach = limits, limits.scenario(off), reach
+        self.rules = rules or Rules(off)
         checked = {name for name in guarantees if limits.reads or name != "Linearizable Read"}
         entries = limits.commands + limits.retries + max(1, limits.terms) * (1 + limits.changes) + limits.changes
         sends_on = bool(reach or limits.messages or limits.window or limits.snapshots)
         self.nodes = NodeStates(
-            self.scenario, checked, with_leader=reach is not None, with_flow=sends_on, longest_log=2 * entries
+            self.scenario,
+            self.rules,
+            checked,
+            with_leader=reach is not None,
+            with_flow=sends_on,
+            longest_log=2 * entries,
         )
         self.pasts: Numbers[Past] = Numbers()
         self.networks: Numbers[frozenset[Receive]] = Numbers()

@@ -24,6 +24,7 @@ from raftlab.trace.query import Query
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
+    from raftlab.engine import Rules
     from raftlab.explore.actions import Action
     from raftlab.trace import Timeline
 
@@ -69,10 +70,15 @@ def explore(
 
 
 class AllRuns(SearchedRuns):
-    """Searches all runs within limits. The function `explore` explains the arguments."""
+    """Searches all runs within limits. The function `explore` and `ClusterModel` explain the arguments."""
 
     def __init__(
-        self, off: tuple[str, ...], limits: Limits, guarantee: str | None = None, reach: str | None = None
+        self,
+        off: tuple[str, ...],
+        limits: Limits,
+        guarantee: str | None = None,
+        reach: str | None = None,
+        rules: Rules | None = None,
     ) -> None:
         if guarantee is not None and reach is not None:
             raise RaftlabError(tr("a search can look for only one thing. Use --property or --reach, but not both"))
@@ -80,7 +86,7 @@ class AllRuns(SearchedRuns):
         self.guarantee = None if guarantee is None else _guarantee(guarantee)
         self.reach = None if reach is None else _condition(reach, limits)
         checked = [] if self.reach else [self.guarantee] if self.guarantee else list(GUARANTEES)
-        self.model = ClusterModel(off, limits, checked, self.reach)
+        self.model = ClusterModel(off, limits, checked, self.reach, rules)
         self.search = Search(self.model, limits.depth)
 
     def result(self) -> Result:

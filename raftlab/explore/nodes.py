@@ -58,11 +58,18 @@ class NodeStates:
     """
 
     def __init__(
-        self, scenario: Scenario, guarantees: Collection[str], *, with_leader: bool, with_flow: bool, longest_log: int
+        self,
+        scenario: Scenario,
+        rules: Rules,
+        guarantees: Collection[str],
+        *,
+        with_leader: bool,
+        with_flow: bool,
+        longest_log: int,
     ) -> None:
         self._cluster = Cluster.empty()
         scenario.created().evolve(self._cluster)
-        self._step = Step(self._cluster, Rules(scenario.off), Chance(0), self)
+        self._step = Step(self._cluster, rules, Chance(0), self)
         self._guarantees, self._with_leader = guarantees, with_leader
         self._with_flow, self._longest_log = with_flow, longest_log
         self._sent: list[Receive] = []

@@ -69,7 +69,7 @@ class Plan:
     """The actions of a run, each with its time. `arrivals[sent_us, message]` lists the times when a message arrives."""
 
     def __init__(self, model: ClusterModel, actions: list[Action]) -> None:
-        parameters = model.scenario.parameters
+        self.rules, parameters = model.rules, model.scenario.parameters
         timers_us = {"election": parameters.election_timeout_min_us, "heartbeat": parameters.heartbeat_interval_us}
         self.actions: list[tuple[int, Action]] = []
         self.arrivals: dict[tuple[int, Receive], list[int]] = {}
@@ -103,7 +103,7 @@ class Planned(Simulation):
         self._plan = plan
         cluster = Cluster.empty()
         cluster.seed, cluster.off = scenario.seed, scenario.off
-        super().__init__(cluster, timeline.append, checker=checker)
+        super().__init__(cluster, timeline.append, checker=checker, rules=plan.rules)
         self._create(scenario.created())
 
     def take(self, action: Action, at_us: int) -> None:

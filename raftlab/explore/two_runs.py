@@ -8,6 +8,7 @@ from msgspec.structs import replace
 
 from raftlab.core.messages import AppendEntriesReply
 from raftlab.core.model import LEADER
+from raftlab.engine import Rules
 from raftlab.explore.actions import Action, Change, Propose, Read, Receive, Save, TimeOut
 from raftlab.explore.cluster import ClusterModel
 from raftlab.explore.exploration import AllRuns
@@ -39,24 +40,35 @@ def two_runs(search: Exploration, *, goes_on: bool = False) -> tuple[Timeline, T
     return replay(bad.model, bad.actions, guarantee, stops=not goes_on)[0], replay(good.model, good.actions)[0]
 
 
+def without_mistake(off: tuple[str, ...]) -> Rules:
+    """Return correct rules for a fair comparison with the variants in `off`.
+
+    A variant can also change what a leader sends, in a way that Raft allows. The correct rules keep this change.
+    """
+    rules = Rules()
+    rules.replicate = Rules(off).replicate
+    return rules
+
+
 def _with_rules_on(bad: _Run) -> _Run:
     """Repeat a run with all rules on. Timeouts, commands and restarts happen as before, if they are still possible.
 
     A message arrives if its counterpart arrived in the bad run. Counterparts come from the same action, and have the
-    same kind and receiver. Their content can differ.
+    same kind and receiver. Their content can differ. If several messages fit, their order decides.
     """
-    good = _Run(ClusterModel((), bad.model.limits))
+    good = _Run(ClusterModel((), bad.model.limits, rules=without_mistake(bad.model.scenario.off)))
     counterparts: dict[Receive, Receive | None] = {}
     for action, bad_sent in zip(bad.actions, bad.sent, strict=True):
-        sent = {_route(it): it for it in good.take(counterparts[action] if isinstance(action, Receive) else action)}
-        counterparts |= {it: sent.get(_route(it)) for it in bad_sent}
+        sent = _by_route(good.take(counterparts[action] if isinstance(action, Receive) else action))
+        counterparts |= {it: sent.get(route) for route, it in _by_route(bad_sent).items()}
     # A rule can send extra messages at the end, as before a read. Only their replies show what the rule does.
-    good.deliver(it for route, it in sent.items() if route not in map(_route, bad.sent[-1]))
+    good.deliver(it for route, it in sent.items() if route not in _by_route(bad.sent[-1]))
     return good
 
 
-def _route(it: Receive) -> tuple[str, type]:
-    return it.node, type(it.message)
+def _by_route(sent: tuple[Receive, ...]) -> dict[tuple[str, type, int], Receive]:
+    routes = [(it.node, type(it.message)) for it in sent]
+    return {(*route, routes[:place].count(route)): sent[place] for place, route in enumerate(routes)}
 
 
 class _Run:

@@ -58,7 +58,7 @@ def legend(browser: Browser) -> Element:
             Row("n2", "candidate", term=2),
         ),
         tr(
-            "A **faded** node isn't important at this moment. A crashed node has a red cross. "
+            "A **pale** node isn't important at this moment. A crashed node has a red cross. "
             "A red dashed line marks a broken connection."
         ): (
             Row("n1", term=1, is_dim=True),

@@ -302,3 +302,15 @@ def test_a_candidate_of_an_older_term_gets_no_bar_beside_the_winner() -> None:
     story = shows.show("bridge-partition")
 
     assert {len(story.act(at).end.bars) for at, it in enumerate(story.beats) if it.kind == "elect.win"} == {1}
+
+
+def test_the_first_messages_of_the_course_carry_the_entry() -> None:
+    shown = LessonShow(LessonPlay(*open_lesson("why-logs"), Progress(), "first-write"))
+    shown.solve()
+    show = shown.players[0].show
+
+    flights = [
+        it for number, beat in enumerate(show.beats) if beat.kind == "message" for it in show.act(number).flights
+    ]
+
+    assert [it.text for it in flights] == ["shop=2", "shop=2"]

@@ -437,6 +437,10 @@ def test_after_a_repair_the_game_says_what_makes_two_leaders_talk(command: Propo
     assert any("n1 steps down." in beat.reason for beat in room.game.run.player.show.beats)
 
 
+def test_figure_8_needs_no_late_message() -> None:
+    assert not [it for it in story_of(at_the_end("commit-old-term-by-counting", "1")) if "late" in it]
+
+
 def test_figure_8_explains_the_heartbeat_the_mistake_and_the_last_vote() -> None:
     room = at_the_end("figure-8", "2")
     player = room.panel().player
@@ -661,8 +665,8 @@ WITH_THE_RULE = {
     "vote-without-comparing": "n3 refuses to vote for n2",
     "append-without-comparing": "n1 deletes `x=1`. n1 stores `x=2` as entry 1. n1 stores `x=3`",
     "truncate-without-conflict": "late message from n1. The message has only",
-    "commit-past-message": "n1 applies `x=2`",
-    "acknowledge-past-message": "without entries. n1 steps down. It confirms no entry",
+    "commit-past-message": "n1 steps down. n2's message to n3 is lost",
+    "acknowledge-past-message": "without entries. n1 steps down. n2's log is empty",
     "commit-old-term-by-counting": "n1 sends `x=1`. n3 stores `x=1`. But",
     "acknowledge-before-fsync": "n2 saves `x=1` on its disk. Now n2 can confirm",
     "change-before-own-commit": "n2 refuses to change the voters",

@@ -20,6 +20,7 @@ _SEARCHES = {
     "tla": (Question(limits=LIMITS, model="tla"), "generated"),
     "engine": (Question(limits=Limits(terms=3, commands=2, restarts=1)), "distinct"),
     "engine.long": (Question(limits=Limits(terms=4, commands=2, restarts=1)), "distinct"),
+    "engine.no_batches": (Question(limits=Limits(terms=2, commands=2, restarts=1, changes=2)), "distinct"),
 }
 
 

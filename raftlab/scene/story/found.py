@@ -26,6 +26,8 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 LONGEST_REASON: Final = 85
+_LATE_US: Final = 15_000
+"""In a run from a search, a normal message needs about 10 ms."""
 _REQUESTS: Final = (m.RequestVote, m.AppendEntries, m.InstallSnapshot)
 Kind = TypeVar("Kind", bound=e.Event)
 
@@ -199,7 +201,7 @@ def _tell(step: NodeStep, beats: list[Beat], *, is_on_time: bool) -> None:
             beats[-1].facts["arrivals"].append(step.start)
             beats[-1].facts["notes"] += notes
         elif notes or is_copy or (isinstance(first.message, _REQUESTS) and not is_on_time):
-            is_late = not is_on_time and bool(beats) and cause < beats[-1].facts["start"]
+            is_late = not is_on_time and step.at_us - step.timeline.event(cause).at_us > _LATE_US
             beats.append(step.beat(_arrival(first, is_copy=is_copy, is_late=is_late), *notes, arrivals=[step.start]))
     beats += _results(step)
 

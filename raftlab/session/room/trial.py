@@ -8,7 +8,7 @@ from typing import Final
 
 from raftlab.explore import AllRuns, Exploration, Result, default_limits, explore, needs_clocks
 from raftlab.explore.result import ABOUT_STATES
-from raftlab.explore.two_runs import two_runs
+from raftlab.explore.two_runs import two_runs, without_mistake
 from raftlab.language import sentences, shown, tr
 from raftlab.scene.scene import Show
 from raftlab.session.experiment import VARIANTS
@@ -78,7 +78,8 @@ class Trial:
         self._is_on = False
 
     def _search_again(self) -> None:
-        self._search = explore((), default_limits((self._variant,)).changed(self._rule.on_limits))
+        off = (self._variant,)
+        self._search = AllRuns((), default_limits(off).changed(self._rule.on_limits), rules=without_mistake(off))
         self.result = None
         self.is_searching = self._searches_again = True
 
