@@ -44,8 +44,8 @@ _PLACEHOLDERS: Final = {
     "PID": tr("PID is the ID of the node's process."),
     "QUEUE": tr("QUEUE is the name of the queue."),
     "RAFT_HOST": tr(
-        "RAFT_HOST and RAFT_PORT are the node's address for Raft messages. "
-        "Look in the list of the cluster's nodes. etcd calls this address the peer URL."
+        "RAFT_HOST and RAFT_PORT are the host and the port at which {tested} gets Raft messages. "
+        "Look in the settings of {tested}. etcd calls this address the peer URL."
     ),
     "URL": tr("URL is the URL at which other nodes reach this node."),
     "USER": tr("USER is the client's user name."),
@@ -63,8 +63,13 @@ def advice_for(case: Case, outcome: Outcome, system: System, applies: Callable[[
         advice = system.advice.get("removed-later", advice)
     elif outcome.state is State.PERHAPS_REPAIRED and any(it.wipes and applies(it) for it in advice):
         advice = system.advice["perhaps-repaired"] + advice
-    program = _program(case.history, system) if any(it.commands for it in advice) else ""
-    return [replace(it, command=it.commands.get(program, it.command)) for it in advice if applies(it)]
+    return [it for it in with_own_commands(advice, case.history, system) if applies(it)]
+
+
+def with_own_commands(advice: tuple[Advice, ...], history: History, system: System) -> list[Advice]:
+    """Return the actions with the commands of the program that wrote the files."""
+    program = _program(history, system) if any(it.commands for it in advice) else ""
+    return [replace(it, command=it.commands.get(program, it.command)) for it in advice]
 
 
 def _program(history: History, system: System) -> str:
@@ -110,14 +115,19 @@ def _still_without_data(history: History, names: tuple[str, ...]) -> set[str]:
 
 
 def raft_address(case: Case, url: str) -> dict[str, str]:
-    """Return the host and the port at which other nodes reach the node, or placeholders. `url` is its peer URL."""
-    failed = (it for it in reversed(case.history.all("unreachable", end_us=case.end_us)) if it.peer == case.node)
+    """Return the node for a connection test (`tested`), and its host and port, or placeholders for them.
+
+    This is a node that didn't answer, or else the case's own node, whose peer URL is `url`.
+    """
+    node = case.values.get("silent_node") or case.node
+    signs = chain(reversed(case.history.all("unreachable", end_us=case.end_us)), case.marks.values())
+    failed = (it for it in signs if it.name == "unreachable" and it.peer == node)
     # In these errors, the last address belongs to the other end.
     errors = (re.search(r"(?:dial|read) tcp (?:\S+->)?(\S+):", it.values.get("error", "")) for it in failed)
-    for address in chain([case.node], (it[1] for it in errors if it), [url.partition("//")[2]]):
+    for address in chain([node], (it[1] for it in errors if it), [url.partition("//")[2]] if node == case.node else []):
         if found := re.fullmatch(r"(\w[\w.-]*):(\d+)", address):
-            return {"raft_host": found[1], "raft_port": found[2]}
-    return {"raft_host": "RAFT_HOST", "raft_port": "RAFT_PORT"}
+            return {"tested": node, "raft_host": found[1], "raft_port": found[2]}
+    return {"tested": node, "raft_host": "RAFT_HOST", "raft_port": "RAFT_PORT"}
 
 
 def stopped_by_signal(history: History, nodes: set[str]) -> list[str]:

@@ -14,7 +14,14 @@ from raftlab.core.etcd_flags import DEFAULT_PEER_URL
 from raftlab.core.model import UNKNOWN, is_etcd_id, original_name
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.core.times import format_us
-from raftlab.diagnose.advice import advice_for, nodes_with_data, placeholder_notes, raft_address, stopped_by_signal
+from raftlab.diagnose.advice import (
+    advice_for,
+    nodes_with_data,
+    placeholder_notes,
+    raft_address,
+    stopped_by_signal,
+    with_own_commands,
+)
 from raftlab.diagnose.case import Case, is_handover
 from raftlab.diagnose.chains import find_cases
 from raftlab.diagnose.changes import Change, changes_before, has_returned, is_added_again, is_correction
@@ -173,6 +180,7 @@ def diagnose(
         return _with_time_warning(findings, writer)
     findings = _with_name_notes(findings, writer)
     if findings:
+        findings = (writer.with_leader_check(findings[0]), *findings[1:])
         remarks = writer.last_state(findings), writer.remarks(), writer.owners(), writer.zone(findings)
         cut = tr("The files are incomplete or damaged.") if timeline.cut_short else ""
         return Diagnosis(False, findings[0].headline, findings, sentences(*remarks, cut), writer.surely_missing())
@@ -287,7 +295,7 @@ def _action(advice: Action, values: dict[str, Any]) -> Action:
     words = {key: it if re.fullmatch(r"[\w./:@-]+", str(it)) else key.upper() for key, it in values.items()}
     text = fill(advice.text, values)
     code = f"{advice.command} DATA_DIR" if "DATA_DIR" in text else advice.command
-    reason = sentences(*placeholder_notes(code, words), fill(advice.reason, values))
+    reason = sentences(*(fill(it, values) for it in placeholder_notes(code, words)), fill(advice.reason, values))
     return Action(text, fill(advice.command, words), reason, advice.is_fallback)
 
 
@@ -462,7 +470,7 @@ class _Writer:
         """Add recent changes, such as a new flag, to the steps of a finding. Then sort the steps by time.
 
         The given steps must be sorted by importance, because only `MOST_STEPS` of them stay. If a change could be the
-        cause, and the `last` case has not ended, the first advice is to check this change.
+        cause, and the `last` case has not ended, the advice is to check this change.
         """
         main_us = self.timeline.time_of(finding.main)
         changes = changes_before(self.history, finding.from_us, main_us + MOMENT) if self.history.is_etcd else []
@@ -486,7 +494,10 @@ class _Writer:
                 text = sentences(text, tr("If it was a mistake, undo the change and restart the node."))
             more = (tr("Also ask about this change: {change}", change=it) for it in suspects[1:])
             reason = sentences(*more, tr("The files don't prove that a change caused the trouble."))
-            finding = replace(finding, do_first=(Action(text, "", reason), *finding.do_first))
+            ask = Action(text, "", reason)
+            # Without a majority, nobody can undo a membership change. So the start of the missing nodes comes first.
+            can_wait = finding.kind == "no-majority" and suspected[0].sign.name == "voters"
+            finding = replace(finding, do_first=(*finding.do_first, ask) if can_wait else (ask, *finding.do_first))
         # Every node logs a membership change, so the finding can already have this step from another file.
         events = {it.event for it in finding.steps}
         told = [it.at_us for name in _COMMAND_SIGNS for it in self.history.all(name) if it.position in events]
@@ -548,6 +559,20 @@ class _Writer:
             replace(it, do_first=(start, *it.do_first)) if it is findings[0] or it.kind == "majority-lost" else it
             for it in findings
         )
+
+    def with_leader_check(self, finding: Finding) -> Finding:
+        """If the files don't show whether the cluster has a leader at the end, add the advice to check this."""
+        is_unknown = self.ending["no_leader"] and not (self.ending["down"] or self.ending["searching"])
+        if not is_unknown or self.history.simulated or finding.kind == "many-groups":
+            return finding
+        (advice,) = with_own_commands(self.system.advice["leader-unknown"], self.history, self.system)
+        check = _action(advice, {"group": self.timeline.header.group})
+        actions = [replace(it, note="") for it in finding.do_first]
+        if not check.text or (check.command and any(check.command in it.command for it in actions)):
+            return finding
+        # A repair is more urgent than this check. But the advice for a returning node only prevents the next outage.
+        actions.insert(0 if finding.kind == "returning-node" else len(actions), check)
+        return replace(finding, do_first=_with_endpoints_note(actions))
 
     def _suspects(self, finding: Finding, changes: list[Change]) -> list[Change]:
         """Return the changes that could have caused the trouble, usually flags that a node got just before.

@@ -44,12 +44,14 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
             add(f"{step.text}  ({place})", f"  {count}  {step.when}".rstrip() + "  ")
         lines.append("")
         for count, action in enumerate(finding.do_first):
-            add(labelled(action, count), "  ")
-            add(_once(action.note, noted), "    ")
+            head = f"  {count + 1}. " if len(finding.do_first) > 1 else "  "
+            below = " " * max(4, len(head))
+            add(labelled(action, count), head)
+            add(_once(action.note, noted), below)
             risk, reason = action.around_command()
-            add(risk, "    ")
-            lines += indent(action.command, " " * 6).splitlines()
-            add(reason, "    ")
+            add(risk, below)
+            lines += indent(action.command, below + "  ").splitlines()
+            add(reason, below)
     return "\n".join(lines) or diagnosis.headline
 
 

@@ -41,8 +41,8 @@ def test_the_text_is_the_one_in_the_documentation(monkeypatch: pytest.MonkeyPatc
     lines = raftlab("diagnose", *LOGS).stdout.splitlines()
     assert "\n".join(lines[:10]) in (DATA.parents[3] / "docs" / "debugging.md").read_text("utf-8")
     assert lines[10:12] == [
-        "    Risk: the restarts cause one short election.",
-        "      --pre-vote=true",
+        "     Risk: the restarts cause one short election.",
+        "       --pre-vote=true",
     ]
 
 

@@ -22,7 +22,7 @@ def test_each_placeholder_in_a_command_is_explained(source: str, directory: str)
     for advice in (it for actions in system_of(source).advice.values() for it in actions):
         # A command gets a placeholder instead of a value with a space.
         values = dict.fromkeys(re.findall(r"\{\??([a-z_.]+)\}", advice.command + advice.reason), "a b")
-        action = _action(advice, values | {"directory": directory})
+        action = _action(advice, values | {"directory": directory, "tested": "n1"})
 
         for name in set(re.findall(r"\b[A-Z][A-Z_]+\b", action.command)) - NO_PLACEHOLDERS:
             assert re.search(rf"\b{name}\b", action.reason), action.command
@@ -276,3 +276,34 @@ def test_the_time_of_an_election_is_not_the_end_of_a_silent_leaders_file(tmp_pat
     text = text_of("healthy; 7 a connects b; 20 b asks 3; 20.1 b leads 3; 20.1 c follows b 3", tmp_path)
 
     assert "b won an election at 02:00:20, but a's log file shows no reaction." in text
+
+
+def test_the_advice_is_numbered_and_says_how_to_find_the_leader_before_a_defrag() -> None:
+    text = as_text(diagnosed(OUTAGES / "full-35"), 300)
+
+    assert re.search(r"(?s)  1\. Do this first: .*  2\. Then: .*status --cluster -w table.*IS LEADER.*defrag", text)
+
+
+def test_if_the_files_show_no_leader_at_the_end_the_advice_is_to_look_for_one(tmp_path: Path) -> None:
+    (tmp_path / "a.log").write_text(
+        "2015/09/01 02:14:01 [INFO] raft: Node at 10.0.0.1:8300 [Leader] entering Leader state\n"
+        "2015/09/01 02:14:11 [ERR] raft: peer 10.0.0.2:8300 has newer term, stopping replication\n"
+        "2015/09/01 02:14:11 [INFO] raft: Node at 10.0.0.1:8300 [Follower] entering Follower state\n"
+    )
+
+    first = diagnosed(tmp_path).findings[0].do_first[0]
+
+    assert first.text == "Check whether the cluster has a leader now."
+    assert first.command == "consul operator raft list-peers"
+
+
+@pytest.mark.parametrize(
+    ("error", "test"), [("is-refused a", "nc -vz a 1"), ("has-no-result a", "the port at which a gets Raft messages")]
+)
+def test_without_a_majority_the_advice_starts_and_tests_a_silent_node(error: str, test: str, tmp_path: Path) -> None:
+    added = "healthy; 10 abc voters 10 11 12 13; 20 bc reads-eof a"
+    write_logs(f"{added}; 22 b asks 3; 22 b hears-yes c 3; 24 b asks 4; 25 b {error}; 26 b asks 5", tmp_path / "logs")
+
+    text = as_text(diagnosed(tmp_path / "logs"), 300)
+
+    assert re.search(rf"(?s)Do this first: Check that a is running.*from b to a\..*{test}.*Ask your team", text)

@@ -133,10 +133,10 @@ def test_the_advice_for_a_refused_candidate_names_the_node_that_nobody_reaches(t
     assert len(found.findings) == 1
 
 
-def test_a_failed_contact_before_a_step_down_is_a_step_and_the_first_advice(tmp_path: Path) -> None:
+def test_a_failed_contact_before_a_step_down_is_a_step_and_gets_advice(tmp_path: Path) -> None:
     lines = [f"{VAULT}Failed to contact b:1 in 984ms", f"{VAULT}peer b:1 has newer term, stopping replication"]
 
     finding = of_lines(tmp_path, lines).findings[0]
 
     assert [it.line for it in finding.steps] == [1, 2]
-    assert finding.do_first[0].text == "Test the connection from the node in n1.log to b:1."
+    assert finding.do_first[1].text == "Test the connection from the node in n1.log to b:1."

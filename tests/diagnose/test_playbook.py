@@ -35,7 +35,14 @@ def test_all_names_in_the_playbook_exist(source: str) -> None:
     system = system_of(source)
 
     assert all(pattern_of(text) for texts in system.signs.values() for text in texts)
-    assert system.advice.keys() <= {*kinds(), "other", "works-again", "perhaps-repaired", "removed-later"}
+    assert system.advice.keys() <= {
+        *kinds(),
+        "other",
+        "works-again",
+        "perhaps-repaired",
+        "removed-later",
+        "leader-unknown",
+    }
     earlier = {"any", "node"}
     for name, kind in kinds().items():
         earlier.add(name)

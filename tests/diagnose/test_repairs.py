@@ -90,7 +90,7 @@ def test_each_command_for_a_full_database_is_one_action_after_one_note() -> None
     text = as_text(found, 500)
 
     assert [len(it.command.splitlines()) for it in found.findings[0].do_first[:5]] == [1] * 5
-    assert text.count("\n    Add your TLS flags") == 1
+    assert text.count("\n     Add your TLS flags") == 1
     assert text.index("Add your TLS flags") < text.index("  etcdctl ")
 
 

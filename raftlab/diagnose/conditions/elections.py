@@ -301,6 +301,8 @@ def note_who_is_missing(case: Case) -> bool:
     if len(quiet) == 1 and "back" not in case.marks:  # If several files stop, they were probably copied earlier.
         case.marks["quiet"] = quiet[0]
     case.values["none_is_new"] = not _note_the_new_voter(case)
+    silent = case.values.get("old") or case.values.get("silent") or [""]
+    case.values |= {"silent_node": silent[0], "silent_unknown": not silent[0]}
     return True
 
 

@@ -145,6 +145,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl endpoint status --cluster -w table
       reason: This command changes nothing. It shows the leader, the terms and the alarms.
     - text: "{?has_log_files}Give raftlab the log files of all nodes. Each file must include the same 5 minutes."
+  leader-unknown:
+    - text: Check whether the cluster has a leader now.
+      command: etcdctl endpoint status --cluster -w table
+      reason: If there is a leader, its row has `true` in the column `IS LEADER`.
   works-again:
     - text: "If {still_stopped} is still down, start it with its old data."
     - text: Check that all nodes are healthy.
@@ -321,6 +325,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?not_back}Delete the history that is older than this revision."
       command: etcdctl compact REVISION
       reason: "REVISION is the number from the previous step. Each key keeps its current value. Risk: after this command, you can't read older values."
+    - text: "{?not_back}Look up the client URL of each node, and find the leader."
+      command: etcdctl endpoint status --cluster -w table
+      reason: The column `ENDPOINT` shows the URLs. The leader has `true` in the column `IS LEADER`.
     - text: "{?not_back}Shrink the database file on one node at a time. Do this on the leader last."
       command: etcdctl defrag --endpoints=ONE_NODE
       reason: "Risk: a node doesn't answer during its `defrag`."

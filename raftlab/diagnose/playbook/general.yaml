@@ -10,6 +10,7 @@ signs:
 
 advice:
   other: [{text: Give raftlab the log files of all nodes. Each file must include the same 5 minutes.}]
+  leader-unknown: [{text: Check whether the cluster has a leader now.}]
   broken-rule: &bug
     - text: Check that the files come from one run of one cluster.
     - text: Open this step with `raftlab debug`, and follow its causes.
@@ -106,7 +107,10 @@ advice:
     - {text: "Check that {old} <old:is|are> running. If a node has stopped, start it with its old data.", reason: *others-can-lead}
     - text: "If {new} has never run, start it with `--initial-cluster-state=existing`."
       reason: "Somebody added node {new} at {added.time}. The files show no connection to this node."
-    - *network
+    - text: "{silent_node} didn't answer. If it is running, test the connection from {node} to {silent_node}."
+      command: *connect
+      reason: "Run this command on {node}. Then test the other direction, and the connections to the other nodes."
+    - {<<: *network, text: "{?silent_unknown}Test the connections between {node} and the other nodes, in both directions."}
   unreachable: &unreachable
     - text: "{?tls}Compare the certificates and the TLS settings of both nodes."
     - text: "Check that {node} is running, and read the end of its log file."

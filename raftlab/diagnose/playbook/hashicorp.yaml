@@ -23,6 +23,11 @@ signs:
 programs: {nomad: '\bnomad\b|:4647\b', vault: '\bvault\b|storage\.raft|:8201\b', consul: ':8300\b'}
 
 advice:
+  leader-unknown:
+    - text: Check whether the cluster has a leader now.
+      command: consul operator raft list-peers
+      commands: {nomad: nomad operator raft list-peers, vault: vault operator raft list-peers}
+      reason: If there is a leader, its row has `leader` in the column `State`. Consul, Nomad and Vault all have `operator raft list-peers`.
   one-way-network:
     - text: "Check that {node} belongs to the cluster. If it doesn't, stop its process."
       command: &list consul operator raft list-peers -stale=true

@@ -9,6 +9,9 @@ signs:
   voter-lost-data: ['high watermark…is smaller than the current value|smaller than last written epoch']
 
 advice:
+  leader-unknown:
+    - text: Check whether the cluster has a leader now.
+      command: kafka-metadata-quorum.sh --bootstrap-controller CONTROLLER describe --status
   votes-refused: &describe
     - text: Compare the logs of the controllers.
       command: kafka-metadata-quorum.sh --bootstrap-controller CONTROLLER describe --replication

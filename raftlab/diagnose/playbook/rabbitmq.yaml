@@ -6,6 +6,7 @@ signs:
   error: ['(?P<start>error|fail|was not found on this node)']
 
 advice:
+  leader-unknown: [{text: Check which node leads the queue., command: rabbitmq-queues quorum_status QUEUE}]
   other: [{text: Check which node leads the queue., command: rabbitmq-queues quorum_status QUEUE}]
   many-groups:
     - {text: Check that all nodes are running and can reach each other., command: rabbitmq-diagnostics cluster_status}

@@ -10,6 +10,7 @@ signs:
   unreachable: ['(?P<error>wait connect timeout|connection abort|broadcasting unreachable)…store_id={peer}']
 
 advice:
+  leader-unknown: [{text: "Ask PD (TiKV's cluster manager) which node leads region {group}.", command: "pd-ctl region {group}"}]
   one-way-network: &region
     - text: "Ask PD (TiKV's cluster manager) which node leads region {group}."
       command: "pd-ctl region {group}"
