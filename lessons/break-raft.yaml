@@ -3,7 +3,7 @@ words:
   - A **node** is one computer, such as n1. All nodes together are the **cluster**.
   - A **client** sends **commands**, such as `x=1`. Each node keeps them in a list, its **log**. A command in a log is an **entry**, and its place is its **index**.
   - The **leader** is the node that takes commands. It copies them to the other nodes, the **followers**. Its **heartbeat** is a message without entries.
-  - A follower that hears no leader starts an **election**. As a **candidate**, it votes for itself, and asks each node for a **vote** (a box with `?`). With votes from a majority, it becomes the leader.
+  - If a follower hears no leader, its **timer** runs out, and it starts an **election**. As a **candidate**, it votes for itself, and asks each node for a **vote** (a box with `?`). With votes from a majority, it becomes the leader.
   - A **majority** is more than half of the nodes, such as 2 of 3 nodes.
   - A **term** is a counter on each node. A candidate adds 1 to its term. A node that sees a higher term takes this term, and becomes a follower.
   - A leader **commits** an entry of its term when a majority has it. Now it must never be lost. Each node can **apply** it (run its command).
@@ -94,6 +94,7 @@ rules:
     also_breaks: [Log Matching, State Machine Safety, Linearizable Read]
     why: A candidate votes for itself. In its old term, this could be its second vote. In a new term, it has not voted yet.
     with_rule: n1 wins term 1, and n2 wins term 2. Two leaders are safe if their terms differ.
+    on_limits: [terms=2]
   lead-on-in-higher-term:
     title: Step down
     sentence: A leader or candidate becomes a follower when it sees a higher term.
@@ -142,10 +143,10 @@ rules:
     title: Count only in your own term
     sentence: A leader commits an older entry only together with an entry of its term.
     protects: Leader Completeness
-    why: Here, n1 and n3 had `x=1` from term 1. But n2's last entry was from term 2, so n3 still voted for n2. With the rule, n1 doesn't commit `x=1` yet. It first needs an entry of term 3 on a majority. With such an entry, n3 would refuse to vote for n2. Then `x=1` would be safe.
+    why: Here, n1 and n3 had `x=1` from term 1. But n2's last entry was from term 2, so n3 still voted for n2. With the rule, n1 doesn't commit `x=1` yet. It first needs an entry of term 3 on a majority. With such an entry, n3 would refuse to vote for n2. Then `x=1` would be safe. A real leader doesn't wait for a client, but adds an empty entry.
     mistake: n1 commits `x=1` from term 1, although no node has an entry of term 3.
-    goes_on: true
-    with_rule: n2 still replaces `x=1`. But this time, n1 has not committed `x=1`, and no client has heard "done". So no promise is broken. A client's next command would have given n1 an entry of term 3.
+    goes_on: But n2 doesn't have the committed `x=1`. Watch what happens to this entry.
+    with_rule: n2 still replaces `x=1`. But this time, n1 has not committed `x=1`, and no client has heard "done". So no promise is broken.
     remarks:
       8: n3 stores `x=1`. But this entry is from an older term, so n1 doesn't commit it.
   acknowledge-before-fsync:
@@ -162,7 +163,7 @@ rules:
     sentence: A new leader commits an entry of its term before it adds or removes a voter.
     protects: Leader Completeness
     why: Here, n2 misses n1's change, and makes another change. So n1 and n3 are a majority of one list, and n2 and n4 of the other. With the rule, n2 first commits an entry of term 2. Then no leader can commit n1's change.
-    with_rule: n1 and n2 have committed no entry, so they refuse both changes. The list still has 4 voters. So n1 can't win with only n3's vote and its own.
+    with_rule: n1 and n2 have committed no entry, so they refuse both changes. The list still has 4 voters. So n1 would also need the vote of n2 or n4, but these requests get lost here.
     on_limits: [commands=1, depth=6]
     on_note: This search adds one command, so that a leader can commit and then change the voters. It tries only short runs.
   read-at-once:

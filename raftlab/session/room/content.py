@@ -15,7 +15,8 @@ class Switch(Struct, frozen=True):
     """A switch turns one rule off. Then the search finds a run that breaks the guarantee in `protects`.
 
     `mistake` can replace the general reason of the picture with the mistake. With `goes_on`, the run continues after
-    the broken guarantee. `with_rule` says what the rule does in the same run. `remarks` replaces the reasons of some
+    the last election, and this text says why.
+    `with_rule` says what the rule does in the same run. `remarks` replaces the reasons of some
     beats in the run with the rule on, because a story can't tell what a node doesn't do. Beats count from 0.
     The user can repeat the search with the rule on. `on_limits` changes the limits of this second search, for example
     to allow one more command. `on_note` explains this change to the user.
@@ -28,7 +29,7 @@ class Switch(Struct, frozen=True):
     why: str
     with_rule: str
     mistake: str = ""
-    goes_on: bool = False
+    goes_on: str = ""
     remarks: dict[int, str] = {}
     also_breaks: tuple[str, ...] = ()
     on_limits: tuple[str, ...] = ()
@@ -114,7 +115,7 @@ def content() -> Content:
         "damage",
         "start",
     )
-    texts += ("with_rule", "mistake")
+    texts += ("with_rule", "mistake", "goes_on")
     for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"], *found["safe"]):
         item |= {key: tr(item[key]) for key in texts if key in item}
     for item in found["rules"].values():

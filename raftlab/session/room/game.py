@@ -193,7 +193,7 @@ class Game:
                     symptom=_symptom(expected),
                 )
                 mistake = tr("Without this rule, this happens: {sentence}", sentence=VARIANTS[variant].sentence)
-                return sentences(mistake, answer, tr("But the experiment went well."))
+                return sentences(mistake, answer, tr("But experiment {number} went well.", number=number))
         return sentences(answer, tr("Try more experiments to find the rule that is off."))
 
     # -- what the player sees -----------------------------------------------------------------------------------------

@@ -60,8 +60,11 @@ class Trial:
         assert self.result is not None
         assert self._search is not None
         self._broken = self.result.property or ""
-        self._players = [Player(Lane(it), Show(it)) for it in two_runs(self._search, goes_on=self._rule.goes_on)]
-        bad, good = self._players
+        runs = two_runs(self._search, goes_on=bool(self._rule.goes_on))
+        bad, good = self._players = [Player(Lane(it), Show(it)) for it in runs]
+        if self._rule.goes_on:
+            won = [beat for beat in bad.show.beats if beat.kind.endswith(".win")][-1]
+            won.reason = sentences(won.reason, self._rule.goes_on)
         for beat in bad.show.beats:
             if beat.kind == "found.mistake":
                 beat.reason = self._rule.mistake or beat.reason
@@ -208,7 +211,7 @@ def _not_tried(search: Exploration) -> str:
         return tr("But the search stopped early, because there are too many runs. So this is not a proof.")
     if isinstance(search, AllRuns):
         return tr(
-            "But the search tried no term higher than {term}, and only a few commands and faults. So this "
+            "But the search tried no term higher than {term}, and at most a few commands and faults. So this "
             "is not a proof.",
             term=search.limits.terms,
         )
