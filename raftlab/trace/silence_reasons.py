@@ -27,9 +27,7 @@ def heard_nobody(past: Past, name: str | None) -> list[Reason]:
     learned, leader = _leader_of(past, name)
     if learned is not None and leader == name:
         gone = past.last(e.BecameFollower, node=name, since=learned)
-        last = (
-            [] if gone is None else [Reason(gone, tr("as a result, {name} was no longer the leader", name=name), True)]
-        )
+        last = [] if gone is None else [_stopped_leading(past, leader, learned, gone)]
         return [*last, *_failed_election(past, name, gone or learned)]
     heard = past.last(e.MessageReceived, node=name, where=from_leader)
     last_heard = [at for at in (heard, learned) if at is not None]
@@ -68,10 +66,17 @@ def _kept_away(past: Past, leader: str, name: str | None, learned: int, heard: i
     found = _down(past, leader, learned, heard)
     gone = past.last(e.BecameFollower, node=leader, since=learned)
     if gone is not None:
-        found.append(Reason(gone, tr("as a result, {leader} was no longer the leader", leader=leader), True))
+        found.append(_stopped_leading(past, leader, learned, gone))
     else:
         found += _asks_again(past, leader, name, learned)
     return [*found, *_between(past, leader, name, heard), *_notes(past, name, leader, heard)]
+
+
+def _stopped_leading(past: Past, leader: str, since: int, gone: int) -> Reason:
+    """Explain the event at `gone`, in which a leader becomes a follower. It can have restarted before."""
+    if any(at < gone for at, _ in past.back(e.NodeRestarted, node=leader, since=since)):
+        return Reason(gone, tr("after its restart, {leader} was not the leader", leader=leader), True)
+    return Reason(gone, tr("as a result, {leader} was no longer the leader", leader=leader), True)
 
 
 def _asks_again(past: Past, leader: str, name: str | None, learned: int) -> list[Reason]:

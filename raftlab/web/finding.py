@@ -88,7 +88,7 @@ def _advice(first: Action, *later: Action) -> Element:
         risk, reason = action.around_command()
         return (
             bool(action.note) and tag("p.muted", _words(action.note)),
-            bool(risk) and tag("p", tag("b", _words(risk))),
+            bool(risk) and tag("p.risk", tag("b", _words(risk))),
             bool(action.command) and command(action.command),
             bool(reason) and tag("p.muted", _words(reason)),
         )

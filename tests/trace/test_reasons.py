@@ -181,6 +181,10 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
         [happens(e.BecameLeader, "n2", 1), happens(e.BecameFollower, "n2", 2), TIMEOUT],
         [(2, "as a result, n2 was no longer the leader")],
     ),
+    "the election timeout of a leader that has restarted": (
+        [happens(e.BecameLeader, "n2", 1), happens(e.NodeRestarted, "n2"), happens(e.BecameFollower, "n2", 1), TIMEOUT],
+        [(3, "after its restart, n2 was not the leader")],
+    ),
     "an election timeout, by a crash before the last heartbeat arrived": (
         [
             FOLLOWS_N1, happens(e.NodePaused, "n1"), happens(e.NodeResumed, "n1"), happens(e.NodeCrashed, "n1"),

@@ -420,7 +420,7 @@ def test_a_whole_new_set_of_files_replaces_a_single_open_file():
 
 def test_why_explains_the_lines_of_a_node_that_cannot_start():
     reader = dropped(OUTAGES / "disc-35" / "n1.log.gz")
-    assert "n1 wrote this line while it was stopping or trying to start." in reader.view.text
+    assert "n1 wrote this line while its Raft wasn't running." in reader.view.text
 
     reader.use("Next event")
     reader.use("Next event")

@@ -1017,7 +1017,7 @@ log-behind:
     - "{node} could not become the leader: its log was behind."
   effect:
     - "After that, the cluster had no leader for {leaderless}. It had a leader again at {new_leader.time}."
-    - "A candidate doesn't get the vote of a node with a newer log. This protects the newer entries. So another candidate might have to win, and it might need {unreached} for a majority."
+    - "Both problems cost votes. A node doesn't vote for a candidate with an older log. And a candidate gets no vote from {unreached} if it can't reach this node. Without enough votes, the cluster gets no leader, and can't write."
     - "From {time} on, {others} refused to vote for {node}."
   steps:
     first: "{first} refuses to vote for {node}, whose log is behind."

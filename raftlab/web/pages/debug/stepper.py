@@ -46,7 +46,7 @@ _WENT_ON: Final = {
 }
 _ENDS: Final = tr("This error stops {node}, so the picture shows that {node} is down.")
 _NOT_RUNNING: Final = tr(
-    "{node} wrote this line while it was stopping or trying to start. So the picture shows that {node} is down."
+    "{node} wrote this line while its Raft wasn't running. The picture shows a node as down until its Raft has started."
 )
 _TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")
 
@@ -289,6 +289,8 @@ class Stepper:
             _snapshot_note(self._scene.after),
             picture,
             _ring_note(self._scene.after),
+            any(row.is_dim for row in self._scene.after.rows)
+            and tag("p.muted.snapshot-note", tr("A pale node takes no part in this event.")),
         )
         moment = tag("div.card", content, data_reveal=self._reveals or None)
         note = self._name_note(tag("div", words, panel))
