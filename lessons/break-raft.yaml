@@ -23,7 +23,7 @@ symptoms:
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
   Election Safety: Followers accept entries from both leaders of a term. So nodes can apply different commands.
-  Leader Completeness: A client hears "done", but its command can still get lost.
+  Leader Completeness: A committed entry can get lost, even if a client has already heard "done".
   Log Matching: The nodes don't notice the difference, so they can apply different commands.
   State Machine Safety: The nodes can then have different data, and give different answers.
   Linearizable Read: The client can't tell that the value is old, and can make a wrong decision.
@@ -146,7 +146,7 @@ rules:
     why: Here, n1 and n3 had `x=1` from term 1. But n2's last entry was from term 2, so n3 still voted for n2. With the rule, n1 doesn't commit `x=1` yet. It first needs an entry of term 3 on a majority. With such an entry, n3 would refuse to vote for n2. Then `x=1` would be safe. A real leader doesn't wait for a client, but adds an empty entry.
     mistake: n1 commits `x=1` from term 1, although no node has an entry of term 3.
     goes_on: But n2 doesn't have the committed `x=1`. Watch what happens to this entry.
-    with_rule: n2 still replaces `x=1`. But this time, n1 has not committed `x=1`, and no client has heard "done". So no promise is broken.
+    with_rule: n2 still replaces `x=1`. But this time, n1 has not committed or applied `x=1`. Raft protects only committed entries, so no guarantee is broken.
     remarks:
       8: n3 stores `x=1`. But this entry is from an older term, so n1 doesn't commit it.
   acknowledge-before-fsync:
@@ -155,6 +155,7 @@ rules:
     protects: Leader Completeness
     also_breaks: [Election Safety, Log Matching]
     why: A leader commits an entry when a majority has confirmed it. But a crash deletes a copy that is only in memory. Then the nodes without the entry can be a majority.
+    mistake: n2 confirms `x=1` before saving it. (In this run, votes also leave before they are saved.)
     with_rule: n2 saves `x=1` before it confirms this entry. So the crash deletes nothing, and the new leader n2 has `x=1`.
     remarks:
       5: Now n2 can confirm the entry.
@@ -162,7 +163,7 @@ rules:
     title: Commit before a membership change
     sentence: A new leader commits an entry of its term before it adds or removes a voter.
     protects: Leader Completeness
-    why: Here, n2 misses n1's change, and makes another change. So n1 and n3 are a majority of one list, and n2 and n4 of the other. With the rule, n2 first commits an entry of term 2. Then no leader can commit n1's change.
+    why: Here, n2 misses n1's change, and makes another change. So n1 and n3 are a majority of one list, and n2 and n4 of the other. With the rule, n2 must first commit an entry of term 2. Then no leader can commit n1's change.
     with_rule: n1 and n2 have committed no entry, so they refuse both changes. The list still has 4 voters. So n1 would also need the vote of n2 or n4, but these requests get lost here.
     on_limits: [commands=1, depth=6]
     on_note: This search adds one command, so that a leader can commit and then change the voters. It tries only short runs.
@@ -170,7 +171,7 @@ rules:
     title: Ask before a read
     sentence: A leader answers a read only if a majority still follows it.
     protects: Linearizable Read
-    why: A leader that is cut off can miss a new leader's data. So a leader first sends heartbeats. Answers from a majority prove that no new leader existed when the read arrived.
+    why: A leader that is cut off can miss a new leader's data. So a leader first sends heartbeats. If a majority still accepts its term, no new leader existed when the read arrived.
     with_rule: n1 asks the other nodes before it answers. It learns about term 2, and steps down. So the client gets no old value.
     remarks:
       8: "n1 first sends heartbeats. n2 and n3 refuse them: they are in term 2."
