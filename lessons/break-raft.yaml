@@ -49,7 +49,7 @@ safe:
     why: Here the voters never change, and each of the 3 voters votes only once in a term. If you see two crowns, the two leaders have different terms.
   - rules: [vote-without-comparing, truncate-without-conflict, commit-past-message, acknowledge-past-message, commit-old-term-by-counting]
     guarantees: [Log Matching]
-    why: Here a term has only one leader, and no node replaces entries with a snapshot. So a follower can always check the previous entry.
+    why: Here a follower stores an entry only if the entry before it is the same as the leader's. So two logs that share an entry also share all earlier entries.
   - rules: [read-at-once]
     guarantees: [Election Safety, Leader Completeness, Log Matching, State Machine Safety]
     why: This rule only decides when a leader answers a read. The rules for votes and logs are still on.
@@ -143,7 +143,7 @@ rules:
     title: Count only in your own term
     sentence: A leader commits an older entry only together with an entry of its term.
     protects: Leader Completeness
-    why: Here, n1 and n3 had `x=1` from term 1. But n2's last entry was from term 2, so n3 still voted for n2. With the rule, n1 doesn't commit `x=1` yet. It first needs an entry of term 3 on a majority. With such an entry, n3 would refuse to vote for n2. Then `x=1` would be safe. A real leader doesn't wait for a client, but adds an empty entry.
+    why: Here, n1 and n3 had `x=1` from term 1. But n2's last entry was from term 2, so n3 still voted for n2. With the rule, n1 doesn't commit `x=1` yet. It first needs an entry of term 3 on a majority. With such an entry, n3 would refuse to vote for n2. Then `x=1` would be safe. (To get an entry of its term at once, a new leader in etcd creates an empty one. Our leaders don't do that.)
     mistake: n1 commits `x=1` from term 1, although no node has an entry of term 3.
     goes_on: But n2 doesn't have the committed `x=1`. Watch what happens to this entry.
     with_rule: n2 still replaces `x=1`. But this time, n1 has not committed or applied `x=1`. Raft protects only committed entries, so no guarantee is broken.
