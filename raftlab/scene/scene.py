@@ -115,9 +115,7 @@ class Show:
             if beat.kind == "entry.old":
                 beat.facts["is_simple"] = True
                 text = tr("{node} can't commit entry {index} yet.")
-                reason = tr(
-                    "The entry was unfinished at the election. It becomes safe together with the next new entry."
-                )
+                reason = tr("A new leader commits older entries only together with a new entry. Lesson 7 shows why.")
                 beat.sentence, beat.reason = text.format(**beat.facts), reason
             elif beat.kind == "entry.commit" and beat.facts.get("with_older"):
                 beat.reason = tr("A majority has a new entry. So the new entry and all entries before it are safe.")

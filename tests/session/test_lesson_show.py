@@ -334,7 +334,7 @@ def test_an_early_lesson_explains_an_uncommitted_entry_on_a_majority_without_ter
     show.do(Crash("n1"))
 
     old = next(beat for beat in show.players[0].show.beats if beat.kind == "entry.old")
-    assert old.reason == "The entry was unfinished at the election. It becomes safe together with the next new entry."
+    assert old.reason == "A new leader commits older entries only together with a new entry. Lesson 7 shows why."
     assert "n3 sends `z=3` and `z=4` to n2." in [it.sentence for it in show.players[0].show.beats]
 
 

@@ -287,7 +287,10 @@ class LessonPage(Page):
             view = partial(self._acting.picture, stage) if number == self.play.session.focus else stage.view
             is_told = show.telling and not show.board_tells and number == show.front
             room = tag("div.room", view(scene, is_narrow=self._lacks_room))
-            yield figure(name, is_told, caption(scene()), room, len(step.show) > 1 and self._tables(number))
+            words = caption(scene())
+            if number and words.text == caption(self._scene(0)).text:
+                words.attributes["style"] = "visibility: hidden"  # One caption tells about both clusters.
+            yield figure(name, is_told, words, room, len(step.show) > 1 and self._tables(number))
 
     def _tables(self, cluster: int) -> Element:
         tables = groupby(self._show.tables_of(cluster, headings=True), bool)  # An empty row separates two tables.
