@@ -895,7 +895,7 @@ returning-node:
   steps:
     first: ["{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
     asks: "{node} begins to ask for votes."
-    heard: "{heard} ignores {node}'s request, because the cluster has a leader. This protection covers only vote requests. A higher term in an answer still makes a leader step down."
+    heard: "{heard} ignores {node}'s request, because the cluster has a leader. But {node} keeps its higher term. A leader steps down when {node} answers it with this term."
     slow: "{node} is slow: a request took {slow.took}. This request began before the election. Perhaps the delay caused the election."
     gave_up: &gives-up "{node} steps down, because no majority answers."
     new_leader: *leads
@@ -1017,7 +1017,7 @@ log-behind:
     - "{node} could not become the leader: its log was behind."
   effect:
     - "After that, the cluster had no leader for {leaderless}. It had a leader again at {new_leader.time}."
-    - "Both problems cost votes. A node doesn't vote for a candidate with an older log. And a candidate gets no vote from {unreached} if it can't reach this node. Without enough votes, the cluster gets no leader, and can't write."
+    - "A node with a newer log doesn't vote for {node}. Other candidates perhaps need the vote of {unreached}. If nobody gets a majority, the cluster has no leader, and can't write."
     - "From {time} on, {others} refused to vote for {node}."
   steps:
     first: "{first} refuses to vote for {node}, whose log is behind."
