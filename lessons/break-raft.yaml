@@ -7,7 +7,7 @@ words:
   - A **majority** is more than half of the nodes, such as 2 of 3 nodes.
   - A **term** is a counter on each node. A candidate adds 1 to its term. A node that sees a higher term takes this term, and becomes a follower.
   - A leader **commits** an entry of its term when a majority has it. Now it must never be lost. Each node can **apply** it (run its command).
-  - A log is **behind** if its last term is lower or, in a tie, it is shorter.
+  - A log is **behind** if its last entry is from an earlier leader (a lower term). In a tie, the shorter log is behind.
   - A **run** is one possible order of events. A **guarantee**, such as Election Safety, is a promise of Raft for every run.
   - A leader's crown is yellow. An old leader's crown is grey. The number beside a node's name is its term.
   - An entry's colour and number show its term. When a leader commits the entry, all its copies change from dashed to filled at the same time.
@@ -141,12 +141,12 @@ rules:
       8: No other node has confirmed entry 1, so n2 can't commit it.
   commit-old-term-by-counting:
     title: Count only in your own term
-    sentence: A leader commits an older entry only together with an entry of its term.
+    sentence: A leader commits an older term's entry only together with an entry of its own term.
     protects: Leader Completeness
-    why: Here, n1 and n3 had `x=1` from term 1. But n2's last entry was from term 2, so n3 still voted for n2. With the rule, n1 doesn't commit `x=1` yet. It first needs an entry of term 3 on a majority. With such an entry, n3 would refuse to vote for n2. Then `x=1` would be safe. (To get an entry of its term at once, a new leader in etcd creates an empty one. Our leaders don't do that.)
+    why: Here, n1 and n3 had `x=1` from term 1. But n2's last entry was from term 2, so n3 still voted for n2. With the rule, n1 doesn't commit `x=1` yet. It first needs an entry of term 3 on a majority. With such an entry, n3 would refuse to vote for n2. Then `x=1` would be safe. (In many real systems, a new leader creates an empty entry for this purpose. Here it doesn't.)
     mistake: n1 commits `x=1` from term 1, although no node has an entry of term 3.
     goes_on: But n2 doesn't have the committed `x=1`. Watch what happens to this entry.
-    with_rule: n2 still replaces `x=1`. But this time, n1 has not committed or applied `x=1`. Raft protects only committed entries, so no guarantee is broken.
+    with_rule: n2 still replaces `x=1`. But this time, n1 has not committed or applied `x=1`. Raft protects only committed entries, so no guarantee is broken. The client was told that the result is unknown, and can send `x=1` again.
     remarks:
       8: n3 stores `x=1`. But this entry is from an older term, so n1 doesn't commit it.
   acknowledge-before-fsync:
