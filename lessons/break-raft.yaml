@@ -1,14 +1,14 @@
 # The Break Raft room (docs/break-raft.md). Each rule has the name of its broken variant.
 words:
   - A **node** is one computer, such as n1. All nodes together are the **cluster**.
-  - A **client** sends **commands**, such as `x=1`. Each node keeps them in a list, its **log**. A command in a log is an **entry**, and its place is its **index**.
+  - A **client** sends **commands**, such as `x=1`. Each node lists them in its **log**. A command in a log is an **entry**, and its place is its **index**.
   - The **leader** is the node that takes commands. It copies them to the other nodes, the **followers**. Its **heartbeat** is a message without entries.
-  - If a follower hears no leader, its **timer** runs out, and it starts an **election**. As a **candidate**, it votes for itself, and asks each node for a **vote** (a box with `?`). With votes from a majority, it becomes the leader.
+  - If a follower hears no leader, its **timer** runs out, and it starts an **election**. As a **candidate**, it votes for itself, and asks each node for a **vote** (a box with `?`). With a majority of votes, it leads.
   - A **majority** is more than half of the nodes, such as 2 of 3 nodes.
   - A **term** is a counter on each node. A candidate adds 1 to its term. A node that sees a higher term takes this term, and becomes a follower.
   - A leader **commits** an entry of its term when a majority has it. Now it must never be lost. Each node can **apply** it (run its command).
   - A log is **behind** if its last entry is from an earlier leader (a lower term). In a tie, the shorter log is behind.
-  - A **run** is one possible order of events. A **guarantee**, such as Election Safety, is a promise of Raft for every run.
+  - A **run** is one order of events. A **guarantee** must hold in every run.
   - A leader's crown is yellow. An old leader's crown is grey. The number beside a node's name is its term.
   - An entry's colour and number show its term. When a leader commits the entry, all its copies change from dashed to filled at the same time.
 
@@ -146,7 +146,7 @@ rules:
     why: Here, n1 and n3 had `x=1` from term 1. But n2's last entry was from term 2, so n3 still voted for n2. With the rule, n1 doesn't commit `x=1` yet. It first needs an entry of term 3 on a majority. With such an entry, n3 would refuse to vote for n2. Then `x=1` would be safe. (In many real systems, a new leader creates an empty entry for this purpose. Here it doesn't.)
     mistake: n1 commits `x=1` from term 1, although no node has an entry of term 3.
     goes_on: But n2 doesn't have the committed `x=1`. Watch what happens to this entry.
-    with_rule: n2 still replaces `x=1`. But this time, n1 has not committed or applied `x=1`. Raft protects only committed entries, so no guarantee is broken. The client was told that the result is unknown, and can send `x=1` again.
+    with_rule: n2 still replaces `x=1`. But this time, n1 has not committed or applied `x=1`. Raft protects only committed entries, so no guarantee is broken. A client that gets no confirmation can send its command again.
     remarks:
       8: n3 stores `x=1`. But this entry is from an older term, so n1 doesn't commit it.
   acknowledge-before-fsync:

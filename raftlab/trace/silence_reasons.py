@@ -25,7 +25,7 @@ _SIGNAL: Final = "received signal"  # not for people
 def heard_nobody(past: Past, name: str | None) -> list[Reason]:
     """Find what a node heard last before its election timeout, and what stopped the leader's messages."""
     learned, leader = _leader_of(past, name)
-    if learned is not None and leader == name:
+    if learned is not None and leader is not None and leader == name:
         gone = past.last(e.BecameFollower, node=name, since=learned)
         last = [] if gone is None else [_stopped_leading(past, leader, learned, gone)]
         return [*last, *_failed_election(past, name, gone or learned)]

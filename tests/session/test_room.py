@@ -448,7 +448,7 @@ def test_figure_8_explains_the_heartbeat_the_mistake_and_the_last_vote() -> None
 
     story = " ".join(f"{beat.sentence} {beat.reason}" for beat in player.show.beats)
 
-    assert "n1's heartbeat also checks the log. n3 refuses n1's message" in story
+    assert "The heartbeat asks: do you have my entry 1? n3 refuses n1's message" in story
     assert "n1 makes a mistake, because a rule is off. n1 commits `x=1` from term 1" in story
     assert "term 4. n3 votes for n2. n2's last entry has a higher term than n3's." in story
     assert story.count("last entry has a higher term") == 1

@@ -359,7 +359,7 @@ def _effects(step: NodeStep) -> Iterator[str]:
             )
         elif refused.reason == "log":
             if is_checking and not steps_down:  # If the node steps down, the reason has no room for this.
-                yield tr("{leader}'s heartbeat also checks the log.", leader=refused.leader)
+                yield tr("The heartbeat asks: do you have my entry {index}?", index=refused.prev_log_index)
             text = (
                 tr("{name} refuses {leader}'s message: {name} has no entry {index}.")
                 if refused.prev_log_index > old.log.last_index
