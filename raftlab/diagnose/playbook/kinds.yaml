@@ -1017,7 +1017,7 @@ log-behind:
     - "{node} could not become the leader: its log was behind."
   effect:
     - "After that, the cluster had no leader for {leaderless}. It had a leader again at {new_leader.time}."
-    - "A node with a newer log doesn't vote for {node}. Other candidates perhaps need the vote of {unreached}. If nobody gets a majority, the cluster has no leader, and can't write."
+    - "{node} can't get the vote of a node with a newer log. And without a connection, {callers} can't get the vote of {unreached}. If nobody gets a majority, the cluster has no leader, and can't write."
     - "From {time} on, {others} refused to vote for {node}."
   steps:
     first: "{first} refuses to vote for {node}, whose log is behind."
