@@ -88,7 +88,7 @@ def _advice(first: Action, *later: Action) -> Element:
         risk, reason = action.around_command()
         return (
             bool(action.note) and tag("p.muted", _words(action.note)),
-            bool(risk) and tag("p.risk", tag("b", _words(risk))),
+            bool(risk) and tag("p", tag("b", _words(risk))),
             bool(action.command) and command(action.command),
             bool(reason) and tag("p.muted", _words(reason)),
         )
@@ -104,7 +104,10 @@ def _advice(first: Action, *later: Action) -> Element:
         return tag("p", words, " ", tag("span.muted", _words(action.reason)))
 
     title = tag("p.muted", bool(later) and "1. ", tr("Do this first"), data_centre=first.text)
-    actions = tag("h2", _words(first.text)), how(first), (then(*it) for it in enumerate(later, 2))
+    # The box can scroll, so a step can be visible without its risk.
+    has_risk = any(it.around_command()[0] for it in later)
+    warning = has_risk and tag("p", tag("b", tr("A step below has a risk. Read each step to its end first.")))
+    actions = tag("h2", _words(first.text)), how(first), warning, (then(*it) for it in enumerate(later, 2))
     return tag("aside", tag("div.scrolls", title, actions, tabindex=0))
 
 

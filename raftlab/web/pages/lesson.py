@@ -289,7 +289,8 @@ class LessonPage(Page):
             room = tag("div.room", view(scene, is_narrow=self._lacks_room))
             words = caption(scene())
             if number and words.text == caption(self._scene(0)).text:
-                words.attributes["style"] = "visibility: hidden"  # One caption tells about both clusters.
+                # One caption tells about both clusters.
+                words.attributes["style"] = "visibility: hidden"  # not for people
             yield figure(name, is_told, words, room, len(step.show) > 1 and self._tables(number))
 
     def _tables(self, cluster: int) -> Element:
