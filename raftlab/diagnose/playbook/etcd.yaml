@@ -588,7 +588,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Turn on PreVote on all nodes.
       command: --pre-vote=true
       reason: >-
-        With PreVote, a node raises its term only if it could win. So a slow or cut-off node can't disturb a working leader. The flag exists in etcd 3.4 and newer.
+        With PreVote, a slow or cut-off node can't disturb a working leader. The flag exists in etcd 3.4 and newer.
         Restart one node at a time, and wait until it is healthy. Restart the leader last. Risk: the restarts cause one short election.
     - text: "{?not_our_cut}Find out why {node} started elections."
       reason: "Check the network from the leader to {node}. Also check whether {node}'s CPU or disk was too busy."
