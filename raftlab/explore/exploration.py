@@ -70,7 +70,7 @@ def explore(
 
 
 class AllRuns(SearchedRuns):
-    """Searches all runs within limits. The function `explore` and `ClusterModel` explain the arguments."""
+    """Searches all runs within limits. For the arguments, see `explore` and `ClusterModel`."""
 
     def __init__(
         self,

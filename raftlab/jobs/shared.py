@@ -92,7 +92,7 @@ class SharedSearch(Search):
 
     @property
     def batch(self) -> int:
-        """Return a good `count` for `advance`. A young search runs many rules for each state, so it gets less."""
+        """Return a good `count` for `advance`. It is small at first, because the first states take the most time."""
         return min(max(1000, self.distinct // 16), BATCH)
 
     def needed_bytes(self) -> int:

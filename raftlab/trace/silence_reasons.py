@@ -73,7 +73,7 @@ def _kept_away(past: Past, leader: str, name: str | None, learned: int, heard: i
 
 
 def _stopped_leading(past: Past, leader: str, since: int, gone: int) -> Reason:
-    """Explain the event at `gone`, in which a leader becomes a follower. It can have restarted before."""
+    """Explain the event at `gone`, in which a leader becomes a follower. A restart can come before it."""
     if any(at < gone for at, _ in past.back(e.NodeRestarted, node=leader, since=since)):
         return Reason(gone, tr("after its restart, {leader} was not the leader", leader=leader), True)
     return Reason(gone, tr("as a result, {leader} was no longer the leader", leader=leader), True)

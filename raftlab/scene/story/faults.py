@@ -51,7 +51,6 @@ _ON_LINKS: Final = {
 """Each change has three sentences: for one direction, for both directions between two nodes, and for other cases."""
 _BACK: Final = (e.NodeRestarted, e.NodeResumed)
 _SETTINGS: Final = {"pre_vote": "PreVote", "check_quorum": "CheckQuorum"}
-"""This maps the name of each parameter to the key that scenario files use for it."""
 
 
 class Faults:

@@ -103,19 +103,8 @@ def harm_of(guarantee: str) -> str:
 def content() -> Content:
     """Load break-raft.yaml, and translate its texts."""
     found = msgspec.yaml.decode(data_path("lessons", "break-raft.yaml").read_bytes())
-    texts: tuple[str, ...] = (
-        "title",
-        "sentence",
-        "why",
-        "on_note",
-        "about",
-        "question",
-        "hint",
-        "answer",
-        "damage",
-        "start",
-    )
-    texts += ("with_rule", "mistake", "goes_on")
+    of_rules = ("title", "sentence", "why", "with_rule", "mistake", "goes_on", "on_note")
+    texts = (*of_rules, "about", "question", "hint", "answer", "damage", "start")
     for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"], *found["safe"]):
         item |= {key: tr(item[key]) for key in texts if key in item}
     for item in found["rules"].values():
