@@ -86,8 +86,8 @@ def _scene(item: Reader) -> LectureScene:
     words |= {key: tr(text) for key, text in words.items() if key in ("title", "rule", "notes")}
     return LectureScene(
         **{"title": "", **words},
-        beats=read_story(fields["beats"]) if "beats" in fields else (),
-        beats_without=read_story(fields["beats_without"]) if "beats_without" in fields else (),
+        beats=read_story(fields["beats"], is_lecture=True) if "beats" in fields else (),
+        beats_without=read_story(fields["beats_without"], is_lecture=True) if "beats_without" in fields else (),
         minutes=fields["minutes"].number() if "minutes" in fields else 0,
         only_long="only" in fields and fields["only"].choice(("long",)) == "long",
         is_live="live" in fields and fields["live"].boolean(),

@@ -25,15 +25,16 @@ from raftlab.language import tr
 _KEYS: Final = ("see", "at", "message", "say", "why", "ask", "options", "right", "because", "check", "skip", "mark")
 
 
-def read_story(reader: Reader) -> tuple[StoryLine, ...]:
-    """Return one StoryLine for each item of a `beats` list."""
-    return tuple(_line(item) for item in reader.items())
+def read_story(reader: Reader, *, is_lecture: bool = False) -> tuple[StoryLine, ...]:
+    """Return one StoryLine for each item of a `beats` list. Only a lecture has the key `timers`."""
+    keys = (*_KEYS, "timers") if is_lecture else _KEYS
+    return tuple(_line(item, keys) for item in reader.items())
 
 
-def _line(item: Reader) -> StoryLine:
+def _line(item: Reader, keys: tuple[str, ...]) -> StoryLine:
     if not item.is_mapping:
         return StoryLine(see=item.text())
-    fields = item.fields((), _KEYS)
+    fields = item.fields((), keys)
     words = {
         key: fields[key].text() for key in ("see", "say", "why", "ask", "because", "check", "skip") if key in fields
     }
@@ -48,7 +49,8 @@ def _line(item: Reader) -> StoryLine:
     if message and len(message) != 2:
         fields["message"].wrong(tr("name the sender and the receiver of the message, such as [n1, n2]"))
     mark = fields["mark"].texts() if "mark" in fields else ()
-    return StoryLine(**words, at_us=at_us, message=message, options=options, right=right, mark=mark)
+    timers = "timers" in fields and fields["timers"].boolean()
+    return StoryLine(**words, at_us=at_us, message=message, options=options, right=right, mark=mark, timers=timers)
 
 
 def write_line(line: StoryLine) -> str:

@@ -88,7 +88,8 @@ class Director:
     def act(self, beat: Beat) -> Act:
         """Return the animation of a beat. The result depends only on the run and the beat."""
         act = _ACTS.get(beat.kind, Director.still)(self, beat)
-        if beat.marked or (act.end.faint_logs and "`" in beat.sentence + beat.reason):  # The caption names an entry.
+        names_entry = act.end.faint_logs and "`" in beat.sentence + beat.reason
+        if beat.marked or names_entry or beat.facts.get("compares_logs"):
             act = replace(act, start=_undimmed(act.start), end=_undimmed(act.end))
         return replace(act, end=replace(act.end, marked=beat.marked)) if beat.marked else act
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from itertools import pairwise
+from math import cos, radians, sin
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -38,6 +39,8 @@ _LINE: Final = 108
 """A pair of long options needs this height, including the gap below it."""
 _SMALLEST: Final = 36
 """Labels normally have at least this font size. Terms and column numbers can be smaller."""
+_MOST_EARLIER: Final = 40
+"""The progress bar keeps at most this many beats from before the teacher's last action."""
 
 
 class Frame(Struct, frozen=True):
@@ -119,13 +122,15 @@ class Drawing:
 
     def _foot(self, scene: Scene) -> list[Shape]:
         """Draw the progress bar and the time. The bar has one mark for each beat, in the colour of its term."""
-        theme, found, count = self.theme, list[Shape](), len(scene.terms)
+        earlier = scene.earlier_terms[-_MOST_EARLIER:]
+        terms, beat = (*earlier, *scene.terms), len(earlier) + scene.beat
+        theme, found, count = self.theme, list[Shape](), len(terms)
         width = (1920 - 144 - 262 - 8 * (count - 1)) / count
-        for place, term in enumerate(scene.terms):
+        for place, term in enumerate(terms):
             x = 72 + place * (width + 8)
-            if place == scene.beat:
+            if place == beat:
                 found.append(Box(f"beat {place}", 1, x, 1013, width, 18, 9, term_colour(term)))
-            elif place < scene.beat:
+            elif place < beat:
                 found.append(Box(f"beat {place}", 0.55, x, 1017, width, 10, 5, term_colour(term)))
             else:
                 found.append(Box(f"beat {place}", 1, x + 1, 1018, width - 2, 8, 4, "", theme.faint, 2))
@@ -258,6 +263,11 @@ class Painting:
         has_room = not (self.places.bars_on_top and self.picture.bars)
         if self.picture.client is not None and self.picture.client.node in self.y and has_room:
             found += self._client(self.picture.client)
+        for client in self.picture.waiting:
+            if not self.places.bars_on_top and all(
+                abs(self._bar_y(it) - self.y[client.node]) > 170 for it in self.picture.bars
+            ):
+                found += self._client(client)
         found += self._bars()
         if self.picture.without_terms:
             found = [it for it in found if not it.key.endswith((" dot", " term", " notch"))]
@@ -474,7 +484,7 @@ class Painting:
         return found + self._badge(row, x + radius * 0.74, y - radius * 0.7, radius * 0.35)
 
     def _ring(self, row: Row, x: float, y: float, radius: float) -> list[Shape]:
-        """Draw the ring of a candidate, a leader or an old leader, and the crown."""
+        """Draw the ring of a candidate, a leader or an old leader, and the crown. A follower can have a timer."""
         theme, key = self.theme, f"{row.name} ring"  # not for people
         if row.role == "candidate":
             later = self.later.row(row.name)
@@ -491,7 +501,15 @@ class Painting:
         if row.role == "old":
             crown = self._crown_on(row, x, y, radius, 18)
             return [Circle(key, 1, x, y, radius + 10, "", theme.muted, 7, DOTTED), crown]
-        return []
+        return [self._timer(row, x, y, radius + 8)] if row.timer and not row.is_dim else []
+
+    def _timer(self, row: Row, x: float, y: float, radius: float) -> Path:
+        """Draw an election timer as an arc. The timer that will run out first is bright."""
+        is_first = row.timer == min(it.timer for it in self.picture.rows if it.timer)
+        degrees = max(4, round(row.timer * 330))  # A closed ring would look like a candidate's ring.
+        angles = map(radians, range(0, degrees, 3))
+        points = tuple(it for angle in angles for it in (x - radius * sin(angle), y - radius * cos(angle)))
+        return Path(f"{row.name} timer", 1, points, self.theme.ink if is_first else self.theme.slot, 8)
 
     def _crown_on(self, row: Row, x: float, y: float, radius: float, gap: float) -> Path:
         """Draw a crown above a node. If a leader or candidate is directly above, draw it beside the node."""
@@ -685,12 +703,13 @@ class Painting:
         else:
             way = (max(430, 190 + width_of(client.words, _SMALLEST)), y, x - self.size(row) - 26, y)
         body = (79, y + 31, 82, y + 14, 92, y + 4, 112, y, 132, y + 4, 142, y + 14, 145, y + 31, 79, y + 31)
+        key = f"client {client.name}"  # not for people
         return [
-            Path("client way", 1, way, theme.muted, 4, DOTTED),
-            Circle("client head", 1, 112, y - 24, 16.5, "", theme.ink, 5),
-            Path("client body", 1, body, theme.ink, 5),
-            Text("client name", 1, 166, y - 10, client.name, 38, theme.ink, bold=True),
-            Text("client words", 1, 166, y + 34, client.words, _SMALLEST, theme.muted),
+            Path(f"{key} way", 1, way, theme.muted, 4, DOTTED),
+            Circle(f"{key} head", 1, 112, y - 24, 16.5, "", theme.ink, 5),
+            Path(f"{key} body", 1, body, theme.ink, 5),
+            Text(f"{key} name", 1, 166, y - 10, client.name, 38, theme.ink, bold=True),
+            Text(f"{key} words", 1, 166, y + 34, client.words, _SMALLEST, theme.muted),
         ]
 
     def way(self, source: str, target: str, *, back: bool) -> tuple[float, ...]:

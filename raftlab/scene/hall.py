@@ -85,7 +85,7 @@ class Hall:
         if view.keys:
             moving = [shape for shape in moving if not shape.key.startswith(("beat", "clock"))] + self._keys(view)
         if view.heading:
-            moving = [Text("title", 1, 72, 50, view.heading, 40, self.theme.gold, bold=True), *moving]
+            moving = [Text("title", 1, 72, 46, view.heading, 36, self.theme.muted), *moving]
         has_text = any(shape.key == "text 0" for shape in frame.still)  # A slide's text leaves no room for a reason.
         if view.message and not (has_text and view.keys):
             hidden, y = (("beat", "clock"), 1035) if has_text else (("reason",), 172)
@@ -128,7 +128,7 @@ class Hall:
 
     def _cut(self, view: View, scene: Scene, place: int) -> Frame:
         """Draw a line at the partition that the teacher plans. Show the number of running nodes on each side."""
-        picture = replace(scene.after, cuts=(place,), bars=(), lit=0)
+        picture = replace(scene.after, cuts=(place,), bars=(), lit=0, waiting=())
         leader = next((row.name for row in picture.rows if row.role == "leader"), None)
         above, below = picture.rows[:place], picture.rows[place:]
         sentence = tr("Where should the network be cut?")

@@ -70,6 +70,7 @@ class Row(Struct, frozen=True):
         snapshot_term: If the picture must show the snapshot's term, this is that term. Otherwise it is 0.
         is_role_unknown: If true, the node runs and is drawn among the followers, but the trace doesn't show its role.
         is_pre_candidate: If true, this "candidate" asks only for pre-votes.
+        timer: The election timer has this part of the longest timeout left. With 0, the picture shows no timer.
     """
 
     name: str
@@ -88,6 +89,7 @@ class Row(Struct, frozen=True):
     is_role_unknown: bool = False
     is_removed: bool = False
     is_pre_candidate: bool = False
+    timer: float = 0
 
 
 class Bar(Struct, frozen=True):
@@ -136,6 +138,7 @@ class Picture(Struct, frozen=True):
         refused: These nodes have refused to vote for the candidate.
         marked: The entries with these commands get a red frame.
         deleted: Each pair is a node and an entry that this node has just deleted.
+        waiting: These clients still wait for an answer, although the beat isn't about them.
         position: The director has drawn the cluster after the event at this position.
     """
 
@@ -156,6 +159,7 @@ class Picture(Struct, frozen=True):
     refused: tuple[str, ...] = ()
     marked: tuple[str, ...] = ()
     deleted: tuple[tuple[str, Cell], ...] = ()
+    waiting: tuple[Client, ...] = ()
     position: int = 0
 
     def row(self, name: str) -> Row | None:

@@ -12,10 +12,12 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.widths import words_to_read
-from raftlab.language import tr
+from raftlab.language import listed, tr
 from raftlab.scene.acts import SOON_US, Act, Director, Flight, landed
 from raftlab.scene.course import ARRIVED_US, Course
+from raftlab.scene.lecture_details import with_details, without_leader
 from raftlab.scene.picture import Picture, Stage
+from raftlab.scene.reach import reached
 from raftlab.scene.story import recite, tell
 from raftlab.scene.story.beat import LETTERS, Beat, Question
 
@@ -40,6 +42,7 @@ CHANGE_MS: Final = 350
 CROSSED_OUT_MS: Final = 900
 """A deleted entry stays crossed out for this time, before the new entry takes its place."""
 LEAST_REST_MS: Final = 1_000
+_COMMITS: Final = ("entry.commit", "entry.can", "entry.more")
 
 
 ANSWER_MS: Final = 5_000
@@ -57,6 +60,7 @@ class Scene(Struct, frozen=True):
     """One frame of an animation. While `change` goes from 0 to 1, the picture `before` turns into `after`.
 
     If the beat is a question, `lit` is the highlighted option. `is_revealed` says whether the answer is visible.
+    `terms` has the term of each beat. `earlier_terms` has the terms of the beats before the teacher's last action.
     """
 
     sentence: str
@@ -71,6 +75,7 @@ class Scene(Struct, frozen=True):
     question: Question | None = None
     lit: int | None = None
     is_revealed: bool = False
+    earlier_terms: tuple[int, ...] = ()
 
 
 class Show:
@@ -78,6 +83,7 @@ class Show:
 
     _course: Course | None = None  # This is None for log files, because they don't show every state.
     waiting: tuple[Flying, ...] = ()  # These messages are in every scene, and don't move.
+    is_lecture = False  # A lecture's pictures have more details, and each of its beats has only one sentence.
 
     def __init__(
         self,
@@ -92,6 +98,7 @@ class Show:
         hidden: Collection[str] = (),
         beats: Sequence[Beat] = (),
         cuts: Sequence[tuple[str, range]] = (),
+        is_lecture: bool = False,
     ) -> None:
         if only_lines:
             story = recite(timeline, lines)
@@ -101,6 +108,7 @@ class Show:
         self._first_us = timeline.time_of(0)
         self.hidden = tuple(hidden)
         self._cuts = cuts
+        self.is_lecture, self._follows_action = is_lecture, start > 0
         self.beats = list(beats) or story.beats
         self._director = Director(Stage(timeline, story.commits))
         if timeline.header.is_simulation:
@@ -119,6 +127,19 @@ class Show:
                 beat.sentence, beat.reason = text.format(**beat.facts), reason
             elif beat.kind == "entry.commit" and beat.facts.get("with_older"):
                 beat.reason = tr("A majority has a new entry. So the new entry and all entries before it are safe.")
+
+    def explain_filled_copies(self) -> None:
+        """If a commit fills an entry on a node that has taken no part in it, say why."""
+        for number, beat in enumerate(self.beats):
+            if beat.is_about(*_COMMITS):
+                informed = {*reached(self.timeline.state(beat.position), beat.facts["node"]), *beat.facts["voters"]}
+                before, end = self.shown_before(number), self.act(number).end
+                cells = ((row.name, it) for row in before.rows for it in row.log if it.state == "waiting")
+                dashed = {(name, it.index, it.term) for name, it in cells if name not in informed}
+                filled = ((row.name, it) for row in end.rows for it in row.log if it.state == "committed")
+                if names := sorted({name for name, it in filled if (name, it.index, it.term) in dashed}):
+                    text = tr("We fill all copies of a committed entry, although {who} can't know about the commit.")
+                    beat.reason = text.format(who=listed(names))
 
     def show_all_nodes(self, number: int) -> None:
         """Dim no node in the last picture of this beat."""
@@ -169,6 +190,8 @@ class Show:
     def _whole_act(self, number: int) -> Act:
         """Return the pictures and messages of a beat, before `act` removes the hidden details."""
         act = self._director.act(self.beats[number]) if self._course is None else self._course.stop(number).act
+        if self.is_lecture and self._course is not None:
+            act = Act(self._detailed(act.start, number), self._detailed(act.end, number), act.flights)
         # Two pictures that look the same must be equal, or the animation would wait for a change.
         act = replace(act, start=replace(act.start, position=0), end=replace(act.end, position=0))
         if self._director.stage.is_recording:  # In a recording, a bug can really make a term or a commit index go down.
@@ -178,6 +201,12 @@ class Show:
             before = (self._whole_act if self.hidden else self.act)(number - 1).end
             act = Act(_not_before(act.start, before, act.end), _not_before(act.end, before, act.end), act.flights)
         return act
+
+    def _detailed(self, picture: Picture, number: int) -> Picture:
+        """Return a lecture's picture. A script can change timers, so only its author knows when to show them."""
+        cluster = self.timeline.state(picture.position)
+        timed = without_leader(cluster) if self._follows_action else set()
+        return with_details(picture, cluster, cluster.nodes if self.beats[number].has_timers else timed)
 
     def _start_us(self, number: int) -> int:
         """Return the time of the first thing that a beat shows."""
@@ -255,11 +284,7 @@ class Show:
         Without this sentence, people would read "n1 commits" beside a bar that shows no majority yet.
         """
         beat = self.beats[number]
-        if (
-            not beat.is_about("entry.commit", "entry.can", "entry.more")
-            or beat.question
-            or not self.act(number).flights
-        ):
+        if not beat.is_about(*_COMMITS) or beat.question or not self.act(number).flights:
             return ""
         leader, index = self.timeline.state(beat.position).nodes[beat.facts["node"]], beat.facts["index"]
         if leader.log.entry(index) and leader.log.term_at(index) != leader.current_term:
@@ -332,6 +357,8 @@ class Show:
         sentence, question, reason = beat.caption, beat.question, beat.reason
         if self.lead_in(number) and at < self.moving_ms(number) - CHANGE_MS:
             sentence, reason = self.lead_in(number), beat.facts.get("whose", "")
+            if self.is_lecture:  # If a second large sentence replaced the first, the hall would miss one of them.
+                sentence, reason = "", sentence
         if question is not None:
             if is_revealed is None:
                 is_revealed = at_ms > self.result_ms(number) + ANSWER_MS

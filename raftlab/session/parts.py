@@ -149,15 +149,15 @@ def _scene(scene: LectureScene, folder: Path) -> Part:
         else:
             lane = recorded(scenario())
         lines = (*scene.beats, StoryLine(say=scene.rule)) if scene.rule else scene.beats
-        show = Show(lane.timeline, lines=lines, only_lines=True, hidden=scene.hide, cuts=scene.cuts)
+        show = Show(lane.timeline, lines=lines, only_lines=True, hidden=scene.hide, cuts=scene.cuts, is_lecture=True)
         if scene.rule:
             show.show_all_nodes(len(show.beats) - 1)
         return Player(lane, show, is_live=scene.is_live)
 
     def begin_without() -> Player:
         lane = recorded(replace(scenario(), off=(scene.without,)))
-        lines = scene.beats_without
-        show = Show(lane.timeline, "broken rules", lines=lines, only_lines=bool(lines))  # not for people
+        lines, topic = scene.beats_without, "broken rules"  # not for people
+        show = Show(lane.timeline, topic, lines=lines, only_lines=bool(lines), is_lecture=True)
         return Player(lane, show)
 
     without = (

@@ -115,6 +115,11 @@ class Player:
         return [(beat, command) for _, _, beat, command in self._before]
 
     @property
+    def earlier_terms(self) -> tuple[int, ...]:
+        """Return the term of each beat that the user saw before the last action."""
+        return tuple(term for _, show, beat, _ in self._before for term in show.terms[: beat + 1])
+
+    @property
     def question_waits_for(self) -> int:
         """Return how many nodes must be down before the lecture's next question appears, or 0 if none will appear."""
         shown = [(show, beat) for _, show, beat, _ in self._before] + [(self.show, -1)]
@@ -290,12 +295,14 @@ class Player:
         lane.move_to(until_us)
         self._before.append((self.lane, self.show, self.beat, command))
         self.lane = lane
-        self.show = Show(lane.timeline, start=position + 1)
+        self.show = Show(lane.timeline, start=position + 1, is_lecture=self.show.is_lecture)
         if any(client.workload for client in lane.state().clients.values()):
             own = [it.text for _, it in self.actions if isinstance(it, Propose)]
             name_other_client(lane.timeline, self.show.beats, own, self._seen())
         if isinstance(command, Propose) and command.client == "you" and lane.state().clients:
             name_own_entry(self.show.beats, command.text)
+        if self.show.is_lecture:
+            self.show.explain_filled_copies()
         last = self.show.beats[-1]
         if self._is_live and not last.reason and not lane.timeline.postings("InvariantBroken"):
             columns = self.show.act(len(self.show.beats) - 1).end.columns

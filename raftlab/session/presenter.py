@@ -1,8 +1,8 @@
 """Handle the teacher's keyboard and remote control. The window and the browser only draw the presenter's `view`.
 
 PageDown plays the next beat and stops at its result. PageUp goes back. A digit chooses a node. The next key can crash
-this node, pause it, or cut it off. The simulation goes on from there. Escape never ends a lecture: it only cancels a
-choice, or opens or closes the list of scenes.
+this node, pause it, or cut it off. The simulation goes on from there. Escape never ends a lecture: it only closes the
+help, cancels a choice, or opens or closes the list of scenes.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ KEYS: Final[tuple[Key, ...]] = (
     ("x", tr("repair")),
     ("u", tr("undo")),
     ("b", tr("black screen")),
-    ("esc", tr("scenes")),
+    ("esc", tr("close (twice: scenes)")),
 )
 """The help (key `?`) lists these keys."""
 _LAST_KEYS: Final = (("PageUp", tr_as("key", "back")), ("F5", tr("full screen")), *KEYS[-2:])
@@ -137,6 +137,9 @@ class Presenter:
 
     def press(self, key: str) -> None:
         """Handle a key: one of `NEXT` or `BACK`, "escape", "home", "end", or a character."""
+        if self._helping and key == "escape":
+            self.close_help()
+            return
         self._message, self._helping = "", False
         self._leaving = self._leaving and key in NEXT
         if self._black:
@@ -151,6 +154,10 @@ class Presenter:
             self._act_on(self._node, key)
         else:
             self._play(key)
+
+    def close_help(self) -> None:
+        """Hide the list of keys."""
+        self._helping = False
 
     def _play(self, key: str) -> None:
         player, self._skipped = self.player, ""
@@ -447,7 +454,7 @@ class Presenter:
             )
         if self.shows_rules:
             return View(rules=self._rules, scene=self.player.scene(), keys=_LAST_KEYS if self._helping else ())
-        scene = self.player.scene()
+        scene = replace(self.player.scene(), earlier_terms=self.player.earlier_terms)
         if self._cut is not None:
             keys: tuple[Key, ...] = (("↑ ↓", tr("move the line")), ("enter", tr_as("action", "cut")))
             if leader := self._leader():

@@ -14,7 +14,7 @@ from raftlab.scene.drawing import Drawing, Frame, Painting
 from raftlab.scene.picture import UNTOLD, Picture, Row
 from raftlab.scene.places import Places, fitted, narrow, wide
 from raftlab.scene.reach import share_of
-from raftlab.scene.scene import Scene
+from raftlab.scene.scene import STAYS_AT, Scene
 from raftlab.scene.sheet import Sheet
 from raftlab.web.elements import Child, Element, marked, tag
 from raftlab.web.page import Browser
@@ -140,9 +140,9 @@ def is_crowded(shown: Picture) -> bool:
 
 
 def calm(scene: Scene) -> Scene:
-    """Return the scene for a reader who prefers reduced motion. A message doesn't move: it is drawn halfway."""
+    """Return the scene for a reader who prefers reduced motion. A message doesn't move: it is drawn on its way."""
     shown = scene.after if scene.change >= 0.5 else scene.before
-    flying = tuple(replace(it, progress=0.5) for it in scene.flying)
+    flying = tuple(replace(it, progress=STAYS_AT if it.flight.stays else 0.5) for it in scene.flying)
     return replace(scene, before=shown, after=shown, change=1.0, flying=flying)
 
 

@@ -107,8 +107,28 @@ def test_the_hall_sees_the_buyers(number: int, names: list[str]) -> None:
 
 
 @pytest.mark.parametrize("number", range(1, 13))
-def test_no_caption_speaks_of_a_timer_because_no_picture_has_one(number: int) -> None:
-    assert [it.reason for it in scene(number).beats if "timer" in it.reason or "timeout" in it.reason] == []
+def test_a_picture_has_timers_exactly_if_its_caption_speaks_of_them(number: int) -> None:
+    for step, beat in enumerate(scene(number).beats):
+        words = beat.sentence + beat.reason
+        assert bool(nodes_with("timer", scene(number), step)) == ("timer" in words or "timeout" in words), words
+
+
+def test_the_shortest_timers_belong_to_the_next_candidates() -> None:
+    ends = [scene(2).act(step).end for step, beat in enumerate(scene(2).beats) if "will run out" in beat.reason]
+    timers = [{row.name: row.timer for row in end.rows if row.timer} for end in ends]
+    assert [[name for name in it if it[name] == min(it.values())] for it in timers] == [["n3"], ["n1", "n5"]]
+
+
+def test_bob_stays_in_the_picture_until_his_leader_steps_down() -> None:
+    show = scene(6)
+    assert [step for step in range(len(show.beats)) if nodes_with("Bob", show, step)] == list(
+        range(1, steps(show, "down.term")[0])
+    )
+
+
+def test_the_short_lecture_has_the_rule_for_votes() -> None:
+    parts = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"), short=True)
+    assert "A node never votes for a candidate with an older log." in [it.rule for it in parts]
 
 
 def overlap(one: Box | Text, other: Box | Text) -> bool:
@@ -170,7 +190,7 @@ def test_the_hall_hears_that_a_buyer_waits_while_3_nodes_are_down() -> None:
     (step,) = steps(scene(5), "elect.lost")
     beat = scene(5).beats[step]
     requests = [it for it in scene(5).timeline.events(0) if isinstance(it, ClientAsked) and it.at_us < beat.at_us]
-    assert requests[-1].text == "id=4"
+    assert requests[-1].text == "#4"
     assert "waits for ticket 4" in beat.reason
 
 
@@ -217,7 +237,8 @@ def test_no_caption_announces_a_sale_while_its_messages_still_fly(number: int) -
     show = scene(number)
     (step,) = steps(show, "entry.can")
     frames = [show.scene(step, at_ms) for at_ms in range(0, show.duration_ms(step), 100)]
-    assert {"waits until a majority" in it.sentence for it in frames if it.flying} == {True}
+    assert {"waits until a majority" in it.reason for it in frames if it.flying} == {True}
+    assert {it.sentence for it in frames} == {"", show.beats[step].sentence}
 
 
 def test_the_hall_sees_which_voters_confirm_the_new_list() -> None:

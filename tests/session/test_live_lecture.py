@@ -159,7 +159,7 @@ def test_entries_from_before_an_action_get_their_commit_and_repeated_ones_are_ex
     press(it, *"4r")
 
     said = [beat.sentence for beat in it.player.show.beats]
-    assert said.index("n1 commits `id=3`.") < said.index("The log repeats `id=3`. The command runs only once.")
+    assert said.index("n1 commits `#3`.") < said.index("The log repeats `#3`. The command runs only once.")
 
 
 def test_logs_that_stay_different_get_their_reason_and_the_key_that_helps() -> None:
@@ -180,7 +180,7 @@ def test_a_client_that_asks_a_follower_is_sent_on_to_the_leader() -> None:
     press(it, *"2c3c4c")
 
     (again,) = (beat for beat in it.player.show.beats if beat.kind == "client.again")
-    assert again.sentence == "The client sends `id=3` again. n5 says that n1 leads."
+    assert again.sentence == "The client sends `#3` again. n5 says that n1 leads."
 
 
 def test_after_three_quick_crashes_the_third_one_has_its_picture_and_the_question_follows() -> None:
@@ -190,7 +190,7 @@ def test_after_three_quick_crashes_the_third_one_has_its_picture_and_the_questio
     assert [row.name for row in scene_of(it).after.rows if row.status == "crashed"] == ["n2", "n3", "n4"]
     assert it.player.show.beats[1].question
     assert it.player.show.beats[-1].reason == (
-        "The client asked again, so the log stores `id=3` again. No committed entry is missing."
+        "The client asked again, so the log stores `#3` again. No committed entry is missing."
     )
 
     press(it, *"5c")
@@ -318,8 +318,8 @@ def after_a_lost_entry() -> Scene:
 
 def test_a_deleted_request_does_not_look_lost_if_the_leader_has_another_copy() -> None:
     scene = after_a_lost_entry()
-    assert scene.sentence == "n1 deletes `z=3` and `id=3`."
-    assert scene.reason == "No leader has committed the deleted entries. But n4 has another copy of `id=3`."
+    assert scene.sentence == "n1 deletes `z=3` and `#3`."
+    assert scene.reason == "No leader has committed the deleted entries. But n4 has another copy of `#3`."
 
 
 def test_two_deleted_entries_stay_crossed_out_beside_their_node() -> None:
@@ -332,3 +332,35 @@ def test_the_first_caption_about_the_teachers_entry_says_whose_it_is(name: str, 
     it = at_first(name, "own")
     press(it, *keys)
     assert scene_of(it).reason.startswith(f"`{command}` is your own test entry.")
+
+
+def test_the_progress_bar_continues_after_an_action() -> None:
+    it = at_first("crash-any-node", "elect.win")
+    press(it, *"2c")
+
+    marks = [shape for shape in Hall(DARK).frame(it.view()).moving if shape.key.startswith("beat")]
+    assert max(marks, key=lambda mark: mark.height).key == "beat 4"
+
+
+def test_after_the_leaders_crash_the_node_with_the_shortest_timer_starts_the_election() -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, *"1c")
+
+    timers = {row.name: row.timer for row in scene_of(it).after.rows if row.timer}
+    assert list(timers) == ["n2", "n3", "n4", "n5"]
+    assert it.player.show.beats[1].sentence.startswith(f"{min(timers, key=timers.get)} asks")
+
+
+def test_a_repeated_request_does_not_look_like_a_second_ticket() -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, *"2c3c4c")
+    it.player.go(len(it.player.show.beats))
+
+    assert [cell.text for cell in scene_of(it).after.row("n1").log] == ["#1", "#2", "#3", "again"]
+
+
+def test_the_caption_says_why_the_entry_of_a_cut_off_node_is_filled() -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, "w", "5", "/", "pagedown")
+
+    assert scene_of(it).reason.endswith("although n5 can't know about the commit.")

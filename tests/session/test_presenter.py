@@ -256,6 +256,7 @@ x: one 0 The network isn't cut.
 h: one 0 1-9 w / x u b esc Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.
 home: one 0
 ?: one 0 1-9 w / x u b esc Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.
+escape: one 0
 escape: '': [One] Two
 right: '': One [Two]
 enter: two 0
@@ -703,6 +704,7 @@ def test_a_commit_of_another_client_does_not_look_like_the_teachers_entry() -> N
     assert scene_of(it).sentence == "n3 commits `x=2`."
     assert scene_of(it).reason == "An automatic client sent `x=2`. Your `z=2` is not in n3's log."
     assert not any(row.is_dim for row in scene_of(it).after.rows)
+    assert not scene_of(it).after.marked
 
 
 @pytest.mark.parametrize("keys", ["/L", "/Lw", "4c"])

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from raftlab.content import data_path
+from raftlab.documents.lecture import read_lecture
 from raftlab.web.page import Problem
 from tests.web.reader import Reader
 
@@ -93,3 +95,12 @@ def test_the_hint_has_no_arrow_while_a_node_is_down():
     sentences(reader, 3)
 
     assert arrows() == 0
+
+
+def test_the_links_to_the_lecture_say_how_long_it_takes():
+    scenes = read_lecture(data_path("lessons", "lecture", "lecture.yaml").read_text("utf-8"), "lecture.yaml").scenes
+    whole, short = sum(it.minutes for it in scenes), sum(it.minutes for it in scenes if not it.only_long)
+
+    for address in ("", "watch"):
+        assert f"Lecture ({whole:g} minutes)" in Reader(address).view.text
+        assert f"Short version ({short:g} minutes)" in Reader(address).view.text

@@ -63,4 +63,4 @@ def name_other_client(timeline: Timeline, beats: list[Beat], own: list[str], see
             if is_missing and entry and entry.text in sent:
                 text = tr("An automatic client sent {what}. Your `{command}` is not in {leader}'s log.")
                 beat.reason = text.format(what=beat.facts["what"], command=own[-1], leader=leader.name)
-                beat.marked = (own[-1],)
+                beat.facts["compares_logs"] = True

@@ -29,6 +29,7 @@ class Beat(Struct):
         facts: These values fill the placeholders of the sentence. The picture uses them, too.
         weight: The higher the weight, the more important the beat is.
         marked: The picture marks the entries with these commands.
+        has_timers: If true, a lecture's picture shows the election timers.
     """
 
     kind: str
@@ -40,6 +41,7 @@ class Beat(Struct):
     reason: str = ""
     question: Question | None = None
     marked: tuple[str, ...] = ()
+    has_timers: bool = False
 
     @property
     def caption(self) -> str:

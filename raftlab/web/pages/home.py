@@ -70,7 +70,11 @@ class Home(Page):
             "div.home-hero",
             tag("h1", tr("Learn Raft by breaking a cluster.")),
             tag("p.muted", tr("Raft lets several computers agree on the same data, even if some of them crash.")),
-            tag("a.button.main", tr("Start the first lesson"), href="#/learn/why-logs"),
+            tag(
+                "div.home-start",
+                tag("a.button.main", tr("Start the first lesson"), href="#/learn/why-logs"),
+                _lectures(),
+            ),
             tag(
                 "section",
                 tag("div.row", tag("b.arrow" if all_run else "b", hint), pause),
@@ -138,6 +142,15 @@ class Home(Page):
 
 def _command(number: int) -> Propose:
     return Propose(f"x={number}", client="c1")
+
+
+def _lectures() -> Element:
+    return tag(
+        "p",
+        tag("b", tr("Do you teach Raft?")),
+        tag("a", tr("Lecture (42 minutes)"), href="#/present/lecture"),
+        tag("a", tr("Short version (24 minutes)"), href="#/present/short-lecture"),
+    )
 
 
 def _cards(browser: Browser) -> Element:
