@@ -57,4 +57,8 @@ class WordTable(Board, frozen=True):
 def _box(reader: Reader) -> Box:
     if not reader.is_mapping:
         return Box(tr(reader.text()))
-    return next((Box(tr(text.text()), _LOOKS[look], 1) for look, text in reader.fields((), _LOOKS).items()), Box())
+    fields = reader.fields((), (*_LOOKS, "term"))
+    if "term" in fields:
+        term = fields["term"].integer(1, 99)
+        return Box(tr("term {term}", term=term), "dashed", term)
+    return next((Box(tr(text.text()), _LOOKS[look], 1) for look, text in fields.items()), Box())

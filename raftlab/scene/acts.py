@@ -514,7 +514,7 @@ class Director:
         if end.row(node) is None:
             return Act(_crossed_out(start, who, lost), end)
         flights = self._entries(self.state(beat.position), node, who, index)
-        if len(lost) <= 2:  # The sentence names at most two entries.
+        if len(lost) <= 3:  # More entries would crowd the picture.
             cells = ((row.name, it) for row in start.rows if row.name in who for it in row.log)
             end = replace(end, deleted=tuple((name, it) for name, it in cells if (it.index, it.term) in lost))
         return Act(start, end, tuple(replace(it, replaces=lost) for it in flights))

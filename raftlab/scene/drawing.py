@@ -376,7 +376,7 @@ class Painting:
         """If a follower has just deleted entries, draw them crossed out at the left of the node. This needs room."""
         cells, places = [cell for name, cell in self.picture.deleted if name == row.name], self.places
         x = places.line_x - PILL[0] / 2 - 24 - len(cells) * places.column
-        if row.role != "follower" or places.line_x - places.forward_x < 400 or x < 40:
+        if row.role != "follower" or places.bars_on_top or not places.bar_width or x < 40:
             return []
         found = []
         for number, cell in enumerate(cells):

@@ -124,6 +124,8 @@ def _times(
 
 def _timers(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
     def left_us(node: Node) -> int | None:
+        if isinstance(event, e.TimerFired) and (event.node, event.timer) == (node.name, "election"):
+            return 0
         timer = node.timers.get("election") or after_step.nodes[node.name].timers.get("election")
         return None if timer is None else max(0, timer.due_us - cluster.now_us)
 
@@ -132,6 +134,7 @@ def _timers(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
     while last + 1 < len(timeline) and not timeline.event(last + 1).starts_step:
         last += 1
     cluster, after_step = timeline.state(position), timeline.state(last)
+    event = timeline.event(position) if position >= 0 else None
     return _times(table, cluster, left_us, table.full_us or cluster.parameters.election_timeout_max_us)
 
 

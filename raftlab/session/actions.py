@@ -74,7 +74,7 @@ def _rate_ppm(text: str) -> int:
 _KEY: Final = tr("type the name of a key. {} gets the request")
 ACTIONS: Final = {
     "read": Action(
-        tr("read a key"),
+        tr("normal read"),
         tr("you get the newest value, or no value"),
         "read",
         lambda node, key: Read(key, node or None),
@@ -82,7 +82,7 @@ ACTIONS: Final = {
         (tr_as("a key", "read"), "", _KEY),
     ),
     "read-old": Action(
-        tr("read what a node has"),
+        tr("local read"),
         tr("the answer is fast, but it can be old"),
         "read",
         lambda node, key: Read(key, node or None, "serializable"),

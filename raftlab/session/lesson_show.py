@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from msgspec.structs import replace
 
 from raftlab.core.errors import ScenarioError
-from raftlab.core.events import MessageSent
+from raftlab.core.events import MessageSent, TimerFired
 from raftlab.core.model import CANDIDATE
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.commands import word_of
@@ -34,6 +34,7 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster
     from raftlab.scene.sheet import Rows
     from raftlab.session.lesson_play import LessonPlay
+    from raftlab.trace import Timeline
 
 LEAST_AHEAD_US: Final = 1_500_000
 """To find the next beats, raftlab simulates this much time, or three election timeouts if that is longer."""
@@ -129,6 +130,9 @@ class LessonShow:
             if seen < player.beat and (beat := beats[player.beat]).is_about("entry.send", "entry.wait"):
                 # The leader has the entry from the start of this beat, so the tables must show the request.
                 position = max(position, beat.facts.get("start", beat.position))
+            if seen < player.beat and beat.is_about("elect.start", "elect.again", "elect.two"):
+                # The sentence says that a timer has run out, so the tables must show this moment.
+                position = max(position, _first_timeout(timeline, beat.position))
             position = position if self._is_ahead else min(position, lane.position)
         wanted = (tables, timeline, position, headings)
         # The screen calls this method for every frame, so cache the rows.
@@ -462,6 +466,12 @@ class LessonShow:
         while self._now is not None:
             self.players[self.front].go(self._now.beat)
             self._next()
+
+
+def _first_timeout(timeline: Timeline, position: int) -> int:
+    """Return the position of the first timer that runs out at the time of the event at `position`, or -1."""
+    first = timeline.index_at(timeline.time_of(position) - 1) + 1
+    return next((at for at in range(first, position + 1) if isinstance(timeline.event(at), TimerFired)), -1)
 
 
 def _two_leaders(cluster: Cluster) -> str:

@@ -445,6 +445,8 @@ class LearnScreen(Acting):
         play = self.play
         if action == "more":
             words = play.allowed.intersection(_WORDS[action])
+            if words == {"read"}:
+                return tr("read a value")
             labels = [it.label for it in ACTIONS.values() if it.word in words]
             return labels[0] if len(labels) == 1 else ""
         if action == "ask_for('set')":

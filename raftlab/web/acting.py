@@ -126,13 +126,16 @@ class Acting:
 
     # -- buttons and questions ----------------------------------------------------------------------------------------
 
-    def view(self, *more: Child) -> Element:
-        """Return the buttons for the commands, the page's own buttons in `more`, and the open dialog."""
+    def view(self, *more: Child, hint: Child = None) -> Element:
+        """Return the buttons for the commands, the page's own buttons in `more`, and the open dialog.
+
+        The dialog can cover the page's `hint`, so the dialog repeats it.
+        """
         buttons = [button(label, partial(self._begin, it), data_keys=key) for key, label, it in self._buttons()]
         row = tag("div.row", buttons, more, role="group", aria_label=tr("Change the cluster"))
         # After a refusal, the focus must leave the button. Otherwise, Enter and Space would press this button again.
         focus = self._was_refused and self._refusals
-        return tag("div.acting", bool(row.children) and row, self._dialog(), tabindex=-1, data_focus=focus)
+        return tag("div.acting", bool(row.children) and row, self._dialog(hint), tabindex=-1, data_focus=focus)
 
     def has_own_keys(self) -> bool:
         """Return whether the actions in `_KEYS` get their own buttons. Otherwise they are in the menu "More"."""
@@ -153,14 +156,15 @@ class Acting:
                 label = (name == "set" and set_label(self.parameters())) or ACTIONS[name].label
                 yield _KEYS.get(name, "m"), _capital(label), partial(Menus.ask_for, name=name)
         if len(others) > 1:
-            yield "m", tr("More …"), lambda menus: menus.more(menus.ask_for)
+            only_reads = all(ACTIONS[it].word == "read" for it in others)
+            yield "m", tr("Read a value") if only_reads else tr("More …"), lambda menus: menus.more(menus.ask_for)
 
     def _begin(self, ask: Callable[[Menus], None]) -> None:
         self._hold()
         self.close()
         ask(Menus(self))
 
-    def _dialog(self) -> Element | None:
+    def _dialog(self, hint: Child) -> Element | None:
         match question := self.question:
             case Choice():
                 title, body = question.title, _options(question)
@@ -174,7 +178,7 @@ class Acting:
                 title, body = tr("Change the membership"), self._members(question)
             case _:
                 return None
-        return dialog(title, self.close, body, id=f"question-{self._asked}")
+        return dialog(title, self.close, hint, body, id=f"question-{self._asked}")
 
     def _cut(self, draft: Cut) -> Child:
         nodes = (

@@ -15,6 +15,7 @@ from raftlab.scene.acts import look_of
 from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing import Drawing
+from raftlab.scene.places import fitted
 from raftlab.scene.shapes import SOLID
 from raftlab.scene.story import status
 from raftlab.session.lesson_play import LessonPlay
@@ -46,7 +47,7 @@ def pictures(name: str, step: int) -> list[str]:
 @pytest.mark.parametrize(
     ("name", "step", "expected"),
     [
-        ("why-logs", 4, "1 shop="),
+        ("why-logs", 4, "1 tea="),
         ("uses", 4, "missing"),
         ("snapshots", 1, "1–4 5 6 7 8"),
         ("final-exam", 5, "1 +n4 1 +n5"),
@@ -258,7 +259,7 @@ def test_a_table_changes_together_with_a_picture_without_movement() -> None:
 
 
 def test_the_first_lesson_says_node_instead_of_voter() -> None:
-    show = at("why-logs", 6)
+    show = at("why-logs", 7)
     for node in ("n1", "n2", "n3"):
         show.do(Crash(node))
         assert not any("voter" in it.sentence + it.reason for it in show.players[0].show.beats)
@@ -294,8 +295,8 @@ def test_the_table_shows_a_request_as_soon_as_the_leader_stores_it() -> None:
     show = at("why-logs", 3)
     show.solve()
 
-    assert "shop=5" in show.players[0].show.beats[0].sentence
-    assert "Alice shop=5 → n1 waits" in " ".join(box.text for row in show.tables() for box in row)
+    assert "tea=5" in show.players[0].show.beats[0].sentence
+    assert "Alice tea=5 → n1 waits" in " ".join(box.text for row in show.tables() for box in row)
 
 
 def test_a_candidate_of_an_older_term_gets_no_bar_beside_the_winner() -> None:
@@ -313,4 +314,23 @@ def test_the_first_messages_of_the_course_carry_the_entry() -> None:
         it for number, beat in enumerate(show.beats) if beat.kind == "message" for it in show.act(number).flights
     ]
 
-    assert [it.text for it in flights] == ["shop=2", "shop=2"]
+    assert [it.text for it in flights] == ["tea=2", "tea=2"]
+
+
+def test_the_timer_of_a_new_candidate_is_at_zero_when_the_sentence_says_that_it_has_run_out() -> None:
+    show = at("elections", 3)
+    show.solve()
+    while "has run out" not in show.players[0].scene().reason:
+        show.tick(100)
+
+    assert "n4: 0 ms" in show.tables()[0][1].text
+
+
+def test_three_deleted_entries_stay_in_the_picture() -> None:
+    show = at("log-replication", 4)
+    show.solve()
+    show.finish()
+
+    scene = show.players[0].scene()
+    frame = Drawing(DARK, lambda _: fitted(scene.after, is_narrow=False, is_still=False)).nodes(scene)
+    assert {f"n3 deleted {index} strike" for index in (3, 4, 5)} <= {it.key for it in (*frame.still, *frame.moving)}

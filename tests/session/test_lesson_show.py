@@ -203,6 +203,8 @@ def test_every_beat_of_the_lessons_is_found(name: str) -> None:
             show.watch()
         elif step.answer:
             show.answer(step.answer)
+        elif step.experiment:
+            show.solve()
         else:
             play.follow(step.solution)
             play.conclude()
@@ -222,11 +224,11 @@ def test_the_picture_shows_what_solved_the_step_before_the_tutor_speaks() -> Non
     show = LessonShow(LessonPlay(lesson, words, progress))
     show.do(Crash("n2"))
     told(show)
-    show.do(Propose("shop=6"))
+    show.do(Propose("tea=6"))
 
     sentences = told(show)
 
-    assert "n1 commits `shop=6`." in sentences
+    assert "n1 commits `tea=6`." in sentences
     assert show.play.passed
 
 
@@ -342,7 +344,7 @@ def test_the_table_of_a_solved_task_shows_the_result_of_the_last_beat() -> None:
     lesson, words = open_lesson("why-logs")
     with_tables = replace(lesson, steps=tuple(replace(it, tables=(Table("clients", ("you",)),)) for it in lesson.steps))
     show = LessonShow(LessonPlay(with_tables, words, Progress(), "stop-all-writes"))
-    for command in (Crash("n2"), Crash("n3"), Read("shop", "n1", consistency="serializable")):
+    for command in (Crash("n2"), Crash("n3"), Read("tea", "n1", consistency="serializable")):
         show.do(command)
         told(show)
 

@@ -21,14 +21,14 @@ async def test_p_offers_a_value_that_is_not_in_the_log() -> None:
     async with showing(lambda: screen_at("why-logs", 4)) as (app, pilot):
         await pilot.press("p", "enter")
 
-        assert given(app)[-1] == Propose("shop=6")
+        assert given(app)[-1] == Propose("tea=6")
 
 
 async def test_without_a_leader_a_running_node_is_offered_for_a_read() -> None:
-    async with showing(lambda: screen_at("why-logs", 6)) as (app, pilot):
+    async with showing(lambda: screen_at("why-logs", 7)) as (app, pilot):
         await pilot.press("c", "2", "c", "1", "m", "2", "enter", "enter")
 
-        assert given(app)[-1] == Read("shop", "n3", "serializable")
+        assert given(app)[-1] == Read("tea", "n3", "serializable")
 
 
 async def test_a_task_with_many_keys_still_offers_its_hint() -> None:
@@ -191,11 +191,11 @@ async def test_when_the_text_names_the_space_key_a_narrow_last_line_has_it() -> 
 
 def test_a_chinese_command_that_fills_a_dashed_box_leaves_its_right_edge() -> None:
     show = screen_at("why-logs", 4).show
-    show.do(Propose("商店=六"))
+    show.do(Propose("茶=六"))
     show.skip()
 
     lines = CellDrawing(80, 14, DARK).draw(show.players[0].scene()).lines()
-    assert any("商店=六┆" in line for line in lines)
+    assert any("茶=六┆" in line for line in lines)
 
 
 @pytest.mark.parametrize(("lesson", "step"), [("odd-node-sizing", 5), ("split-votes", 4)])

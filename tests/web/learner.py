@@ -124,7 +124,7 @@ class Learner(Reader):
             self.write(rest)
 
     def ask_for(self, label, *answers):
-        is_menu = "More" in self.buttons()["m"].label
+        is_menu = self.buttons()["m"].label.startswith(("More", "Read a value"))
         self.press("m")
         self.choose(*[label] * is_menu, *answers)
 
@@ -154,7 +154,7 @@ class Learner(Reader):
                 self.press("o")
                 self.write(parameter_text(replace(cluster.parameters, **values), *self.play.step.parameters))
             case c.Read(key, node):
-                self.ask_for("read what a node has", node)
+                self.ask_for("local read", node)
                 self.write(key)
             case c.TransferLeadership(node):
                 self.ask_for("hand over", node)

@@ -27,7 +27,7 @@ def test_after_a_click_on_the_leader_a_new_leader_commits_the_next_command():
     assert told.index("Leader n4 crashes") < told.index("becomes the leader") < told.index("commits x=5")
 
 
-def test_after_an_early_crash_of_the_leader_the_waiting_entry_is_explained_without_terms():
+def test_after_an_early_crash_of_the_leader_the_rule_for_older_terms_is_left_out():
     reader = Reader("")
     reader.use("Crash n4")
 
@@ -36,7 +36,7 @@ def test_after_an_early_crash_of_the_leader_the_waiting_entry_is_explained_witho
         reader.send({"tick": 1000})
         scenes.append(reader.host.page._player.scene())
 
-    assert any("can't commit entry 4 yet" in it.sentence for it in scenes)
+    assert not any("can't commit entry 4 yet" in it.sentence for it in scenes)
     assert not any("your own" in it.reason for it in scenes)
     assert any("all entries before it are safe" in it.reason for it in scenes)
     assert not any(bar.blocked for it in scenes for bar in it.after.bars)

@@ -58,6 +58,7 @@ def test_on_a_bad_network_the_home_page_moves_keeps_an_early_click_and_says_what
         with python_is_late(page, site):
             page.get_by_text("n4 commits x=4").wait_for()
             page.get_by_label("Crash n4").dblclick()
+            assert "✕" in page.evaluate("getComputedStyle(document.querySelector('#node-n4'), '::before').content")
 
         page.get_by_label("Restart n4").wait_for()
         assert "Entry 4 (x=4, term 1) is committed." in page.text_content(".picture")
@@ -386,7 +387,7 @@ def test_quick_presses_of_enter_stop_at_the_explanation(visit):
 
 
 def test_on_a_low_screen_a_lesson_keeps_its_steps_in_view_and_the_legend_covers_its_text(visit):
-    page = visit("#/learn/odd-node-sizing", 1366, 768, reduced_motion="reduce")
+    page = visit("#/learn/odd-node-sizing", 1366, 630, reduced_motion="reduce")
     page.keyboard.press("n")
     page.wait_for_selector(".verdict")
     page.keyboard.press("n")
@@ -402,7 +403,7 @@ def test_on_a_low_screen_a_lesson_keeps_its_steps_in_view_and_the_legend_covers_
     steps, card = (page.locator(it).bounding_box() for it in (".steps", ".card"))
     assert page.evaluate("scrollY") > 0
     assert 0 <= steps["y"] <= card["y"] - steps["height"]
-    assert card["y"] + card["height"] <= 768
+    assert card["y"] + card["height"] <= 630
 
     page.keyboard.press("n")
     page.get_by_text("step 3 of").wait_for()
@@ -502,9 +503,10 @@ def test_the_focus_does_not_move_to_another_node_after_a_crash(visit, how):
             if f"step {number} of" in page.inner_text("h1"):
                 page.keyboard.press(key)
                 page.wait_for_selector("body:not([data-state=busy])")
-    while "step 6 of" not in page.inner_text("h1"):
-        page.keyboard.press("n")
-        page.wait_for_selector("body:not([data-state=busy])")
+    while "step 7 of" not in page.inner_text("h1"):
+        for key in ("2", "Enter", "n") if page.locator(".option:enabled").count() else ("n",):
+            page.keyboard.press(key)
+            page.wait_for_selector("body:not([data-state=busy])")
 
     for name in ("n1", "n2"):
         node = page.get_by_label(f"Crash {name}")

@@ -361,3 +361,10 @@ def test_a_partition_names_the_side_that_it_counts():
     learner.use("Crash n1")
     learner.press("/", "2", "3", "enter")
     assert "2 of 5 nodes run on the side with n4 and n5." in learner.view.text
+
+
+def test_a_dialog_repeats_the_last_hint():
+    learner = at("quorum-math", "stop-it")
+    learner.press("h", "h", "c")
+    dialog = next(it for it in learner.view.walk() if it.attributes.get("role") == "dialog")
+    assert "Which side can still commit?" in dialog.text

@@ -41,7 +41,7 @@ def test_the_list_has_all_scenarios_and_typed_words_find_one():
         ("Cut the link s5 – s1", c.SetLink("s5", "s1", both=True, cut=True)),
         ("Cut the network|s1|Choose s5|Cut", c.Partition((("s1", "s5"), ("s2", "s3", "s4")))),
         ("Write|to s2|Send", c.Propose("x=7", "s2")),
-        ("More|read a key|  the current leader|OK", c.Read("x")),
+        ("More|normal read|  the current leader|OK", c.Read("x")),
         ("More|a parameter|pre-vote", c.SetParameters({"pre_vote": True})),
         ("More|membership|Add a node|n1: learner|s1: not|Send", c.ChangeMembers(("s2", "s3", "s4", "s5"), ("n1",))),
         ("Let time pass", None),

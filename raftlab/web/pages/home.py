@@ -109,7 +109,8 @@ class Home(Page):
         kinds = [beat.kind for beat in player.show.beats[player.beat :]]
         running = sum(node.status is UP for node in cluster.nodes.values())
         if len(kinds) > 1 and kinds != ["entry.commit", "stays"]:
-            player.go(player.beat + 1)
+            # A visitor can't understand yet why an entry of an older term waits. The next command commits it anyway.
+            player.go(player.beat + (2 if kinds[1] == "entry.old" and len(kinds) > 2 else 1))
             player.begin()
         elif cluster.leader() is None or 2 * running <= len(cluster.nodes):
             self._is_waiting = True

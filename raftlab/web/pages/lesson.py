@@ -94,9 +94,10 @@ class LessonPage(Page):
         )
         reply, is_new = tag("div", self._reply()), play.kind != "read" and not self._show.telling
         reply = tag("div.reply", reply.children, tabindex=-1, data_focus=is_new and (reply.text or None))
+        hint = bool(controls.hints) and tag("div.muted.hint", self._prose(controls.hints[-1]))
         task = tag(
             "div.task",
-            self._acting.view(self._picture_buttons()),
+            self._acting.view(self._picture_buttons(), hint=hint),
             bool(play.step.answer) and goal,
             tag("div.answers", self._answers.view(), role="group", aria_labelledby="goal"),
             reply,

@@ -231,6 +231,7 @@ addEventListener("click", ({ target, clientX, clientY, detail }) => {
   const dialog = $("[role=dialog]:has([data-keys=enter], [on-enter])");
   if (clicked && detail && dialog) (dialog.querySelector("[on-enter]") ?? dialog).focus({ preventScroll: true });
   const box = pointed?.getBoundingClientRect();
+  if (held && clicked?.matches(".node")) clicked.dataset.early = ""; // Without an answer, the click would seem lost.
   if (clicked) act(clicked, "on-click");
   else if (box) act(pointed, "on-point", (clientX - box.x) / box.width, (clientY - box.y) / box.height);
 });
