@@ -17,7 +17,7 @@ from raftlab.core.errors import RaftlabError
 from raftlab.explore.cluster import BITS, FIELD
 from raftlab.explore.limits import Limits
 from raftlab.explore.result import Result, SearchedRuns
-from raftlab.explore.search import Search
+from raftlab.explore.search import Parents, Search
 from raftlab.explore.specification import Message, Node, Peer, broken_between, steps
 from raftlab.explore.tables import Memo, Numbers, Originals
 from raftlab.language import shown, tr
@@ -66,11 +66,10 @@ class ReferenceModel:
             for difference, _ in table[state >> shift & FIELD][1]
         ]
 
-    def expand(self, states: list[int], search: Search) -> None:
-        """Add the successors of `states` to the search. Check the guarantees only after steps that can affect them."""
-        parents, following, tables, symmetric = search.parents, search.following, self._steps, self._symmetric
+    def expand(self, states: list[int], parents: Parents) -> tuple[int, int | None]:
+        """Add the successors of `states` to `parents`. Check the guarantees only after steps that can affect them."""
+        tables, symmetric, generated, found = self._steps, self._symmetric, 0, None
         for state in states:
-            generated = 0
             for shift, table in tables[state & FIELD]:
                 count, differences = table[state >> shift & FIELD]
                 generated += count
@@ -78,14 +77,13 @@ class ReferenceModel:
                     continue
                 for difference, check in differences:
                     new = self._lowest(state + difference) if symmetric else state + difference
-                    if new not in parents and search.found is None:
+                    if new not in parents and found is None:
                         parents[new] = state
-                        following.append(new)
                         if check and self.broken(new):
-                            search.found = new
-            search.generated += generated
-            if search.found is not None:
-                return
+                            found = new
+            if found is not None:
+                break
+        return generated, found
 
     def broken(self, state: int) -> str | None:
         """Return the name of a guarantee that is broken in this state, or None."""

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections import deque
 from itertools import islice
-from typing import TYPE_CHECKING, Protocol
+from typing import TYPE_CHECKING, Protocol, TypeVar
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
+    from collections.abc import Iterator, Mapping, Reversible, Sequence
+
+Item = TypeVar("Item")
+Parents = dict[int, int | None]
 
 
 class Model(Protocol):
@@ -21,41 +23,40 @@ class Model(Protocol):
     def broken(self, state: int, /) -> str | None:
         """Return the name of a property that this state breaks, or None."""
 
-    def expand(self, states: list[int], search: Search) -> None:
-        """Add the new successors of `states` to the search, and count all steps. Stop if a new state breaks a property.
+    def expand(self, states: list[int], parents: Parents) -> tuple[int, int | None]:
+        """Add the new successors of `states` to `parents`. Stop if a new state breaks a property.
 
+        Return the number of steps, and that state or None.
         A model can replace this with a faster loop that adds the same states in the same order.
         """
-        parents, following, successors, broken = search.parents, search.following, self.successors, self.broken
+        successors, broken, generated = self.successors, self.broken, 0
         for state in states:
             reached = successors(state)
-            search.generated += len(reached)
+            generated += len(reached)
             for new in reached:
                 if new is not state and new not in parents:
                     parents[new] = state
-                    following.append(new)
                     if broken(new):
-                        search.found = new
-                        return
+                        return generated, new
+        return generated, None
 
 
 class Search:
     """A breadth-first search, which finds a shortest path to a state that breaks a property.
 
-    `parents` maps each known state to the state before it. `frontier` has the states at the current distance from the
-    start, and `following` has the new states one step further. `levels` counts the states at each distance, up to
-    `frontier`. `found` is the state that breaks a property, or None. A run has at most `most_steps` steps, and 0 means
-    no limit.
+    `parents` maps each known state to the state before it, in the order in which the search has found the states.
+    The search has tried all steps from the first `expanded` states. A level has all states at the same distance from
+    the start. `levels` has the size of each level, up to the level that the search is expanding.
+    `found` is the state that breaks a property, or None. A run has at most `most_steps` steps, and 0 means no limit.
     """
 
     def __init__(self, model: Model, most_steps: int = 0) -> None:
         self.model = model
-        self.expand: Callable[[list[int], Search], None] = model.expand
         self.most_steps = most_steps
-        self.parents: dict[int, int | None] = {model.start: None}
-        self.frontier = [model.start]
-        self.place = 0
-        self.following: list[int] = []
+        self._parents: Parents = {model.start: None}
+        self.parents: Mapping[int, int | None] = self._parents
+        self._waiting: Iterator[int] = iter(())
+        self.expanded = 0
         self.levels = [1]
         self.generated = 1
         self.found = model.start if model.broken(model.start) else None
@@ -68,12 +69,12 @@ class Search:
     @property
     def depth(self) -> int:
         """Return the number of steps to the furthest state so far. The model checker TLC reports one more."""
-        return len(self.levels) - 1 + bool(self.following)
+        return len(self.levels) - 1 + (self.distinct > sum(self.levels))
 
     @property
     def done(self) -> bool:
         """Return whether the search has found a state that breaks a property, or has seen all states."""
-        return self.found is not None or not self.frontier
+        return self.found is not None or self.expanded == self.distinct or 0 < self.most_steps < len(self.levels)
 
     def advance(self, count: int) -> None:
         """Try all steps from the next `count` states. A search with workers can take more or fewer states."""
@@ -81,27 +82,19 @@ class Search:
             expanded = self._expand_next(count)
             if not expanded:
                 return
-            self.place += expanded
+            self.expanded += expanded
             count -= expanded
-            if self.place == len(self.frontier) and self.found is None:
-                self.frontier, self.following, self.place = self.following, [], 0
-                if self.frontier:
-                    self.levels.append(len(self.frontier))
-                if self.depth == self.most_steps:
-                    self.frontier = []
+            if self.expanded == sum(self.levels) < self.distinct and self.found is None:
+                self.levels.append(self.distinct - self.expanded)
 
     def _expand_next(self, count: int) -> int:
-        """Expand up to `count` states of the frontier, from `place` on. Return the number of these states."""
-        states = self.frontier[self.place : self.place + count]
-        self.expand(states, self)
-        return len(states)
-
-    def add(self, states: Iterable[int], parents: Iterable[int | None], generated: int) -> None:
-        """Add each state that is new, with its parent. The caller must check the properties."""
-        known = self.distinct
-        deque(map(self.parents.setdefault, states, parents), maxlen=0)  # This loop runs in C, which is faster.
-        self.following += list(islice(reversed(self.parents), self.distinct - known))[::-1]
+        """Expand up to `count` states of the last level. Return the number of these states."""
+        if self.expanded == sum(self.levels[:-1]):
+            self._waiting = iter(newest(self._parents, self.levels[-1]))
+        states = list(islice(self._waiting, count))
+        generated, self.found = self.model.expand(states, self._parents)
         self.generated += generated
+        return len(states)
 
     def path(self, state: int | None = None) -> list[int]:
         """Return the states from the start to `state`, which is `found` by default. If both are None, return []."""
@@ -134,3 +127,8 @@ class Search:
             if total > 1e12:
                 return None
         return max(self.distinct, int(float(f"{total:.2g}")))
+
+
+def newest(items: Reversible[Item], count: int) -> list[Item]:
+    """Return the last `count` items, in their order. The other items take no time."""
+    return list(islice(reversed(items), count))[::-1]

@@ -3,71 +3,137 @@
 The result is exactly that of `ClusterModel.expand`, which the browser uses. This module only reads the model's tables,
 and knows no rule of Raft.
 
-Here, a state is a row with one column for each bit field. An array can't store a table or a list. So each such object
-gets a number, and the array stores this number. The number of None is 0.
+An array can't store a table or a list. So each such object gets a number, and the array stores this number.
+The number of None is 0.
 """
 
 from __future__ import annotations
 
 from functools import cache
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 import numpy as np
 
-from raftlab.core.model import LEADER
+from raftlab.core.model import LEADER, UP, Node
+from raftlab.explore.actions import Change
 from raftlab.explore.cluster import BITS, FIELD, ClusterModel
-from raftlab.jobs.packets import Layout
+from raftlab.explore.search import newest
+from raftlab.jobs.states import MIX, Layout, as_bytes, hashes
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sized
 
     from raftlab.explore.cluster import Answers, Differences, Exchange, Move, Moves
-    from raftlab.explore.search import Model, Search
+    from raftlab.explore.search import Model, Parents
     from raftlab.explore.tables import Table
-    from raftlab.jobs.packets import Integers
+    from raftlab.jobs.states import Integers, Rows
 
 BATCH: Final = 8000
-"""A batch of about this many states is the fastest."""
+"""A batch of about this many states is the fastest. A worker sends an index in a batch as two bytes."""
 FEWEST_STATES = 500
 """With fewer states, the model's own loop is faster. That loop also handles the start state, which is special."""
-_PAST, _NETWORK = 0, 1
+_PAST, _NETWORK, _FIRST_NODE = 0, 1, 2
 _SLOT_BITS: Final = 17
-_MIX: Final = 0x5851F42D4C957F2D
+_NO_KEY: Final = -1
+_MOST_RECENT: Final = 200_000
 
 
-def fastest_expand(model: Model) -> Callable[[list[int], Search], None]:
-    """Return a function that does the same as `model.expand`."""
-    # A condition and a membership change depend on the whole cluster, so they have no tables.
-    if isinstance(model, ClusterModel) and model.reach is None and not model.limits.changes:
-        return _Batches(model).expand
-    return model.expand
+class Reached(NamedTuple):
+    """The successors of a batch. Some of the states that the search already knows are left out.
+
+    `origins` has each parent's index in the batch, and `generated` counts all steps.
+    If `found` is True, the last row breaks a property.
+    """
+
+    rows: Rows
+    origins: Integers
+    generated: int
+    found: bool
+
+
+class Stepper:
+    """Finds the successors of batches. The search must add the results in the order of the calls."""
+
+    def __init__(self, model: Model) -> None:
+        self._model, self._layout = model, Layout(model)
+        # A condition depends on the whole cluster, so it has no tables.
+        self._arrays = _Arrays(model) if isinstance(model, ClusterModel) and model.reach is None else None
+        self._recent: Parents = {model.start: None}
+
+    def expand(self, batch: Rows) -> Reached:
+        """Return the successors of the states in `batch`."""
+        if self._arrays and len(batch) >= FEWEST_STATES:
+            origins, rows = self._arrays.successors(batch.astype(np.int64))
+            pasts = np.flatnonzero(np.bincount(rows[:, _PAST])).tolist()
+            if not any(map(self._model.broken, pasts)):  # Otherwise the model's own loop stops at the right state.
+                small = rows.astype(np.int32)
+                kept = _without_most_repeats(small)
+                return Reached(small.take(kept, axis=0), origins[kept], len(rows), found=False)
+        return self._one_by_one(self._layout.states(batch))
+
+    def _one_by_one(self, states: list[int]) -> Reached:
+        if len(self._recent) > _MOST_RECENT:
+            self._recent.clear()
+        known = len(self._recent)
+        generated, found = self._model.expand(states, self._recent)
+        count = len(self._recent) - known
+        places: dict[int | None, int] = dict(zip(states, range(len(states)), strict=True))
+        origins = np.fromiter(map(places.__getitem__, newest(self._recent.values(), count)), np.int64)
+        return Reached(self._layout.rows(newest(self._recent, count)), origins, generated, found is not None)
 
 
 class _Cache:
     """A cache for a function of an object and an integer. The function returns a tuple of integers.
 
     A call takes an array of object numbers and an array of integers. It returns one array for each item of the tuple.
+    The cache is a hash table. Each row has a key and its results. If a key's row is in use, the key tries the next row.
     """
 
     def __init__(self, objects: list[Any], results: int, function: Callable[[Any, int], tuple[int, ...]]) -> None:
         self._objects, self._function = objects, function
-        self._rows = np.zeros((1 << _SLOT_BITS, 1 + results), np.int64)  # So (None, 0) always gives zeros.
+        self._rows = np.full((1, 1 + results), _NO_KEY)
+        self._count = 0
+        self._store(np.zeros((1, 1 + results), np.int64))  # So (None, 0) always gives zeros.
 
     def __call__(self, objects: Integers, values: Integers | int) -> Integers:
         keys = objects << BITS | values
-        rows = self._rows.take(_slots(keys), axis=0)
-        missing = np.flatnonzero(rows[:, 0] != keys)
-        if len(missing):
-            new, places = np.unique(keys[missing], return_inverse=True)
-            found = np.array([(it, *self._function(self._objects[it >> BITS], it & FIELD)) for it in new.tolist()])
-            slots, firsts = np.unique(_slots(new), return_index=True)
-            self._rows[slots], rows[missing] = found[firsts], found[places]
+        rows = self._rows.take(self._slots(keys), axis=0)
+        others = np.flatnonzero(rows[:, 0] != keys)
+        if len(others):
+            rows[others] = self._rows.take(self._find(keys[others]), axis=0)
+            missing = others[rows[others, 0] == _NO_KEY]
+            if len(missing):
+                new, places = np.unique(keys[missing], return_inverse=True)
+                found = np.array([(it, *self._function(self._objects[it >> BITS], it & FIELD)) for it in new.tolist()])
+                rows[missing] = found[places]
+                self._store(found)
         return rows.T[1:]
 
+    def _slots(self, keys: Integers) -> Integers:
+        return (keys ^ keys >> 15) * MIX >> 65 - len(self._rows).bit_length() & len(self._rows) - 1
 
-class _Batches:
+    def _find(self, keys: Integers) -> Integers:
+        """Return the row of each key. For an unknown key, return the free row in which the key belongs."""
+        slots, left = self._slots(keys), np.arange(len(keys))
+        while len(left):
+            stored = self._rows[slots[left], 0]
+            left = left[(stored != keys[left]) & (stored != _NO_KEY)]
+            slots[left] = slots[left] + 1 & len(self._rows) - 1
+        return slots
+
+    def _store(self, new: Integers) -> None:
+        self._count += len(new)
+        if 8 * self._count > len(self._rows):
+            new = np.vstack([self._rows[self._rows[:, 0] != _NO_KEY], new])
+            self._rows = np.full((8 << self._count.bit_length(), new.shape[1]), _NO_KEY)
+        while len(new):
+            slots, firsts = np.unique(self._find(new[:, 0]), return_index=True)
+            self._rows[slots], new = new[firsts], np.delete(new, firsts, axis=0)
+
+
+class _Arrays:
     def __init__(self, model: ClusterModel) -> None:
-        self._model, self._layout = model, Layout(model)
+        self._model = model
         self._objects: list[Any] = [None]
         self._numbers = {id(None): 0}
         objects, number, listed = self._objects, self._number, self._listed
@@ -75,7 +141,7 @@ class _Batches:
         self._actors = _Cache(objects, 2, cache(lambda own, network: listed(model.actors(own, network << BITS))))
         self._actor = _Cache(objects, 2, self._read_actor)
         self._moves = _Cache(objects, 2, lambda table, node: listed(table(node)))
-        self._move = _Cache(objects, 6, self._read_move)
+        self._move = _Cache(objects, 7, self._read_move)
         self._exchange = _Cache(objects, 3, self._read_exchange)
         self._delivery = _Cache(objects, 2, self._read_delivery)
         self._answer = _Cache(objects, 3, lambda table, node: self._read_effect(*table(node) or (0, None, None)))
@@ -83,26 +149,20 @@ class _Batches:
         self._send = _Cache(objects, 1, lambda table, network: (table(network << BITS) >> BITS if table else 0,))
         self._losses = _Cache(objects, 2, lambda table, network: listed(table(network << BITS)))
         self._loss = _Cache(objects, 1, lambda losses, place: (losses[place] >> BITS,))
-        self._leads = _Cache(objects, 1, lambda nodes, node: (nodes[node].role is LEADER,))
+        self._rank = _Cache(objects, 1, lambda nodes, node: (_rank(nodes[node]),))
 
-    def expand(self, states: list[int], search: Search) -> None:
-        if len(states) >= FEWEST_STATES:
-            origins, rows = self._successors(self._layout.rows(self._layout.data(states)))
-            pasts = np.flatnonzero(np.bincount(rows[:, _PAST])).tolist()
-            if not any(map(self._model.broken, pasts)):  # Otherwise the model's own loop stops at the right state.
-                kept = _without_most_repeats(rows)
-                parents = map(states.__getitem__, origins[kept].tolist())
-                search.add(self._layout.states(rows.take(kept, axis=0)), parents, len(rows))
-                return
-        self._model.expand(states, search)
-
-    def _successors(self, rows: Integers) -> tuple[Integers, Integers]:
+    def successors(self, rows: Integers) -> tuple[Integers, Integers]:
         """Return the index of each successor's parent, and the successors. Compare `ClusterModel.successors`."""
         model = self._model
         (own,) = self._own(self._always(model.own), rows[:, _PAST])
         origins, (actors, tables) = _each(self._actor, *self._actors(own, rows[:, _NETWORK]))
         owners, parts = _each(self._move, *self._moves(tables, rows[origins, actors]))
-        origins, actors, (*effect, exchanges, sizes, must_win) = origins[owners], actors[owners], parts
+        if model.limits.changes:  # Only the newest leader gets a membership change.
+            ranks = [self._ranks(nodes) for nodes in rows.T[_FIRST_NODE:]]
+            is_newest = np.argmax(ranks, axis=0)[origins] + _FIRST_NODE == actors
+            allowed = np.flatnonzero(is_newest[owners] >= parts[-1])
+            owners, parts = owners[allowed], parts[:, allowed]
+        origins, actors, (*effect, exchanges, sizes, must_win, _) = origins[owners], actors[owners], parts
         ends, moves = rows.take(origins, axis=0), np.arange(len(origins))
         self._apply(ends, actors, *effect)
         for place in range(sizes.max(initial=0)):  # Try both cases: the message arrives, or it is lost.
@@ -117,14 +177,17 @@ class _Batches:
             ends, moves = np.vstack([ends, more.take(changed, axis=0)]), np.hstack([moves, moves[chosen[changed]]])
         order = moves.argsort(kind="stable")
         if must_win.any():
-            (leads,) = self._leads(self._always(model.nodes.nodes), ends[order, actors[moves[order]]])
-            order = order[leads >= must_win[moves[order]]]
+            order = order[self._ranks(ends[order, actors[moves[order]]]) >= must_win[moves[order]]]
         origins, ends = origins[moves[order]], ends.take(order, axis=0)
         if model.limits.messages:
             owners, (lost,) = _each(self._loss, *self._losses(self._always(model.losses), ends[:, _NETWORK]))
             origins, ends = origins[owners], ends.take(owners, axis=0)
             ends[:, _NETWORK] += lost
         return origins, ends
+
+    def _ranks(self, nodes: Integers) -> Integers:
+        (ranks,) = self._rank(self._always(self._model.nodes.nodes), nodes)
+        return np.asarray(ranks)
 
     def _apply(self, rows: Integers, actors: Integers, *effect: Integers) -> None:
         differences, remembering, sending = effect
@@ -153,8 +216,8 @@ class _Batches:
 
     def _read_move(self, moves: list[Move], place: int) -> tuple[int, ...]:
         action, difference, remembering, sending, exchanges = moves[place]
-        must_win = bool(exchanges) and self._model.must_win(action)
-        return *self._read_effect(difference, remembering, sending), *self._listed(exchanges), must_win
+        must_win, is_change = bool(exchanges) and self._model.must_win(action), type(action) is Change
+        return *self._read_effect(difference, remembering, sending), *self._listed(exchanges), must_win, is_change
 
     def _read_exchange(self, exchanges: tuple[Exchange, ...], place: int) -> tuple[int, ...]:
         sender, receiver, deliveries = exchanges[place]
@@ -168,13 +231,14 @@ class _Batches:
         return _in_its_field(difference), self._number(remembering), self._number(sending)
 
 
+def _rank(node: Node) -> int:
+    """Return 0 if the node is not a running leader. The newest leader has the highest rank."""
+    return 1 + node.current_term if node.role is LEADER and node.status is UP else 0
+
+
 def _in_its_field(difference: int) -> int:
     """Return by how much a difference changes the only field that it changes."""
     return difference >> max(0, difference.bit_length() - 1) // BITS * BITS
-
-
-def _slots(keys: Integers) -> Integers:
-    return keys * _MIX >> 64 - _SLOT_BITS & (1 << _SLOT_BITS) - 1
 
 
 def _each(read: _Cache, lists: Integers, sizes: Integers) -> tuple[Integers, Integers]:
@@ -183,11 +247,10 @@ def _each(read: _Cache, lists: Integers, sizes: Integers) -> tuple[Integers, Int
     return owners, read(lists[owners], np.arange(len(owners)) - (sizes.cumsum() - sizes)[owners])
 
 
-def _without_most_repeats(rows: Integers) -> Integers:
+def _without_most_repeats(rows: Rows) -> Integers:
     """Return the indices of the rows to keep. We drop a row only if we have compared it with an equal earlier row."""
-    places = np.arange(len(rows))
-    slots = _slots(rows @ _MIX ** np.arange(1, 1 + rows.shape[1]))
+    places, slots, whole = np.arange(len(rows)), hashes(rows, _SLOT_BITS), as_bytes(rows)
     firsts = np.empty(1 << _SLOT_BITS, np.int64)
     firsts[slots[::-1]] = places[::-1]
     earlier = firsts[slots]
-    return np.flatnonzero((earlier >= places) | (rows.take(earlier, axis=0) != rows).any(axis=1))
+    return np.flatnonzero((earlier >= places) | (whole.take(earlier) != whole))

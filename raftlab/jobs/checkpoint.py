@@ -1,7 +1,7 @@
 """Save an unfinished search, and continue it later. The file contains only data, so loading it can't run code.
 
 After the first line, the file has records. Each record has a length, a checksum and MessagePack data. The first record
-is the header. Each later record has some states, followed by their parents.
+is the header. Each later record has some states, and the index of each state's parent.
 """
 
 from __future__ import annotations
@@ -9,11 +9,11 @@ from __future__ import annotations
 import os
 import struct
 from contextlib import ExitStack, suppress
-from itertools import islice
 from pathlib import Path
 from typing import IO, TYPE_CHECKING, Final, TypeVar
 from zlib import crc32
 
+import numpy as np
 from msgspec import Struct, msgpack
 
 from raftlab.core.errors import TraceError
@@ -24,7 +24,8 @@ from raftlab.jobs.workers import code_version
 from raftlab.language import tr
 
 if TYPE_CHECKING:
-    from raftlab.explore import Search
+    from raftlab.jobs.shared import SharedSearch
+    from raftlab.jobs.states import StateTable
 
 _FIRST_LINE: Final = b"raftlab search\n"
 _FRAME: Final = struct.Struct("<II")
@@ -38,24 +39,28 @@ class _Header(Struct, frozen=True):
     generated: int
     distinct: int
     levels: list[int]
-    place: int
+    expanded: int
 
 
-def save(search: Search, question: Question, path: str) -> str | None:
+class _States(Struct, frozen=True):
+    packet: Packet
+    origins: bytes
+
+
+def save(search: SharedSearch, question: Question, path: str) -> str | None:
     """Write an unfinished search to the file `path`, and return the name of the written file.
 
     If the file has other data, write to a new file instead.
     If the file already has more states of this search than we have, keep the file and return None.
     """
-    translator = Translator(search)
-    header = _Header(code_version(), question, search.generated, search.distinct, search.levels, search.place)
-    pairs = ((state, parent) for state, parent in search.parents.items() if parent is not None)
+    translator = Translator(search.model)
+    header = _Header(code_version(), question, search.generated, search.distinct, search.levels, search.expanded)
     try:
         with ExitStack() as until_renamed, whole_file(path) as file:
             file.write(_FIRST_LINE)
             _write(file, header)
-            while some := dict(islice(pairs, _STATES_IN_A_RECORD)):
-                _write(file, translator.pack([*some, *some.values()]))
+            for first in range(1, search.distinct, _STATES_IN_A_RECORD):
+                _write(file, _states(search.table, translator, first))
             # Compare only now, because another process can replace the file while we write.
             until_renamed.enter_context(locked(output_target(path).parent))
             saved = _saved_states(path, header)
@@ -82,7 +87,7 @@ def _saved_states(path: str, ours: _Header) -> int | None:
     return None
 
 
-def load(search: Search, question: Question, path: str) -> None:
+def load(search: SharedSearch, question: Question, path: str) -> None:
     """Load a saved search into `search`, which must be new.
 
     Raises:
@@ -111,19 +116,25 @@ def load(search: Search, question: Question, path: str) -> None:
             raise TraceError(tr("this saved search is damaged. Delete the file, and start again"), file=path) from None
 
 
-def _restore(search: Search, header: _Header, file: IO[bytes]) -> None:
-    translator, parents = Translator(search), search.parents
-    while search.distinct < header.distinct:
-        both = translator.unpack(_read(file, Packet))
-        for state, parent in zip(both[: len(both) // 2], both[len(both) // 2 :], strict=True):
-            if state in parents or parent not in parents:
-                raise ValueError("the states are not a tree")  # not for people
-            parents[state] = parent
-    if min(header.levels) < 1 or sum(header.levels) > search.distinct or not 0 <= header.place < header.levels[-1]:
+def _restore(search: SharedSearch, header: _Header, file: IO[bytes]) -> None:
+    translator, table = Translator(search.model), search.table
+    while (known := len(table)) < header.distinct:
+        record = _read(file, _States)
+        if record.packet.translations:
+            raise ValueError("a file can't know our numbers")  # not for people
+        rows, origins = translator.unpack(record.packet), np.frombuffer(record.origins, "<u4")
+        table.add(rows, origins.astype(np.int64))
+        if len(table) != known + len(origins) or (origins >= np.arange(known, len(table))).any():
+            raise ValueError("the states are not a tree")  # not for people
+    levels = header.levels
+    if min(levels) < 1 or not sum(levels[:-1]) <= header.expanded < sum(levels) <= len(table):
         raise ValueError("the counts don't fit")  # not for people
-    newest = islice(parents, sum(header.levels[:-1]), None)
-    search.frontier, search.following = list(islice(newest, header.levels[-1])), list(newest)
-    search.generated, search.levels, search.place = header.generated, header.levels, header.place
+    search.generated, search.levels, search.expanded = header.generated, levels, header.expanded
+
+
+def _states(table: StateTable, translator: Translator, first: int) -> _States:
+    end = min(first + _STATES_IN_A_RECORD, len(table))
+    return _States(translator.pack_from(table, first, end), table.origins[first:end].astype("<u4").tobytes())
 
 
 def _write(file: IO[bytes], record: Struct) -> None:

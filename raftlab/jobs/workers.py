@@ -7,7 +7,7 @@ import re
 import signal
 import sys
 from concurrent.futures import BrokenExecutor, CancelledError, Executor, Future, ProcessPoolExecutor, ThreadPoolExecutor
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 from hashlib import sha256
 from multiprocessing import get_context, parent_process
@@ -90,6 +90,12 @@ class _LocalWorker(ProcessPoolExecutor):
         # Otherwise we wait for ever if the worker ends in the middle of a message.
         vars(self)["_result_queue"]._writer.close()
         vars(self)["_call_queue"]._reader.close()
+        # Make room for whole messages. Otherwise the worker waits until the main process has time to read or write.
+        with suppress(ImportError, OSError):  # Only Linux can change the size of a pipe.
+            from fcntl import F_SETPIPE_SZ, fcntl
+
+            for pipe in vars(self)["_result_queue"]._reader, vars(self)["_call_queue"]._writer:
+                fcntl(pipe, F_SETPIPE_SZ, 1 << 20)
 
     def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
         self._process.kill()  # A worker that hangs would never end. All its open tasks now fail.

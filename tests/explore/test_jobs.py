@@ -17,6 +17,7 @@ from typing import Any
 from xml.etree import ElementTree
 
 import networkx as nx
+import numpy as np
 import pytest
 from click.testing import CliRunner, Result
 
@@ -46,7 +47,7 @@ QUESTIONS = [
 @pytest.fixture(autouse=True)
 def share_small_searches(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(shared, "FEWEST_STATES", 0)
-    monkeypatch.setattr(shared, "SMALLEST_PIECE", 20)
+    monkeypatch.setattr(shared, "SMALLEST_BATCH", 20)
     monkeypatch.setattr(batches, "FEWEST_STATES", 2)
 
 
@@ -60,9 +61,14 @@ def finished(search: Search) -> tuple[object, ...]:
     """Return the counts, and the steps to the last state."""
     while not search.done:
         search.advance(10**9)
-    path = search.path(next(reversed(search.parents)))
+    path = search.path([*search.parents][-1])
     steps = [search.model.successors(one).index(other) for one, other in pairwise(path)]
     return search.generated, search.distinct, search.levels, search.found is None, steps
+
+
+def in_batches(question: Question | None = None) -> shared.SharedSearch:
+    question = question or Question()
+    return shared.SharedSearch(question.search(), question, [])
 
 
 def run(words: str) -> Result:
@@ -71,14 +77,14 @@ def run(words: str) -> Result:
 
 @pytest.mark.parametrize("question", QUESTIONS)
 def test_workers_and_a_checkpoint_change_nothing(question: Question, others: list[Executor], tmp_path: Path) -> None:
-    alone, path = question.search(), str(tmp_path / "saved")
+    alone, path = in_batches(question), str(tmp_path / "saved")
     alone.advance(8)
     checkpoint.save(alone, question, path)
 
     with closing(shared.SharedSearch(question.search(), question, others)) as search:
         checkpoint.load(search, question, path)
 
-        assert finished(search) == finished(alone)
+        assert finished(search) == finished(question.search())
 
 
 @pytest.mark.parametrize(
@@ -90,6 +96,8 @@ def test_workers_and_a_checkpoint_change_nothing(question: Question, others: lis
         Question(limits=Limits(terms=1, commands=1, restarts=1, snapshots=1, disk="slow", depth=7)),
         Question(limits=Limits(nodes=4, terms=1, commands=1, learners=1, depth=4)),
         Question(("several-at-once",)),
+        Question(limits=Limits(terms=2, changes=1)),
+        Question(limits=Limits(terms=2, changes=1, membership="joint", torn=1, elections="won", depth=5)),
         Question(reach="two leaders at once"),
     ],
 )
@@ -98,7 +106,7 @@ def test_batches_find_the_same_states_in_the_same_order(question: Question) -> N
         facts, places = finished(search), {state: place for place, state in enumerate(search.parents)}
         return facts, [places.get(parent) for parent in search.parents.values()]
 
-    assert parents(shared.SharedSearch(question.search(), question, [])) == parents(question.search())
+    assert parents(in_batches(question)) == parents(question.search())
 
 
 class SlowWorker(ThreadPoolExecutor):
@@ -130,16 +138,30 @@ def test_a_hanging_worker_does_not_block_the_caller() -> None:
         assert finished(search) == finished(question.search())
 
 
-def test_a_search_with_workers_can_stop_after_each_piece(others: list[Executor], tmp_path: Path) -> None:
+def test_a_search_with_workers_can_stop_after_each_batch(others: list[Executor], tmp_path: Path) -> None:
     question, path = Question(limits=Limits(commands=1)), str(tmp_path / "saved")
     whole = finished(question.search())
     with closing(shared.SharedSearch(question.search(), question, others)) as search:
-        while search.place < 100:
+        while search.expanded < 100:
             search.advance(1)
         checkpoint.save(search, question, path)
-        checkpoint.load(continued := question.search(), question, path)
+        checkpoint.load(continued := in_batches(question), question, path)
 
         assert finished(search) == finished(continued) == whole
+
+
+def test_the_table_of_states_acts_like_a_dict() -> None:
+    table, expected, chance = in_batches().table, Question().search().parents, np.random.default_rng(1)
+    assert isinstance(expected, dict)
+    for size in (0, 5, 300, 4000, 4000):
+        rows, origins = chance.integers(6, size=(size, 5), dtype=np.int32), chance.integers(len(table), size=size)
+        known = list(expected)
+        for state, origin in zip(table.layout.states(rows), origins, strict=True):
+            expected.setdefault(state, known[origin])
+        table.add(rows, origins)
+
+    assert list(table.items()) == list(expected.items())
+    assert 99 not in table
 
 
 def test_a_process_does_not_repeat_the_rules_of_another_process() -> None:
@@ -155,12 +177,12 @@ def test_a_process_does_not_repeat_the_rules_of_another_process() -> None:
 
 
 def test_a_packet_tells_that_a_node_was_stuck() -> None:
-    sender, receiver = Question().search(), Question().search()
+    sender, receiver = in_batches(), in_batches()
     assert isinstance(sender.model, ClusterModel)
     assert isinstance(receiver.model, ClusterModel)
     sender.model.nodes.stuck = True
 
-    Translator(receiver).unpack(Translator(sender).pack([]))
+    Translator(receiver.model).unpack(Translator(sender.model).pack_from(sender.table, 0, 0))
 
     assert receiver.model.nodes.stuck
 
@@ -175,11 +197,11 @@ def test_the_memory_of_local_workers_counts(others: list[Executor], monkeypatch:
 
 
 def test_a_search_of_another_version_is_refused(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    checkpoint.save(Question().search(), Question(), str(tmp_path / "saved"))
+    checkpoint.save(in_batches(), Question(), str(tmp_path / "saved"))
     monkeypatch.setattr(checkpoint, "code_version", lambda: "newer")
 
     with pytest.raises(RaftlabError, match="another version"):
-        checkpoint.load(Question().search(), Question(), str(tmp_path / "saved"))
+        checkpoint.load(in_batches(), Question(), str(tmp_path / "saved"))
 
 
 def test_the_estimate_is_never_below_the_known_states() -> None:
@@ -233,7 +255,7 @@ def test_a_search_continues_after_ctrl_c(tmp_path: Path, monkeypatch: pytest.Mon
     ],
 )
 def test_a_wrong_file_stays_as_it_is(change: Callable[[bytes], bytes], more: str, text: str, tmp_path: Path) -> None:
-    search, path = Question().search(), tmp_path / "saved"
+    search, path = in_batches(), tmp_path / "saved"
     search.advance(3)
     checkpoint.save(search, Question(), str(path))
     path.write_bytes(data := change(path.read_bytes()))

@@ -15,6 +15,7 @@ import pytest
 
 from raftlab.jobs import checkpoint
 from raftlab.jobs.question import Question
+from raftlab.jobs.shared import SharedSearch
 from raftlab.jobs.workers import workers
 
 _PROGRAM = """
@@ -33,6 +34,9 @@ def advance(search, count):
     shared.FEWEST_STATES = 0
     worker = active_children()[0].pid
 {action}
+
+def begun(question):
+    return shared.SharedSearch(question.search(), question, [])
 
 def interrupted_save(*arguments, save=checkpoint.save):
     os.killpg(0, SIGINT)
@@ -61,9 +65,9 @@ def stopped(action: str, folder: Path) -> tuple[int, str, str]:
     return process.returncode, output, errors
 
 
-def saved_search(folder: Path) -> int:
+def saved_search(folder: Path, name: str = "saved") -> int:
     """Return the number of saved states."""
-    checkpoint.load(search := Question().search(), Question(), str(folder / "saved"))
+    checkpoint.load(search := SharedSearch(Question().search(), Question(), []), Question(), str(folder / name))
     return search.distinct
 
 
@@ -100,7 +104,7 @@ def test_a_search_is_saved_after_its_terminal_is_gone(tmp_path: Path) -> None:
 
 
 def test_a_larger_saved_search_stays(tmp_path: Path) -> None:
-    action = "other = Question().search(); other.advance(500); checkpoint.save(other, Question(), 'saved')"
+    action = "other = begun(Question()); other.advance(5000); checkpoint.save(other, Question(), 'saved')"
 
     code, output, errors = stopped(f"{action}; os.killpg(0, SIGINT)", tmp_path)
 
@@ -132,7 +136,7 @@ def test_a_worker_leaves_signals_to_the_main_process() -> None:
 @pytest.mark.parametrize(
     "action",
     [
-        "other = Question(reach='n1.term == 9'); checkpoint.save(other.search(), other, 'saved')",
+        "other = Question(reach='n1.term == 9'); checkpoint.save(begun(other), other, 'saved')",
         "print('my notes', file=open('saved', 'w'), flush=True)",
     ],
 )
@@ -142,5 +146,4 @@ def test_a_file_that_appears_during_the_search_stays(action: str, tmp_path: Path
     assert code == 0
     assert "--checkpoint saved.other-1" in errors
     assert (tmp_path / "saved").samefile(tmp_path / "same")
-    checkpoint.load(search := Question().search(), Question(), str(tmp_path / "saved.other-1"))
-    assert search.distinct == json.loads(output)["distinct"]
+    assert saved_search(tmp_path, "saved.other-1") == json.loads(output)["distinct"]

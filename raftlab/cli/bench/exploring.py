@@ -6,7 +6,7 @@ from __future__ import annotations
 import gc
 import time
 from collections.abc import Iterator
-from operator import itemgetter
+from concurrent.futures import wait
 
 from raftlab.cli.bench.figure import Figure
 from raftlab.explore import Limits
@@ -15,42 +15,49 @@ from raftlab.jobs.question import Question
 from raftlab.jobs.shared import SharedSearch
 from raftlab.jobs.workers import workers
 
-_TRIES = 3
+_STATES_IN_A_TURN = 2_000_000
 _SEARCHES = {
     "tla": (Question(limits=LIMITS, model="tla"), "generated"),
     "engine": (Question(limits=Limits(terms=3, commands=2, restarts=1)), "distinct"),
-    "engine.long": (Question(limits=Limits(terms=4, commands=2, restarts=1)), "distinct"),
-    "engine.no_batches": (Question(limits=Limits(terms=2, commands=2, restarts=1, changes=2)), "distinct"),
+    "engine.changes": (Question(limits=Limits(terms=2, commands=2, restarts=1, changes=2)), "distinct"),
+    "engine.four_nodes": (Question(limits=Limits(nodes=4, terms=3, commands=1, restarts=1)), "distinct"),
+    "engine.long": (Question(limits=Limits(terms=5, commands=2, restarts=1)), "distinct"),
 }
 
 
 def measure() -> Iterator[Figure]:
     """For each search, yield the states per second, and how much faster two processes are than one."""
     for name, (question, counted) in _SEARCHES.items():
-        # Take turns, because the speed of a machine can change from minute to minute.
-        tries = [_run(question, jobs) for _ in range(_TRIES) for jobs in (1, 2)]
-        runs = [min(same, key=itemgetter("seconds")) for same in (tries[::2], tries[1::2])]
-        for run in runs:
-            details = {**run, "limits": question.limits and question.limits.text(), "best of": _TRIES}
-            yield f"explore.{name}.{counted}_per_s", run[counted] / run["seconds"], "states/s", details
-        by_clock, by_cpu = (runs[0][key] / runs[1][key] for key in ("seconds", "busiest_cpu_s"))
-        each = [round(one["seconds"] / two["seconds"], 2) for one, two in zip(tries[::2], tries[1::2], strict=True)]
-        yield f"explore.{name}.speedup", by_clock, "times", {"by CPU time": round(by_cpu, 2), "each try": each}
+        counts, times_s = _run(question)
+        for jobs, seconds in enumerate(times_s, 1):
+            details = {"jobs": jobs, **counts, "seconds": round(seconds, 2)}
+            yield f"explore.{name}.{counted}_per_s", counts[counted] / seconds, "states/s", details
+        limits = {"limits": question.limits and question.limits.text()}
+        yield f"explore.{name}.speedup", times_s[0] / times_s[1], "times", limits
 
 
-def _run(question: Question, jobs: int) -> dict[str, float]:
+def _run(question: Question) -> tuple[dict[str, int], list[float]]:
+    """Return the counts of a search, and its seconds with one process and with two.
+
+    The two searches take turns, because the speed of a machine can change from minute to minute.
+    """
     gc.collect()
-    thresholds = gc.get_threshold()
+    thresholds, times_s = gc.get_threshold(), [0.0, 0.0]
     gc.set_threshold(1_000_000)  # Collect garbage as rarely as `raftlab explore` does.
-    with workers(jobs - 1) as others:
-        search = SharedSearch(question.search(), question, others)
-        begin_s, begin_cpu_s = time.perf_counter(), time.process_time()
-        while not search.done:
-            search.advance(search.batch)
-        seconds, cpu_s = (
-            time.perf_counter() - begin_s,
-            max([time.process_time() - begin_cpu_s, *(it.cpu_s for it in search.workers)]),
-        )
+    with workers(1) as others:
+        alone, shared = (SharedSearch(question.search(), question, it) for it in ([], others))
+        while not (alone.done and shared.done):
+            end = alone.expanded + _STATES_IN_A_TURN
+            times_s = [times_s[0] + _turn(alone, end), times_s[1] + _turn(shared, end)]
     gc.set_threshold(*thresholds)
-    counts = {"jobs": jobs, "generated": search.generated, "distinct": search.distinct}
-    return {**counts, "seconds": round(seconds, 2), "busiest_cpu_s": round(cpu_s, 2)}
+    assert (alone.generated, alone.distinct) == (shared.generated, shared.distinct)
+    return {"generated": alone.generated, "distinct": alone.distinct}, times_s
+
+
+def _turn(search: SharedSearch, end: int) -> float:
+    """Return the seconds until the search has expanded `end` states, and its workers have finished their tasks."""
+    begin_s = time.perf_counter()
+    while not search.done and search.expanded < end:
+        search.advance(search.batch)
+    wait([task for worker in search.workers for task in worker.running])
+    return time.perf_counter() - begin_s
