@@ -504,12 +504,11 @@ class Painting:
         return [self._timer(row, x, y, radius + 8)] if row.timer and not row.is_dim else []
 
     def _timer(self, row: Row, x: float, y: float, radius: float) -> Path:
-        """Draw an election timer as an arc. The timer that will run out first is bright."""
-        is_first = row.timer == min(it.timer for it in self.picture.rows if it.timer)
+        """Draw an election timer as an arc."""
         degrees = max(4, round(row.timer * 330))  # A closed ring would look like a candidate's ring.
         angles = map(radians, range(0, degrees, 3))
         points = tuple(it for angle in angles for it in (x - radius * sin(angle), y - radius * cos(angle)))
-        return Path(f"{row.name} timer", 1, points, self.theme.ink if is_first else self.theme.slot, 8)
+        return Path(f"{row.name} timer", 1, points, self.theme.ink if row.runs_out_next else self.theme.slot, 8)
 
     def _crown_on(self, row: Row, x: float, y: float, radius: float, gap: float) -> Path:
         """Draw a crown above a node. If a leader or candidate is directly above, draw it beside the node."""

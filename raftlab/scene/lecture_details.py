@@ -1,11 +1,12 @@
-"""Add the details that only a lecture's pictures have: election timers, waiting people, and repeated requests."""
+"""Add the details that only a lecture's pictures have: election timers, waiting people, and the term of each sale."""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
+from raftlab.core.events import TimerFired
 from raftlab.language import tr_as
 from raftlab.scene.picture import Client
 from raftlab.scene.reach import reached, runs
@@ -14,18 +15,26 @@ from raftlab.scene.story.words import is_person
 if TYPE_CHECKING:
     from collections.abc import Collection
 
-    from raftlab.core.model import Cluster, Node
+    from raftlab.core.model import Cluster
     from raftlab.scene.picture import Picture, Row
-
-AGAIN: Final = tr_as("entry", "again")
-"""An entry has this label if its log already has the same request. Otherwise one ticket would look like two."""
+    from raftlab.trace import Timeline
 
 
-def with_details(picture: Picture, cluster: Cluster, timed: Collection[str]) -> Picture:
-    """Return the picture with the details. The nodes in `timed` show their election timers."""
-    rows = tuple(_with_repeats(row, cluster.nodes[row.name]) for row in picture.rows)
-    rows = tuple(replace(row, timer=_time_left(cluster, row.name)) if row.name in timed else row for row in rows)
+def with_details(picture: Picture, cluster: Cluster, timed: Collection[str], first: Collection[str]) -> Picture:
+    """Return the picture with the details. The nodes in `timed` show their timers, and those in `first` are bright."""
+    rows = tuple(
+        replace(row, timer=_time_left(cluster, row.name), runs_out_next=row.name in first) if row.name in timed else row
+        for row in map(_with_all_terms, picture.rows)
+    )
     return replace(picture, rows=rows, waiting=_waiting(picture, cluster))
+
+
+def next_to_time_out(timeline: Timeline, position: int) -> set[str]:
+    """Return the nodes whose election timers run out next. Leave out a node whose timer restarts before that."""
+    events = (timeline.event(it) for it in timeline.postings("TimerFired") if it > position)
+    due_us = next((it.at_us for it in events if isinstance(it, TimerFired) and it.timer == "election"), None)
+    timers = {name: node.timers.get("election") for name, node in timeline.state(position).nodes.items()}
+    return {name for name, timer in timers.items() if timer and timer.due_us == due_us}
 
 
 def without_leader(cluster: Cluster) -> set[str]:
@@ -42,15 +51,9 @@ def _time_left(cluster: Cluster, name: str) -> float:
     return min(1, max(0, timer.due_us - cluster.now_us) / cluster.parameters.election_timeout_max_us)
 
 
-def _with_repeats(row: Row, node: Node) -> Row:
-    """Return the row with the label `AGAIN` on each entry that repeats a request of a visible entry."""
-    seen, log = set(), []
-    for cell in row.log:
-        entry = node.log.entry(cell.index)
-        request = (entry.client, entry.sequence) if entry and entry.client and entry.term == cell.term else None
-        log.append(replace(cell, text=AGAIN) if request and request in seen else cell)
-        seen.add(request)
-    return replace(row, log=tuple(log))
+def _with_all_terms(row: Row) -> Row:
+    """Return the row with a term number on each client's entry, even if the entry before it has the same term."""
+    return replace(row, log=tuple(replace(it, starts_term=True) if it.command else it for it in row.log))
 
 
 def _waiting(picture: Picture, cluster: Cluster) -> tuple[Client, ...]:

@@ -71,6 +71,7 @@ class Row(Struct, frozen=True):
         is_role_unknown: If true, the node runs and is drawn among the followers, but the trace doesn't show its role.
         is_pre_candidate: If true, this "candidate" asks only for pre-votes.
         timer: The election timer has this part of the longest timeout left. With 0, the picture shows no timer.
+        runs_out_next: If true, the timer is bright, because it will run out before all other election timers.
     """
 
     name: str
@@ -90,6 +91,7 @@ class Row(Struct, frozen=True):
     is_removed: bool = False
     is_pre_candidate: bool = False
     timer: float = 0
+    runs_out_next: bool = False
 
 
 class Bar(Struct, frozen=True):

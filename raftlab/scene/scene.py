@@ -15,7 +15,7 @@ from raftlab.core.widths import words_to_read
 from raftlab.language import listed, tr
 from raftlab.scene.acts import SOON_US, Act, Director, Flight, landed
 from raftlab.scene.course import ARRIVED_US, Course
-from raftlab.scene.lecture_details import with_details, without_leader
+from raftlab.scene.lecture_details import next_to_time_out, with_details, without_leader
 from raftlab.scene.picture import Picture, Stage
 from raftlab.scene.reach import reached
 from raftlab.scene.story import recite, tell
@@ -83,7 +83,7 @@ class Show:
 
     _course: Course | None = None  # This is None for log files, because they don't show every state.
     waiting: tuple[Flying, ...] = ()  # These messages are in every scene, and don't move.
-    is_lecture = False  # A lecture's pictures have more details, and each of its beats has only one sentence.
+    is_lecture = False  # A lecture's pictures have more details.
 
     def __init__(
         self,
@@ -136,10 +136,15 @@ class Show:
                 before, end = self.shown_before(number), self.act(number).end
                 cells = ((row.name, it) for row in before.rows for it in row.log if it.state == "waiting")
                 dashed = {(name, it.index, it.term) for name, it in cells if name not in informed}
-                filled = ((row.name, it) for row in end.rows for it in row.log if it.state == "committed")
-                if names := sorted({name for name, it in filled if (name, it.index, it.term) in dashed}):
-                    text = tr("We fill all copies of a committed entry, although {who} can't know about the commit.")
-                    beat.reason = text.format(who=listed(names))
+                cells = ((row.name, it) for row in end.rows for it in row.log if it.state == "committed")
+                filled = [(name, it) for name, it in cells if (name, it.index, it.term) in dashed]
+                if filled:
+                    last = max((it for _, it in filled), key=lambda it: it.index)
+                    text = tr("We fill all copies of {what}, although {who} can't know about the commit.")
+                    if last.index != beat.facts["index"]:
+                        text = tr("{what} is committed, too. We fill all its copies, although {who} can't know that.")
+                    who = listed(sorted(name for name, it in filled if it.index == last.index))
+                    beat.reason = text.format(what=f"`{last.text}`", who=who)
 
     def show_all_nodes(self, number: int) -> None:
         """Dim no node in the last picture of this beat."""
@@ -205,8 +210,9 @@ class Show:
     def _detailed(self, picture: Picture, number: int) -> Picture:
         """Return a lecture's picture. A script can change timers, so only its author knows when to show them."""
         cluster = self.timeline.state(picture.position)
-        timed = without_leader(cluster) if self._follows_action else set()
-        return with_details(picture, cluster, cluster.nodes if self.beats[number].has_timers else timed)
+        if self.beats[number].has_timers:
+            return with_details(picture, cluster, cluster.nodes, next_to_time_out(self.timeline, picture.position))
+        return with_details(picture, cluster, without_leader(cluster) if self._follows_action else (), ())
 
     def _start_us(self, number: int) -> int:
         """Return the time of the first thing that a beat shows."""
@@ -355,10 +361,11 @@ class Show:
                     pictures, change = (earlier, picture), ease((at - time) / CHANGE_MS)
                 earlier = picture
         sentence, question, reason = beat.caption, beat.question, beat.reason
-        if self.lead_in(number) and at < self.moving_ms(number) - CHANGE_MS:
-            sentence, reason = self.lead_in(number), beat.facts.get("whose", "")
-            if self.is_lecture:  # If a second large sentence replaced the first, the hall would miss one of them.
-                sentence, reason = "", sentence
+        if at < self.moving_ms(number) - CHANGE_MS:
+            # The reason would name a number of votes or confirmations that the bar doesn't show yet.
+            is_counting = self.is_lecture and any(it.kind == "vote" for it in act.flights)
+            if is_counting or self.lead_in(number):
+                sentence, reason = self.lead_in(number) or sentence, beat.facts.get("whose", "")
         if question is not None:
             if is_revealed is None:
                 is_revealed = at_ms > self.result_ms(number) + ANSWER_MS
@@ -379,6 +386,7 @@ def _not_before(picture: Picture, before: Picture, end: Picture) -> Picture:
     """Return `picture` with the progress that the picture `before` has already shown.
 
     Terms don't go down, and committed entries stay committed.
+    Nobody waits for a leader that has stepped down.
     An entry stays visible if both `before` and `end` have it.
     """
     rows = []
@@ -396,10 +404,11 @@ def _not_before(picture: Picture, before: Picture, end: Picture) -> Picture:
             term = None if row.term is None else max(row.term, old.term or 0)
             log = [cells[index] for index in sorted(cells)]
             terms = {it.index: it.term for it in log}
-            log = [replace(it, starts_term=terms.get(it.index - 1) != it.term) for it in log]
+            log = [replace(it, starts_term=it.starts_term or terms.get(it.index - 1) != it.term) for it in log]
             row = replace(row, role=row.role if term == row.term else old.role, term=term, log=tuple(log))
         rows.append(row)
-    return replace(picture, rows=tuple(rows))
+    leaders = {row.name for row in rows if row.role in ("leader", "old")}
+    return replace(picture, rows=tuple(rows), waiting=tuple(it for it in picture.waiting if it.node in leaders))
 
 
 def ease(part: float) -> float:

@@ -306,7 +306,7 @@ class Player:
         last = self.show.beats[-1]
         if self._is_live and not last.reason and not lane.timeline.postings("InvariantBroken"):
             columns = self.show.act(len(self.show.beats) - 1).end.columns
-            last.reason = nothing_missing(lane.state(), columns[0] - 1)
+            last.reason = nothing_missing(columns[0] - 1)
         for beat, down in self._open_questions():
             if down == _down(self.show, self.show.beats[-1]):
                 self.show.ask_after(len(self.show.beats) - 1, beat)

@@ -270,7 +270,7 @@ class Presenter:
             self._open(found, int(digits if digits in numbers else key) - 1)
         elif any(it.startswith(digits) for it in numbers):
             self._digits = digits
-        elif len(key) == 1 or key == "space":
+        elif (len(key) == 1 and key != "?") or key == "space":  # The list always shows its keys.
             self._typed += " " if key == "space" else key
             self._chosen = 0
 

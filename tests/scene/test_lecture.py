@@ -126,6 +126,28 @@ def test_bob_stays_in_the_picture_until_his_leader_steps_down() -> None:
     )
 
 
+def test_bob_does_not_come_back_while_his_entry_is_deleted() -> None:
+    (step,) = steps(scene(6), "log.drop")
+    assert not scene(6).act(step).start.waiting
+
+
+def test_a_timer_is_bright_only_if_it_really_runs_out_next() -> None:
+    drawn = [Drawing(DARK).painting(scene(2).act(step).end).shapes() for step in (1, 5, 7)]
+    bright = [[it.key for it in shapes if it.key.endswith("timer") and it.line == DARK.ink] for shapes in drawn]
+    assert bright == [["n3 timer"], [], ["n1 timer", "n5 timer"]]
+
+
+def test_a_caption_counts_votes_only_after_they_have_arrived() -> None:
+    (step,) = steps(scene(2), "elect.votes")
+    frames = [scene(2).scene(step, at_ms) for at_ms in range(0, scene(2).duration_ms(step), 100)]
+    assert {it.after.bars[0].label for it in frames if it.reason} == {"3 of 5 votes"}
+
+
+def test_each_sale_shows_its_term() -> None:
+    ends = [scene(6).act(step).end for step in range(len(scene(6).beats))]
+    assert all(cell.starts_term for end in ends for row in end.rows for cell in row.log)
+
+
 def test_the_short_lecture_has_the_rule_for_votes() -> None:
     parts = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"), short=True)
     assert "A node never votes for a candidate with an older log." in [it.rule for it in parts]
@@ -186,12 +208,12 @@ def test_the_hall_sees_a_sale_while_2_nodes_are_down() -> None:
     assert [(it.term, it.state) for it in end.row("n5").log[-1:]] == [(2, "committed")]
 
 
-def test_the_hall_hears_that_a_buyer_waits_while_3_nodes_are_down() -> None:
+def test_the_hall_hears_that_a_buyer_gets_no_ticket_while_3_nodes_are_down() -> None:
     (step,) = steps(scene(5), "elect.lost")
     beat = scene(5).beats[step]
     requests = [it for it in scene(5).timeline.events(0) if isinstance(it, ClientAsked) and it.at_us < beat.at_us]
-    assert requests[-1].text == "#4"
-    assert "waits for ticket 4" in beat.reason
+    assert requests[-1].text == "Dan"
+    assert "nobody gets a ticket" in beat.reason
 
 
 @pytest.mark.parametrize("number", [1, 2, 3, 4, 5, 6, 7, 8, 9, 11])
@@ -237,8 +259,8 @@ def test_no_caption_announces_a_sale_while_its_messages_still_fly(number: int) -
     show = scene(number)
     (step,) = steps(show, "entry.can")
     frames = [show.scene(step, at_ms) for at_ms in range(0, show.duration_ms(step), 100)]
-    assert {"waits until a majority" in it.reason for it in frames if it.flying} == {True}
-    assert {it.sentence for it in frames} == {"", show.beats[step].sentence}
+    assert {"waits until a majority" in it.sentence for it in frames if it.flying} == {True}
+    assert {it.sentence for it in frames} == {show.lead_in(step), show.beats[step].sentence}
 
 
 def test_the_hall_sees_which_voters_confirm_the_new_list() -> None:

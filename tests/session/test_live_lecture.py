@@ -8,18 +8,23 @@ from random import Random
 from typing import TYPE_CHECKING
 
 import pytest
+from msgspec.structs import replace
 
 from raftlab.content import data_path
+from raftlab.core.model import Workload
+from raftlab.core.scenario import StoryLine
 from raftlab.scene.colours import DARK
 from raftlab.scene.hall import Hall, View
-from raftlab.session.parts import lecture_parts
-from raftlab.session.presenter import Presenter
+from raftlab.scene.scene import Show
+from raftlab.session.opening import open_scenario
+from raftlab.session.parts import lecture_parts, recorded
+from raftlab.session.player import Player
+from raftlab.session.presenter import Part, Presenter
 from tests.session.test_presenter import given, press
 
 if TYPE_CHECKING:
     from raftlab.scene.picture import Picture
-    from raftlab.scene.scene import Scene, Show
-    from raftlab.session.presenter import Part
+    from raftlab.scene.scene import Scene
 
 
 @cache
@@ -39,6 +44,15 @@ def at_first(name: str, kind: str) -> Presenter:
     part = next(it for it in parts().values() if it.name == name)
     part.begin().leave_actions()
     return at_step(part, [beat.kind for beat in part.begin().show.beats].index(kind))
+
+
+def with_retries() -> Presenter:
+    """Return the live scene with a client that repeats its requests, as in a teacher's own lecture."""
+    scenario = open_scenario(str(data_path("lessons", "lecture", "scenarios", "crash-any-node.yaml")))
+    load = Workload(1_000_000, "#{n}", 1_500_000, "client", retry_us=3_000_000)
+    lane = recorded(replace(scenario, workloads=(load,)))
+    show = Show(lane.timeline, lines=(StoryLine(at_us=2_600_000, say="Act!"),), only_lines=True, is_lecture=True)
+    return at_step(Part("retries", "Retries", lambda: Player(lane, show, is_live=True), is_live=True), 0)
 
 
 def steps(name: str) -> list[int]:
@@ -153,7 +167,7 @@ def test_a_key_in_the_middle_of_a_step_acts_and_quotes_the_rest_of_this_step() -
 
 
 def test_entries_from_before_an_action_get_their_commit_and_repeated_ones_are_explained() -> None:
-    it = at_first("crash-any-node", "own")
+    it = with_retries()
     press(it, *"2c3c4c")
     it.player.go(len(it.player.show.beats))
     press(it, *"4r")
@@ -175,8 +189,7 @@ def test_logs_that_stay_different_get_their_reason_and_the_key_that_helps() -> N
 
 
 def test_a_client_that_asks_a_follower_is_sent_on_to_the_leader() -> None:
-    it = at_first("crash-any-node", "own")
-    assert "client" in scene_of(it).sentence
+    it = with_retries()
     press(it, *"2c3c4c")
 
     (again,) = (beat for beat in it.player.show.beats if beat.kind == "client.again")
@@ -189,9 +202,7 @@ def test_after_three_quick_crashes_the_third_one_has_its_picture_and_the_questio
     assert (scene_of(it).sentence, scene_of(it).reason) == ("n4 crashes.", "")
     assert [row.name for row in scene_of(it).after.rows if row.status == "crashed"] == ["n2", "n3", "n4"]
     assert it.player.show.beats[1].question
-    assert it.player.show.beats[-1].reason == (
-        "The client asked again, so the log stores `#3` again. No committed entry is missing."
-    )
+    assert it.player.show.beats[-1].reason == "No committed entry is missing."
 
     press(it, *"5c")
     assert [name for name, node in it.player.state().nodes.items() if node.status.value != "crashed"] == ["n1"]
@@ -307,11 +318,11 @@ def test_the_end_of_the_bet_names_the_entries_that_have_left_the_picture() -> No
     for keys, count in (("1c", 2), ("2c", 2), ("3c", 9), ("1r", 4)):
         press(it, *keys, *["pagedown"] * count)
 
-    assert scene_of(it).reason == "No committed entry is missing. Entries 1 to 6 are off screen."
+    assert scene_of(it).reason == "No committed entry is missing. Entry 1 is off screen."
 
 
 def after_a_lost_entry() -> Scene:
-    it = at_first("crash-any-node", "own")
+    it = with_retries()
     press(it, "1", "/", "w", *["pagedown"] * 4, "x", "pagedown", "pagedown")
     return scene_of(it)
 
@@ -351,12 +362,29 @@ def test_after_the_leaders_crash_the_node_with_the_shortest_timer_starts_the_ele
     assert it.player.show.beats[1].sentence.startswith(f"{min(timers, key=timers.get)} asks")
 
 
-def test_a_repeated_request_does_not_look_like_a_second_ticket() -> None:
+@pytest.mark.parametrize("keys", ["2c3c4c", "1c...4/w..1r", "1/w....x", "1c..2c..3c.........1r"])
+def test_no_log_of_the_live_scene_has_a_buyer_twice(keys: str) -> None:
     it = at_first("crash-any-node", "own")
-    press(it, *"2c3c4c")
-    it.player.go(len(it.player.show.beats))
+    press(it, *("pagedown" if key == "." else key for key in keys))
 
-    assert [cell.text for cell in scene_of(it).after.row("n1").log] == ["#1", "#2", "#3", "again"]
+    for node in it.player.lane.state().nodes.values():
+        assert len({entry.text for entry in node.log}) == node.log.last_index
+
+
+def test_the_caption_names_an_older_entry_that_is_filled_on_a_cut_off_node() -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, "1", "c", *["pagedown"] * 3, "4", "/", "w", *["pagedown"] * 3)
+
+    assert (scene_of(it).sentence, scene_of(it).reason) == (
+        "n3 commits `Dan`.",
+        "`Eva` is committed, too. We fill all its copies, although n4 can't know that.",
+    )
+
+
+def test_a_question_mark_starts_no_search_in_the_list_of_scenes() -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, "escape", "?")
+    assert it.view().titles == ("Crash any node you like",)
 
 
 def test_the_caption_says_why_the_entry_of_a_cut_off_node_is_filled() -> None:

@@ -2,32 +2,19 @@
 
 from __future__ import annotations
 
-from itertools import combinations
 from typing import TYPE_CHECKING
 
 from raftlab.core.events import ClientAsked
 from raftlab.language import listed, sentences, tr, tr_count
 
 if TYPE_CHECKING:
-    from raftlab.core.model import Cluster
     from raftlab.scene.story.beat import Beat
     from raftlab.trace import Timeline
 
 
-def _why_repeated(cluster: Cluster) -> str:
-    """Explain why a request appears twice in the last 5 entries of a log. Return "" if no request appears twice."""
-    for node in cluster.nodes.values():
-        for one, other in combinations(node.log.tail(5), 2):
-            if one.client and (one.client, one.sequence) == (other.client, other.sequence):
-                return tr("The client asked again, so the log stores `{command}` again.", command=one.text)
-    return ""
-
-
-def nothing_missing(cluster: Cluster, hidden: int) -> str:
+def nothing_missing(hidden: int) -> str:
     """Say that no committed entry is missing. `hidden` is the number of old entries that don't fit into the picture."""
     safe = tr("No committed entry is missing.")
-    if repeated := _why_repeated(cluster):
-        return sentences(repeated, safe)
     if hidden < 1:
         return safe
     return sentences(safe, tr_count("Entry {count} is off screen.", "Entries 1 to {count} are off screen.", hidden))

@@ -24,7 +24,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
         tr("{node} is a candidate, but it waits for its disk."),
         tr("It must save its new term and its own vote before it asks for votes."),
     ),
-    "elect.votes": (5, tr("{who} votes for {node}."), tr("With its own vote, {node} has {count} votes.")),
+    "elect.votes": (5, tr("{who} votes for {node}."), tr("With its own vote, {node} gets {count} votes.")),
     "elect.no": (6, tr("{who} does not vote for {node}."), "{because}"),
     "elect.win": (9, tr("{node} becomes the leader of term {term}."), tr("{count} votes are a majority.")),
     "elect.two": (8, tr("{who} ask for votes in the same term."), "{because}"),
