@@ -270,7 +270,7 @@ class Painting:
                 found += self._client(client)
         found += self._bars()
         if self.picture.without_terms:
-            found = [it for it in found if not it.key.endswith((" dot", " term", " notch"))]
+            found = [it for it in found if not it.key.endswith((" dot", " term"))]
         return found
 
     def free_place(self) -> tuple[float, float]:
@@ -417,7 +417,7 @@ class Painting:
             return [box, _label(f"{key} text", x + width / 2, y + 12, str(term), 34, ink)]
         found: list[Shape] = [box]
         notch = 0.0
-        if cell.starts_term or cell.index == self.columns[0]:
+        if not self.picture.without_terms and (cell.starts_term or cell.index == self.columns[0]):
             notch = 36.0 if term < 10 else 56.0
             inset = 0 if cell.state == "committed" else 4
             found.append(

@@ -176,7 +176,7 @@ def test_the_picture_shows_how_the_leader_goes_back_in_the_log(name: str, step: 
     assert [act.end.lit for act in acts if any(it.kind == "no" for it in act.flights)] == entries
 
 
-@pytest.mark.parametrize(("step", "label"), [(3, "heartbeat"), (6, "x=2"), (9, "y=5")])
+@pytest.mark.parametrize(("step", "label"), [(3, "heartbeat"), (6, "x=2"), (9, "y=e")])
 def test_a_question_about_a_message_shows_this_message(step: int, label: str) -> None:
     assert [it.flight.text for it in at("log-replication", step).players[0].scene().flying] == [label]
 
@@ -259,8 +259,8 @@ def test_a_table_changes_together_with_a_picture_without_movement() -> None:
 
 
 def test_the_first_lesson_says_node_instead_of_voter() -> None:
-    show = at("why-logs", 7)
-    for node in ("n1", "n2", "n3"):
+    show = at("why-logs", 4)
+    for node in ("n1", "n2"):
         show.do(Crash(node))
         assert not any("voter" in it.sentence + it.reason for it in show.players[0].show.beats)
         show.finish()

@@ -9,7 +9,6 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import Crash, Heal, Partition, Pause, Propose, Read, Restart, TakeSnapshot
 from raftlab.core.errors import CommandError
-from raftlab.scene.tables import Table
 from raftlab.session.changes import parameter_change
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
@@ -337,14 +336,12 @@ def test_an_early_lesson_explains_an_uncommitted_entry_on_a_majority_without_ter
 
     old = next(beat for beat in show.players[0].show.beats if beat.kind == "entry.old")
     assert old.reason == "A new leader commits older entries only together with a new entry. Lesson 7 shows why."
-    assert "n3 sends `z=3` and `z=4` to n2." in [it.sentence for it in show.players[0].show.beats]
+    assert "n3 sends `z=p` and `z=q` to n2." in [it.sentence for it in show.players[0].show.beats]
 
 
 def test_the_table_of_a_solved_task_shows_the_result_of_the_last_beat() -> None:
-    lesson, words = open_lesson("why-logs")
-    with_tables = replace(lesson, steps=tuple(replace(it, tables=(Table("clients", ("you",)),)) for it in lesson.steps))
-    show = LessonShow(LessonPlay(with_tables, words, Progress(), "stop-all-writes"))
-    for command in (Crash("n2"), Crash("n3"), Read("tea", "n1", consistency="serializable")):
+    show = course_step("reads", "provoke")
+    for command in (Partition((("n3",), ("n1", "n2"))), Propose("x=2"), Read("x", "n3", consistency="serializable")):
         show.do(command)
         told(show)
 

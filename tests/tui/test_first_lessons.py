@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import pytest
+from msgspec.structs import replace
 
 from raftlab.core.commands import AnyCommand, Crash, Partition, Pause, Propose, Read, SetTimer
 from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
+from raftlab.tui.learn import LearnScreen
 from raftlab.tui.modal import Box
 from raftlab.tutor import Progress
 from raftlab.tutor.lesson_file import read_lesson
+from raftlab.tutor.library import open_lesson
 from raftlab.tutor.text_file import read_words
 from tests.tui.screens import SMALL, given, showing, watching, words_in
 from tests.tui.test_task_keys import screen_at
@@ -25,7 +28,10 @@ async def test_p_offers_a_value_that_is_not_in_the_log() -> None:
 
 
 async def test_without_a_leader_a_running_node_is_offered_for_a_read() -> None:
-    async with showing(lambda: screen_at("why-logs", 7)) as (app, pilot):
+    lesson, words = open_lesson("why-logs")
+    steps = tuple(replace(it, allow=("crash", "read"), fails=()) if it.allow else it for it in lesson.steps)
+    play = LessonPlay(replace(lesson, steps=steps), words, Progress(), "break-one")
+    async with showing(lambda: LearnScreen(play)) as (app, pilot):
         await pilot.press("c", "2", "c", "1", "m", "2", "enter", "enter")
 
         assert given(app)[-1] == Read("tea", "n3", "serializable")

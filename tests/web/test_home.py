@@ -104,3 +104,11 @@ def test_the_links_to_the_lecture_say_how_long_it_takes():
     for address in ("", "watch"):
         assert f"Lecture ({whole:g} minutes)" in Reader(address).view.text
         assert f"Short version ({short:g} minutes)" in Reader(address).view.text
+
+
+def test_the_picture_has_no_terms_and_no_pale_nodes():
+    reader = Reader("")
+    for _ in range(12):
+        reader.send({"tick": 1000})
+        assert "Its term" not in reader.view.text
+        assert not any(row.is_dim for row in reader.host.page._scene().after.rows)

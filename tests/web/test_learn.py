@@ -368,3 +368,13 @@ def test_a_dialog_repeats_the_last_hint():
     learner.press("h", "h", "c")
     dialog = next(it for it in learner.view.walk() if it.attributes.get("role") == "dialog")
     assert "Which side can still commit?" in dialog.text
+
+
+def test_a_caption_about_two_clusters_goes_across_both():
+    learner = at("split-votes", "narrow-or-wide")
+    learner.solve()
+    learner.see_all()
+    assert [it.attributes["data-shared"] for it in learner.view.walk() if "data-shared" in it.attributes] == [
+        "across",
+        "hidden",
+    ]

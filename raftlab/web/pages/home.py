@@ -6,13 +6,15 @@ from collections.abc import Callable
 from functools import partial
 from typing import Final
 
+from msgspec.structs import replace
+
 from raftlab.content import data_path
 from raftlab.core.commands import Crash, Propose, Restart
 from raftlab.core.model import UP, Cluster, Scheduled
 from raftlab.core.scenario import Scenario
 from raftlab.language import sentences, tr, tr_as
-from raftlab.scene.picture import Row
-from raftlab.scene.scene import AFTER_A_KEY_MS, Show
+from raftlab.scene.picture import Picture, Row
+from raftlab.scene.scene import AFTER_A_KEY_MS, Scene, Show
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.web.elements import Element, button, header, menu, tag
@@ -65,7 +67,7 @@ class Home(Page):
         all_run = all(row.status == "up" for row in scene.after.rows)
         hint = tr("Click a node to crash it.") if all_run else tr("Click a crashed node to restart it.")
         pause = button(tr("Pause") if self._is_playing else tr("Play"), self._play_or_pause)
-        stage = self._stage.view(self._player.scene, node=partial(self._click, self._player.state()))
+        stage = self._stage.view(self._scene, node=partial(self._click, self._player.state()))
         hero = tag(
             "div.home-hero",
             tag("h1", tr("Learn Raft by breaking a cluster.")),
@@ -85,6 +87,10 @@ class Home(Page):
         )
         foot = tag("footer.muted", tag("a", tr("Licences"), href="licences.txt"))
         return tag("div.home", header(menu()), tag("main", hero, self._cards), foot)
+
+    def _scene(self) -> Scene:
+        scene = self._player.scene()
+        return replace(scene, before=_plain(scene.before), after=_plain(scene.after))
 
     def is_moving(self) -> bool:
         return self._is_playing and not self._is_waiting
@@ -139,6 +145,12 @@ class Home(Page):
     def _act(self, command: Crash | Restart) -> None:
         self._give(command)
         self._is_playing, self._is_waiting, self._has_clicked, self._alone = True, False, True, 0
+
+
+def _plain(picture: Picture) -> Picture:
+    """Return the picture without terms and pale nodes. No legend explains them here, and a pale node looks crashed."""
+    rows = tuple(replace(row, is_dim=False) for row in picture.rows)
+    return replace(picture, rows=rows, faint_logs=False, without_terms=True)
 
 
 def _command(number: int) -> Propose:

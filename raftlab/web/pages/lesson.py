@@ -289,9 +289,9 @@ class LessonPage(Page):
             is_told = show.telling and not show.board_tells and number == show.front
             room = tag("div.room", view(scene, is_narrow=self._lacks_room))
             words = caption(scene())
-            if number and words.text == caption(self._scene(0)).text:
+            if len(step.show) > 1 and words.text == caption(self._scene(1 - number)).text:
                 # One caption tells about both clusters.
-                words.attributes["style"] = "visibility: hidden"  # not for people
+                words.attributes["data-shared"] = "hidden" if number else "across"
             yield figure(name, is_told, words, room, len(step.show) > 1 and self._tables(number))
 
     def _tables(self, cluster: int) -> Element:
