@@ -363,9 +363,11 @@ class Show:
         sentence, question, reason = beat.caption, beat.question, beat.reason
         if at < self.moving_ms(number) - CHANGE_MS:
             # The reason would name a number of votes or confirmations that the bar doesn't show yet.
-            is_counting = self.is_lecture and any(it.kind == "vote" for it in act.flights)
+            is_counting = any(it.kind == "vote" for it in act.flights)
             if is_counting or self.lead_in(number):
                 sentence, reason = self.lead_in(number) or sentence, beat.facts.get("whose", "")
+        if beat.kind == "elect.win" and at_ms < 0.7 * self.stepping_ms(number) and self.shown_before(number).bars:
+            sentence, reason = self.beats[number - 1].caption, ""  # The bar doesn't show the last votes yet.
         if question is not None:
             if is_revealed is None:
                 is_revealed = at_ms > self.result_ms(number) + ANSWER_MS

@@ -44,3 +44,13 @@ def test_an_entry_is_not_sent_again_after_a_node_has_caught_up() -> None:
     show.beats[0] = replace(commit, kind="log.catchup")
 
     assert show.lead_in(1) == "n1 waits until a majority has confirmed entry 1."
+
+
+def test_a_caption_names_the_winner_only_after_the_votes_have_arrived() -> None:
+    show = Show(run("healthy-cluster"))
+    win = next(number for number, beat in enumerate(show.beats) if beat.kind == "elect.win")
+
+    early, late = show.scene(win, 0), show.scene(win, show.result_ms(win))
+
+    assert (early.sentence, early.reason) == ("n1 asks the others for their votes.", "")
+    assert late.sentence == "n1 becomes the leader of term 1."

@@ -49,6 +49,7 @@ class LessonPage(Page):
         self._stages = defaultdict[str, Stage](lambda: Stage(browser, fits=True))
         lessons = [it for group in course() for it in group.lessons]
         self._following = next((lessons[it.number] for it in lessons[:-1] if it.name == name), None)
+        self._number = next((it.number for it in lessons if it.name == name), None)
         self._needs_keys = any(
             needs_keys(text)
             for it in play.words.steps.values()
@@ -138,7 +139,7 @@ class LessonPage(Page):
         )  # fmt: skip
         title = tag(
             "h1",
-            self.title,
+            self.title if self._number is None else f"{self._number}. {self.title}",
             " ",
             tag("span.muted", tr("step {index} of {steps}", index=play.index + 1, steps=play.steps)),
         )
