@@ -85,8 +85,13 @@ class Case:
         history, at_us = self.history, self.first.at_us
         stop = history.period("down", self.node, at_us - 1, _AFTER_A_START)
         if stop:
-            self.mark("stop", None if stop.values["how"] == "fatal" else stop)
-            self.mark("start", history.last("started", self.node, stop.at_us, at_us))
+            start = history.last("started", self.node, stop.at_us, at_us)
+            # If this start works but earlier starts failed, the stop belongs to those earlier starts.
+            lines = history.all("line", self.node, stop.at_us, start.at_us + _AFTER_A_START) if start else ()
+            failures_us = [it.at_us for it in lines if it.values.get("fatal")]
+            is_earlier = start and failures_us and failures_us[-1] < start.at_us
+            self.mark("stop", None if stop.values["how"] == "fatal" or is_earlier else stop)
+            self.mark("start", start)
             # If a start fails early, the node logs only its flags.
             self.mark("attempt", self.marks.get("start") or history.last("flags", self.node, stop.at_us, at_us))
         for start in history.all("started", self.node, self.last.at_us + 1) if self.values.get("fatal") else ():

@@ -35,7 +35,8 @@ _START_TAKES: Final = 3 * SECOND
 class Period(Struct):
     """A period says what a node did from `from_us` to `to_us`. `term` is 0 if the term is unknown.
 
-    The kinds are "leads", "old" (an old leader), "lost" (a lost election), "cut", "paused", "crashed" and "stopped".
+    The kinds are "leads", "old" (an old leader), "lost", "cut", "paused", "crashed" and "stopped".
+    A "lost" period is an election for which the files show no win.
     A "down" node doesn't run, but the files don't show if it crashed. A "silent" node ends at an unknown time.
     In an "unsure" period, the files show nothing about a leader, so its role begins or ends at an unknown time.
     In an "unknown" period, the node's log file doesn't show if the node runs.
@@ -52,6 +53,8 @@ class Period(Struct):
 def periods(history: History, findings: Sequence[Finding], end_us: int) -> list[Period]:
     """Return all periods of a trace that ends at `end_us`."""
     leads = _leads(history, findings, end_us)
+    if leads:
+        leads[0].from_us = _followed_since(history, leads[0])
     cuts = _cut_links(history) if history.simulated else _cut_off(history, findings)
     unsure, stops_us = [], []
     for lead in leads:
@@ -93,6 +96,7 @@ def periods(history: History, findings: Sequence[Finding], end_us: int) -> list[
         *cuts,
         *stops,
         *_lost(history.signs),
+        *_lost_without_a_line(history),
     ]
 
 
@@ -126,13 +130,25 @@ def _first_gap(history: History, findings: Sequence[Finding], leads: list[Period
         yield Period("gap", "", from_us, to_us)
 
 
+def _followed_since(history: History, lead: Period) -> int:
+    """Return when the first known leader's bar begins. A follower's file can name this leader before its own file."""
+    for lost in history.all("lost-leader", end_us=lead.from_us):
+        election = history.last("election", lost.node, lost.at_us - MOMENT, lost.at_us)
+        # A leader keeps its role for the whole time between two proofs from the same term.
+        is_same_term = election and "real" in election.values and election.values.get("term") == lead.term + 1
+        if election and lost.peer == lead.node and is_same_term:
+            return (history.first("line", lost.node) or election).at_us
+    return lead.from_us
+
+
 def _before_the_file(history: History, findings: Sequence[Finding], leads: list[Period]) -> Iterator[Period]:
-    """Yield the time from a node's first trouble to its first log line, if the node already leads at this line."""
+    """Yield the time from the first hint of a node to its first log line, if the node already leads at this line."""
     for lead in leads:
         sign = history.first("follows", lead.node, lead.from_us, lead.from_us)
         if not sign or "already_leads" not in sign.values or history.first("line", lead.node, end_us=lead.from_us - 1):
             continue
-        from_us = min((it.from_us for it in findings if lead.node in it.nodes), default=lead.from_us)
+        named = (it.at_us for it in history.all("lost-leader") if it.peer == lead.node)
+        from_us = min((lead.from_us, *named, *(it.from_us for it in findings if lead.node in it.nodes)))
         if from_us < lead.from_us and all((lead.term or 0) <= (it.term or 0) for it in leads):
             yield Period("unsure", lead.node, from_us, lead.from_us, lead.term)
 
@@ -250,11 +266,27 @@ def _lost(signs: list[Sign]) -> Iterator[Period]:
         if before := asking.pop(sign.node, None):
             won_pre_vote = "real" in sign.values and "real" not in before.values
             if sign.peer != sign.node and not won_pre_vote:
-                # A PreVote round doesn't begin a new term.
-                term = before.values.get("term", 0) if "real" in before.values else 0
-                yield Period("lost", sign.node, before.at_us, before.at_us, term)
+                yield _try(before)
         if sign.name == "election":
             asking[sign.node] = sign
+    yield from map(_try, asking.values())
+
+
+def _try(election: Sign) -> Period:
+    term = election.values.get("term", 0) if "real" in election.values else 0  # A PreVote round begins no new term.
+    return Period("lost", election.node, election.at_us, election.at_us, term)
+
+
+def _lost_without_a_line(history: History) -> Iterator[Period]:
+    """Yield the elections that only a voter's file shows: a vote request raises its term, and the voter answers."""
+    own = (it for it in history.signs if it.name == "election" and "real" in it.values)
+    known = {(it.node, it.values.get("term")) for it in (*own, *history.all("new-leader"))}
+    for sign in (it for it in history.signs if it.name == "voted" or it.name.startswith("refused-")):
+        key = sign.peer, sign.values.get("term")
+        raised = history.last("higher-term", sign.node, sign.at_us - MOMENT, sign.at_us)
+        if raised and key == (raised.peer, raised.values.get("term")) and key not in known:
+            known.add(key)
+            yield Period("lost", sign.peer, raised.at_us, raised.at_us, key[1] or 0)
 
 
 def down_ranges(history: History, timeline: Timeline, findings: Sequence[Finding] = ()) -> list[tuple[Event, range]]:

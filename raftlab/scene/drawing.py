@@ -479,8 +479,13 @@ class Painting:
         found: list[Shape] = [disc, _label(f"{key} name", x, y + size * 0.35, name, size, ink)]
         found += self._ring(row, x, y, radius)
         dot, bx, by = max(19.0, radius * 0.37), x + radius * 0.8, y + radius * 0.74
-        number = _label(f"{key} term", bx, by + 11, _number(row.term), 30, theme.muted if crashed else theme.ink)
-        found += [Circle(f"{key} dot", 1, bx, by, dot, theme.ground, rim, 3), number]
+        if (digits := len(_number(row.term))) > 2:  # A long term needs a wider shape.
+            width = 19 * digits + 16
+            found.append(Box(f"{key} wide dot", 1, bx - dot, by - dot, width, 2 * dot, dot, theme.ground, rim, 3))
+            bx += width / 2 - dot
+        else:
+            found.append(Circle(f"{key} dot", 1, bx, by, dot, theme.ground, rim, 3))
+        found.append(_label(f"{key} term", bx, by + 11, _number(row.term), 30, theme.muted if crashed else theme.ink))
         return found + self._badge(row, x + radius * 0.74, y - radius * 0.7, radius * 0.35)
 
     def _ring(self, row: Row, x: float, y: float, radius: float) -> list[Shape]:

@@ -34,7 +34,12 @@ if TYPE_CHECKING:
 EFFECTS: Final = 6
 EFFECTS_WITHIN: Final = 400
 """The debugger looks for an event's effects in the next EFFECTS_WITHIN events. It shows at most EFFECTS of them."""
-FILTERS: Final = (tr("all events"), tr("fewer events"), tr("even fewer events"), tr("the fewest events"))
+FILTERS: Final = (
+    tr("all events"),
+    tr("no timers or heartbeats"),
+    tr("no timers or messages"),
+    tr("elections, commits, faults"),
+)
 """These are the names of the event list's filters, from level 0 to level 3."""
 _LINES_AT_ONCE: Final = 1000
 
@@ -70,13 +75,17 @@ class View(Struct, frozen=True):
         return tr("Nothing has happened yet.") if self.event is None else self.words_at(self.position)
 
     def words_at(self, position: int) -> str:
-        """Return the sentence for an event. An "unseen" message counts as lost if its receiver was down."""
+        """Return the sentence for an event."""
+        return words_of(self.event_at(position))
+
+    def event_at(self, position: int) -> Event:
+        """Return an event. An "unseen" message counts as lost if its receiver was down."""
         event = self.timeline.event(position)
         if isinstance(event, MessageDropped) and event.reason == "unseen" and event.cause is not None:
             ends = (where for it, where in self.down if isinstance(it, NodeCrashed) and it.node == event.node)
             if any(event.cause in where and position in where for where in ends):
                 event = replace(event, reason="down")
-        return words_of(event)
+        return event
 
     @property
     def listed(self) -> Sequence[int]:

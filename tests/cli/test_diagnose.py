@@ -40,10 +40,8 @@ def test_the_text_is_the_one_in_the_documentation(monkeypatch: pytest.MonkeyPatc
     monkeypatch.setenv("COLUMNS", "120")
     lines = raftlab("diagnose", *LOGS).stdout.splitlines()
     assert "\n".join(lines[:10]) in (DATA.parents[3] / "docs" / "debugging.md").read_text("utf-8")
-    assert lines[10:12] == [
-        "     Risk: the restarts cause one short election.",
-        "       --pre-vote=true",
-    ]
+    assert lines[10].startswith("     Risk: the restarts cause one short election. Restart one node at a time")
+    assert lines[11:13] == ["     leader last.", "       --pre-vote=true"]
 
 
 def test_markdown() -> None:

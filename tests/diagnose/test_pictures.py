@@ -97,6 +97,25 @@ def test_a_silent_leader_is_unsure_while_others_start_elections(tmp_path: Path, 
     assert ", ".join(f"{it.kind} {second(it.from_us)}-{second(it.to_us)}" for it in found) == expected
 
 
+@pytest.mark.parametrize(
+    ("term", "expected"),
+    [
+        (3, "a leads2 1-7, b lost3 1-1, b lost4 3-3, b lost5 9-9"),
+        (2, "a leads2 5-7, a unsure2 1-5, b lost2 1-1, b lost4 3-3, b lost5 9-9"),
+    ],
+)
+def test_the_file_of_another_node_can_show_a_leader_or_an_election(tmp_path: Path, term: int, expected: str) -> None:
+    outage = f"1 b asks {term}; 1 b loses a {term}; 3 b asks 4; 5 a is-late 0.2s; 7 a sees-term b 4; 7 a loses a 4"
+    write_logs(f"{outage}; 9 a is-asked b 5; 9 a refuses b 5", tmp_path / "logs")
+    timeline = open_traces([str(tmp_path / "logs")]).timeline
+
+    found = [it for it in periods(history_of(timeline), (), timeline.end_us) if it.node]
+
+    assert (
+        ", ".join(f"{it.node} {it.kind}{it.term} {second(it.from_us)}-{second(it.to_us)}" for it in found) == expected
+    )
+
+
 POWER = (
     "healthy; 20 a boots; 20 a starts 2; 21 a asks 3; 23 a asks 4; 25 a is-refused b; 25 a is-refused c; 30 a asks 5; "
     "40 b boots; 40 b starts 2; 41 a asks 6; 41 a leads 6; 41 b follows a 6; 50 a connects b"

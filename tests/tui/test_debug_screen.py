@@ -209,7 +209,7 @@ async def test_the_filter_hides_noise_and_rows_step_over_what_is_left() -> None:
 
         turns = app.screen.scan.listed(3)
         assert app.screen.session.position == turns[1]
-        assert "the fewest events" in words_in(app, "#events")
+        assert "elections, commits, faults" in words_in(app, "#events")
 
 
 async def test_a_nodes_pane_and_the_cause() -> None:

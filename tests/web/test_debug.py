@@ -400,6 +400,28 @@ def test_a_step_skips_events_that_only_forget_values():
         assert "record every change" not in texts(reader, "sentence")[0]
 
 
+def test_the_list_leaves_out_what_the_files_do_not_show_and_no_node_is_pale():
+    opened = open_traces([str(it) for it in LOGS])
+    stepper = Stepper(Browser(), Lane(opened.timeline), opened, lambda file, line: "")
+    stepper.front = "events"
+    unseen = opened.timeline.postings("MessageDropped")[0]
+
+    stepper.seek(unseen)
+    assert "No log line shows" in stepper.view().text
+    stepper.seek(opened.timeline.postings("BecameCandidate")[0])
+    assert not any(row.is_dim for row in stepper._scene.after.rows)
+    stepper.seek(next(it for it in range(unseen, len(opened.timeline)) if opened.timeline.origin(it)))
+    assert not re.search("No log line shows|record every change", stepper.view().text)
+
+
+def test_all_crashes_have_the_same_sign():
+    view = dropped(*(OUTAGES / "tls-35").glob("*.gz")).view
+    crashes = [list(it.walk()) for it in view.walk() if it.tag == "g" and it.attributes.get("class") == "is-crashed"]
+
+    assert len({it.attributes["r"] for crash in crashes for it in crash if it.tag == "circle"}) == 1
+    assert all(any(it.attributes.get("class") == "sign" for it in crash) for crash in crashes)
+
+
 def test_your_own_command_needs_no_cause():
     timeline = Timeline()
     timeline.append(CommandGiven(at_us=0, node=None, cause=None, rule="", command=Crash("n1")))
@@ -790,7 +812,7 @@ def test_all_lost_elections_look_alike_if_one_has_no_room_for_its_number(terms, 
 
     assert len({it.attributes["r"] for it in view.walk() if it.tag == "circle"}) == 1
     assert not {it.text for it in view.walk() if it.tag == "text"} & set(map(str, terms))
-    assert "failed to become the leader (the colour shows the term)" in view.text
+    assert "tried to become the leader (the colour shows the term)" in view.text
 
 
 def test_the_line_of_a_node_with_a_new_id_begins_when_it_is_added():

@@ -403,13 +403,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: With this flag, the node removes all other nodes from its cluster at each restart.
     - text: "{?only_one}{?some_left}Remove `--force-new-cluster`. If other nodes still run with their old data, stop {node} at once."
       reason: While both clusters accept requests, their data becomes more and more different.
-    - text: "{?only_one}{?no_side_chosen}Choose whose data you keep: {node}'s cluster or the old cluster. If you choose {node}'s cluster, add the other nodes to it with empty directories."
+    - text: "{?only_one}{?no_side_chosen}Choose whose data you keep: the old cluster or {node}'s cluster. If you choose the old cluster, stop {node}. If other nodes are down, start them with their old data."
       wipes: true
-      reason: "Risk: with {node}'s cluster, you lose the changes that only the other nodes have. This includes changes that they confirmed to a client."
-    - text: "{?only_one}{?no_side_chosen}If you choose the old cluster, stop {node}. If other nodes are down, start them with their old data."
+      reason: "After you stop {node}, keep a copy of its data. Don't start {node} with this data: the other nodes would stop. When the old cluster has a leader, remove {node} from this cluster. Add {node} again with an empty directory. Risk: with the old cluster, you lose the changes that only {node} has. This includes changes that {node} confirmed to a client."
+    - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, add the other nodes to it with empty directories."
       wipes: true
       is_fallback: true
-      reason: "After you stop {node}, keep a copy of its data. Don't start {node} with this data: the other nodes would stop. When the old cluster has a leader, remove {node} from this cluster. Add {node} again with an empty directory. Risk: with the old cluster, you lose the changes that only {node} has. This includes changes that {node} confirmed to a client."
+      reason: "Risk: with {node}'s cluster, you lose the changes that only the other nodes have. This includes changes that they confirmed to a client."
     - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with this data."
       wipes: true
       reason: "If {node} starts with this data, the other nodes stop. Remove {node} from their cluster, and add it again with an empty directory. Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
@@ -589,7 +589,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: --pre-vote=true
       reason: >-
         With PreVote, a slow or cut-off node can't disturb a working leader. The flag exists in etcd 3.4 and newer.
-        Restart one node at a time, and wait until it is healthy. Restart the leader last. Risk: the restarts cause one short election.
+        Risk: the restarts cause one short election. Restart one node at a time, and wait until it is healthy. Restart the leader last.
     - text: "{?not_our_cut}Find out why {node} started elections."
       reason: "Check the network from the leader to {node}. Also check whether {node}'s CPU or disk was too busy."
   rolling-restart:

@@ -895,7 +895,7 @@ returning-node:
   steps:
     first: ["{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
     asks: "{node} begins to ask for votes."
-    heard: "{heard} ignores {node}'s request, because the cluster has a leader. But {node} keeps its higher term. A leader steps down when {node} answers it with this term."
+    heard: "{heard} ignores {node}'s request, because the cluster has a leader. But {node} keeps its higher term."
     slow: "{node} is slow: a request took {slow.took}. This request began before the election. Perhaps the delay caused the election."
     gave_up: &gives-up "{node} steps down, because no majority answers."
     new_leader: *leads

@@ -67,7 +67,9 @@ _LOSSES: Final = {
     "cut": tr("A message from {sender} to {node} is lost: the link was cut"),
     "down": tr("A message from {sender} to {node} is lost: {node} is not running"),
     "command": tr("A message from {sender} to {node} is lost: raftlab drops it on purpose"),
-    "unseen": tr("raftlab can't tell whether a message from {sender} to {node} has arrived"),
+    "unseen": tr(
+        "No log line shows that a message from {sender} to {node} arrived. This is common: nodes log few messages"
+    ),
 }
 
 

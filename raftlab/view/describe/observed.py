@@ -58,6 +58,8 @@ def _noted(event: e.SourceNoted) -> str:
         return tr(
             "{node} stops with an error: {quotation}", node=event.node, quotation=event.text.removeprefix("fatal: ")
         )
+    if event.text == f"lost leader {event.node}":  # not for people
+        return tr("{node} notes that it is no longer the leader", node=event.node)
     if event.node and event.text:
         return tr("{node}: {quotation}", node=event.node, quotation=shown(event.text))
     return event.node or shown(event.text) or tr("The recording has an empty note")

@@ -10,7 +10,17 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from raftlab.core.events import ALARM, TURN, CommandGiven, Event, LeaderLearned, NodeCrashed, NodeObserved, SourceNoted
+from raftlab.core.events import (
+    ALARM,
+    TURN,
+    CommandGiven,
+    Event,
+    LeaderLearned,
+    MessageDropped,
+    NodeCrashed,
+    NodeObserved,
+    SourceNoted,
+)
 from raftlab.core.model import UNKNOWN, Cluster, Status, is_etcd_id, original_name
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import Finding, Step
@@ -116,12 +126,9 @@ class Stepper:
         for step in (it for finding in self.findings()[:1] for it in finding.steps if it.event == position):
             event, proof = self.lane.timeline.event(position), self.lane.timeline.event(self.proofs[step])
             ended = {it.node for it, where in self.down if isinstance(it, NodeCrashed) and where.start == position}
-            # This log line is only evidence that another node has stopped. So highlight the stopped node.
+            # This log line is only evidence that another node has stopped. The step's text says so.
             if isinstance(event, SourceNoted) and ended - {event.node}:
-                picture = self._scene.after
-                picture = replace(picture, rows=tuple(replace(it, is_dim=it.name not in ended) for it in picture.rows))
-                words = screen_text(step.text)
-                self._scene = replace(self._scene, sentence=words, before=picture, after=picture)
+                self._scene = replace(self._scene, sentence=screen_text(step.text))
             if event.node != proof.node or event.at_us < proof.at_us:
                 self._is_named_by_step, self._marked = True, self.proofs[step]
                 self._scene = replace(self._scene, sentence=screen_text(step.text), reason=step.when)
@@ -140,7 +147,10 @@ class Stepper:
         self._now = replace(self._now, cluster=self._with_missing(self._with_whole_line(self._now.cluster)))
         when = short_time(self._now.now_us, timeline.header.unit)
         reason = tr("{when} · event {position:,} of {count:,}", when=when, position=position, count=len(timeline))
-        self._scene = self._moments.scene(position, screen_text(self._caption()), reason, self._now.cluster)
+        scene = self._moments.scene(position, screen_text(self._caption()), reason, self._now.cluster)
+        # No node is pale, because the sentence can be about any node. A pale node also looks crashed.
+        picture = replace(scene.after, rows=tuple(replace(it, is_dim=False) for it in scene.after.rows))
+        self._scene = replace(scene, before=picture, after=picture)
 
     def _caption(self) -> str:
         """Return the sentence for the current event. If the picture can't show the event's leader, say why."""
@@ -183,7 +193,7 @@ class Stepper:
     def _step(self, way: int) -> None:
         self._reveals += 1
         here, there = self.lane.position, self._now.step(way)
-        while there is not None and (there - here) * way > 0 and there > 0 and self._only_forgets(there):
+        while there is not None and (there - here) * way > 0 and there > 0 and self._tells_nothing(there):
             further = replace(self._now, position=there).step(way)
             if further == there:
                 break
@@ -193,10 +203,14 @@ class Stepper:
         else:
             self._said = tr("The list has no later event.") if way > 0 else tr("The list has no earlier event.")
 
-    def _only_forgets(self, position: int) -> bool:
-        """Return whether an event only marks some values of a node as unknown."""
-        event = self.lane.timeline.event(position)
-        return isinstance(event, NodeObserved) and bool(event.unknown)
+    def _tells_nothing(self, position: int) -> bool:
+        """Return whether an event only says what the files don't show. The list and the arrows skip such an event."""
+        event = self._now.event_at(position)
+        if isinstance(event, NodeObserved):
+            return bool(event.unknown) and event == NodeObserved(
+                event.at_us, event.node, event.cause, event.rule, unknown=event.unknown
+            )
+        return isinstance(event, MessageDropped) and event.reason == "unseen"
 
     def place(self, position: int) -> str:
         """Return the event's file and line, such as "n1.log:42", or "" if the event has none."""
@@ -289,8 +303,6 @@ class Stepper:
             _snapshot_note(self._scene.after),
             picture,
             _ring_note(self._scene.after),
-            any(row.is_dim for row in self._scene.after.rows)
-            and tag("p.muted.snapshot-note", tr("A pale node takes no part in this event.")),
         )
         moment = tag("div.card", content, data_reveal=self._reveals or None)
         note = self._name_note(tag("div", words, panel))
@@ -421,10 +433,11 @@ class Stepper:
         listed, row = self._now.listed, self._now.row_of(self._marked)
         start = max(0, row // _ROWS - 1) * _ROWS
         stop = start + 3 * _ROWS
+        shown = (it for it in listed[start:stop] if it == self._marked or not self._tells_nothing(it))
         return tag("div.tools", tools), self._list(
             start > 0 and button(tr("Earlier events"), partial(self.seek, listed[start - 1])),
             # The arrow keys move through the rows, so the tab key skips them.
-            (self._with_hits(self._row(position, self.seek, tabindex=-1)) for position in listed[start:stop]),
+            (self._with_hits(self._row(position, self.seek, tabindex=-1)) for position in shown),
             stop < len(listed) and button(tr("Later events"), partial(self.seek, listed[stop])),
         )
 

@@ -21,6 +21,7 @@ _LANE: Final = 32
 _LETTER: Final = 9
 _PIN: Final = 30
 _SMALLEST_MARK: Final = 6
+_CRASH: Final = 8
 _ZOOM: Final = 3
 _MOST_LANES: Final = 15
 _TWO_COLUMNS: Final = 1200
@@ -37,7 +38,7 @@ _KINDS: Final = {
     "down": tr("stopped or crashed"),
     "crashed": tr("crashed"),
     "gap": tr("no leader"),
-    "lost": tr("failed to become the leader"),
+    "lost": tr("tried to become the leader"),
 }
 """The label for each kind of period. The periods are drawn in this order."""
 
@@ -138,9 +139,9 @@ class TimeScale:
         fills = {it.kind: f"--fill:{term_colour(it.term)}" for it in reversed(shown) if it.term}
         words = self._words
         if has_numbers:
-            words = words | {"lost": tr("failed to become the leader (the number is the term)")}
+            words = words | {"lost": tr("tried to become the leader (the number is the term)")}
         elif len({it.term for it, _ in circles}) > 1:
-            words = words | {"lost": tr("failed to become the leader (the colour shows the term)")}
+            words = words | {"lost": tr("tried to become the leader (the colour shows the term)")}
         if len({it.term for it in shown if it.kind in ("leads", "unsure")}) > 1:
             words = words | {"leads": tr("leader (the colour shows the term)")}
         signs = (tag(f"span.is-{it}", words[it], style=fills.get(it)) for it in kinds)
@@ -190,22 +191,23 @@ class TimeScale:
     def _radii(self, periods: list[Period]) -> Iterator[int]:
         """Yield the radius of each period's circle, or 0 if the period gets no circle.
 
-        A circle is smaller if it is near another circle or the next leader's bar, or if it ends a leader's short bar.
+        A circle is smaller if it is near another circle or the next leader's bar.
         Crashes come before lost elections in `periods`, so they get their room first.
         """
         lanes: dict[str, dict[int, int]] = {it.node: {} for it in periods}
-        leads = [(it.node, self._x(it.from_us), self._x(it.to_us)) for it in periods if it.kind == "leads"]
-        bars = {(node, right): max(3, (right - left) // 3) for node, left, right in leads}
+        leads = [(it.node, self._x(it.from_us)) for it in periods if it.kind == "leads"]
         for place, period in enumerate(periods):
             marks, x = lanes[period.node], self._x(period.from_us)
             has_mark = period.kind == "lost" or (period.kind == "crashed" and period.from_us >= self._start_us)
-            if has_mark and all(abs(x - at) >= _SMALLEST_MARK for at in marks.values()):
+            gaps = (abs(x - at) - _CRASH * (periods[other].kind != period.kind) for other, at in marks.items())
+            if has_mark and all(it >= _SMALLEST_MARK for it in gaps):
                 marks[place] = x
         for place, period in enumerate(periods):
             marks, x = lanes[period.node], self._x(period.from_us)
             room = [abs(x - at) // 2 for at in marks.values() if at != x]
-            room += [max(3, left - x) for node, left, _ in leads if node == period.node and left >= x]
-            yield min([11, *room, bars.get((period.node, x), 11)]) if place in marks else 0
+            room += [abs(x - at) - _CRASH for other, at in marks.items() if periods[other].kind != period.kind]
+            room += [max(3, left - x) for node, left in leads if node == period.node and left >= x]
+            yield min([11, *room]) if place in marks else 0
 
     def _period(self, period: Period, radius: int, *, has_number: bool) -> Element:
         kind, term = period.kind, period.term
@@ -239,13 +241,13 @@ class TimeScale:
                 shapes = line, tag("path.dots", d=f"M{x} {y}h{width}")
             case "old":
                 shapes = bar
-            case "lost" | "crashed" if radius < 9:
-                shapes = kind == "crashed" and line, radius > 0 and tag("circle", cx=x, cy=y, r=radius)
+            case "lost" if radius < 9:
+                shapes = radius > 0 and tag("circle", cx=x, cy=y, r=radius)
             case "lost":
                 shapes = tag("circle", cx=x, cy=y, r=radius), tag("text", str(term) if has_number else "", x=x, y=y)
-            case "crashed":
-                circle = tag("circle", cx=x, cy=y, r=min(10, radius))
-                shapes = line, circle, tag("path.sign", d=f"M{x - 4} {y - 4}l8 8m0 -8l-8 8")
+            case "crashed" if radius:
+                cross = tag("path.sign", d=f"M{x - 3} {y - 3}l6 6m0 -6l-6 6")
+                shapes = line, tag("circle", cx=x, cy=y, r=radius), cross
             case "down" if begins:
                 shapes = line, tag("text", "?", x=x + 3, y=y)
             case "stopped" if begins:
@@ -270,7 +272,7 @@ class TimeScale:
 
 
 def _with_one_size(periods: list[Period], radii: list[int]) -> list[int]:
-    """Return `radii`, with the smallest size for all lost elections. Different sizes would seem to mean something."""
+    """Return `radii`, with one size for all elections and one for all crashes. Other sizes would seem to mean more."""
     pairs = list(zip(periods, radii, strict=True))
     least = min((radius for it, radius in pairs if it.kind == "lost" and radius), default=0)
-    return [least if it.kind == "lost" and radius else radius for it, radius in pairs]
+    return [radius and (least if it.kind == "lost" else _CRASH) for it, radius in pairs]
