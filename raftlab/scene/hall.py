@@ -85,7 +85,7 @@ class Hall:
         if view.keys:
             moving = [shape for shape in moving if not shape.key.startswith(("beat", "clock"))] + self._keys(view)
         if view.heading:
-            moving = [Text("title", 1, 72, 46, view.heading, 36, self.theme.muted), *moving]
+            moving = [Text("title", 1, 72, 56, view.heading, 30, self.theme.muted), *moving]
         has_text = any(shape.key == "text 0" for shape in frame.still)  # A slide's text leaves no room for a reason.
         if view.message and not (has_text and view.keys):
             hidden, y = (("beat", "clock"), 1035) if has_text else (("reason",), 172)

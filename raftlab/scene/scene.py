@@ -103,7 +103,7 @@ class Show:
         if only_lines:
             story = recite(timeline, lines)
         else:
-            story = tell(timeline, topic, teaches, lines, start=start, stop=stop)
+            story = tell(timeline, topic, teaches, lines, start=start, stop=stop, whole_elections=is_lecture)
         self.timeline = timeline
         self._first_us = timeline.time_of(0)
         self.hidden = tuple(hidden)
@@ -140,9 +140,11 @@ class Show:
                 filled = [(name, it) for name, it in cells if (name, it.index, it.term) in dashed]
                 if filled:
                     last = max((it for _, it in filled), key=lambda it: it.index)
-                    text = tr("We fill all copies of {what}, although {who} can't know about the commit.")
+                    text = tr("{what} is committed, so we draw it filled. But {who} can't know about the commit.")
                     if last.index != beat.facts["index"]:
-                        text = tr("{what} is committed, too. We fill all its copies, although {who} can't know that.")
+                        text = tr(
+                            "{what} is committed, too, so we draw it filled. But {who} can't know about the commit."
+                        )
                     who = listed(sorted(name for name, it in filled if it.index == last.index))
                     beat.reason = text.format(what=f"`{last.text}`", who=who)
 

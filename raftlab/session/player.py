@@ -16,7 +16,8 @@ from raftlab.core.scenario import StoryLine
 from raftlab.language import tr
 from raftlab.scene.reach import members, reached, runs
 from raftlab.scene.scene import Show
-from raftlab.scene.story.after_action import name_other_client, name_own_entry, nothing_missing
+from raftlab.scene.story.after_action import name_buyers, name_other_client, name_own_entry, nothing_missing
+from raftlab.scene.story.gaps import explain_gaps
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -303,6 +304,8 @@ class Player:
             name_own_entry(self.show.beats, command.text)
         if self.show.is_lecture:
             self.show.explain_filled_copies()
+            explain_gaps(lane.timeline, self.show.beats, position)
+            name_buyers(self.show.beats)
         last = self.show.beats[-1]
         if self._is_live and not last.reason and not lane.timeline.postings("InvariantBroken"):
             columns = self.show.act(len(self.show.beats) - 1).end.columns

@@ -1,14 +1,14 @@
 """Handle the teacher's keyboard and remote control. The window and the browser only draw the presenter's `view`.
 
 PageDown plays the next beat and stops at its result. PageUp goes back. A digit chooses a node. The next key can crash
-this node, pause it, or cut it off. The simulation goes on from there. Escape never ends a lecture: it only closes the
-help, cancels a choice, or opens or closes the list of scenes.
+this node, pause it, or cut it off. The simulation goes on from there. Escape never ends a lecture: it only cancels a
+choice, or opens or closes the list of scenes.
 """
 
 from __future__ import annotations
 
 from itertools import permutations
-from string import ascii_letters
+from string import ascii_letters, ascii_lowercase
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -38,7 +38,7 @@ KEYS: Final[tuple[Key, ...]] = (
     ("x", tr("repair")),
     ("u", tr("undo")),
     ("b", tr("black screen")),
-    ("esc", tr("close (twice: scenes)")),
+    ("esc", tr("scenes")),
 )
 """The help (key `?`) lists these keys."""
 _LAST_KEYS: Final = (("PageUp", tr_as("key", "back")), ("F5", tr("full screen")), *KEYS[-2:])
@@ -46,6 +46,7 @@ _LAST_KEYS: Final = (("PageUp", tr_as("key", "back")), ("F5", tr("full screen"))
 _WATCHING_KEYS: Final = (("PageDown", tr("go on")), *_LAST_KEYS)
 """The help lists these keys if the teacher can't change the picture."""
 _NODE_FIRST: Final = tr("Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.")
+_ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the network.")
 
 
 class Part(Struct):
@@ -85,6 +86,7 @@ class Presenter:
     ) -> None:
         self._give_command = act
         self.parts = list(parts)
+        self._planned = tuple(parts)  # The teacher can add other scenes to `parts`.
         self.others = list(others)
         self.at = 0
         self.open = True
@@ -137,8 +139,8 @@ class Presenter:
 
     def press(self, key: str) -> None:
         """Handle a key: one of `NEXT` or `BACK`, "escape", "home", "end", or a character."""
-        if self._helping and key == "escape":
-            self.close_help()
+        if self._helping and key in ("?", "h"):
+            self._helping = False
             return
         self._message, self._helping = "", False
         self._leaving = self._leaving and key in NEXT
@@ -154,10 +156,6 @@ class Presenter:
             self._act_on(self._node, key)
         else:
             self._play(key)
-
-    def close_help(self) -> None:
-        """Hide the list of keys."""
-        self._helping = False
 
     def _play(self, key: str) -> None:
         player, self._skipped = self.player, ""
@@ -389,6 +387,9 @@ class Presenter:
         last = max((node.log.last_index for node in cluster.nodes.values()), default=0)
         if cluster.leader() is None:
             self._message = tr("There is no leader now, so no node can store your entry.")
+        elif self.player.show.is_lecture:  # In the lecture's story, each entry has a buyer. So you buy a free seat.
+            count = sum(isinstance(it, Propose) for _, it in self.player.actions)
+            self._do(Propose(f"{ascii_lowercase[count % 20]}=You", leader))
         else:
             self._do(Propose(f"z={last + 1}", leader))
 
@@ -439,6 +440,12 @@ class Presenter:
 
     # -- what the students see ------------------------------------------------------------------------------------
 
+    def _heading(self) -> str:
+        if self.part not in self._planned:
+            return self.part.title
+        number, count = self._planned.index(self.part) + 1, len(self._planned)
+        return tr("Scene {number} of {count}: {title}", number=number, count=count, title=self.part.title)
+
     def view(self) -> View:
         """Return what the screen shows now."""
         if self._black:
@@ -467,12 +474,12 @@ class Presenter:
             rule = (("o", tr("rule on")),) if self._with_rule else rule
             keys = tuple(it for it in KEYS if it[0] != "u" or self.player.lane.can_fork)
             if not self.player.can_act:
-                return View(scene, keys=(*_WATCHING_KEYS, *rule))
+                return View(scene, keys=(*_WATCHING_KEYS, *rule), message=_ONLY_WATCH)
             return View(scene, keys=(*keys, *rule), message=_NODE_FIRST)
         if self._leaving and self.part.is_live and self.part.rule and not self.player.question_waits_for:
             # Show the rule now, because the students have just seen its effect.
             scene = replace(scene, sentence=self.part.rule, question=None)
         if self._rules and not self.player.beat and not self.player.has_acted:  # A scene of a lecture begins.
             keys = (("1-9", tr("node")), ("c", tr("crash"))) if self.part.is_live else ()
-            return View(scene, heading=self.part.title, keys=keys, message=self._message)
+            return View(scene, heading=self._heading(), keys=keys, message=self._message)
         return View(scene, message=self._message)

@@ -310,7 +310,7 @@ def test_a_key_that_cannot_work_says_why(keys: str, message: str) -> None:
 def test_w_writes_to_the_chosen_node_if_it_leads_and_otherwise_to_the_leader(keys: str, leader: str) -> None:
     it = at_first("two-leaders", "own")
     press(it, *keys)
-    assert it.player.state().nodes[leader].log.tail(1)[0].text == "z=3"
+    assert it.player.state().nodes[leader].log.tail(1)[0].text == "a=You"
 
 
 def test_the_end_of_the_bet_names_the_entries_that_have_left_the_picture() -> None:
@@ -329,7 +329,7 @@ def after_a_lost_entry() -> Scene:
 
 def test_a_deleted_request_does_not_look_lost_if_the_leader_has_another_copy() -> None:
     scene = after_a_lost_entry()
-    assert scene.sentence == "n1 deletes `z=3` and `#3`."
+    assert scene.sentence == "n1 deletes `a=You` and `#3`."
     assert scene.reason == "No leader has committed the deleted entries. But n4 has another copy of `#3`."
 
 
@@ -338,7 +338,9 @@ def test_two_deleted_entries_stay_crossed_out_beside_their_node() -> None:
     assert sum(it.key.endswith("strike") for it in (*frame.still, *frame.moving)) == 2
 
 
-@pytest.mark.parametrize(("name", "keys", "command"), [("crash-any-node", "1/w", "z=3"), ("two-leaders", "4w", "z=3")])
+@pytest.mark.parametrize(
+    ("name", "keys", "command"), [("crash-any-node", "1/w", "a=You"), ("two-leaders", "4w", "a=You")]
+)
 def test_the_first_caption_about_the_teachers_entry_says_whose_it_is(name: str, keys: str, command: str) -> None:
     it = at_first(name, "own")
     press(it, *keys)
@@ -376,8 +378,8 @@ def test_the_caption_names_an_older_entry_that_is_filled_on_a_cut_off_node() -> 
     press(it, "1", "c", *["pagedown"] * 3, "4", "/", "w", *["pagedown"] * 3)
 
     assert (scene_of(it).sentence, scene_of(it).reason) == (
-        "n3 commits `Dan`.",
-        "`Eva` is committed, too. We fill all its copies, although n4 can't know that.",
+        "n3 commits Dan's entry.",
+        "Eva's entry is committed, too, so we draw it filled. But n4 can't know about the commit.",
     )
 
 
@@ -391,4 +393,22 @@ def test_the_caption_says_why_the_entry_of_a_cut_off_node_is_filled() -> None:
     it = at_first("crash-any-node", "own")
     press(it, "w", "5", "/", "pagedown")
 
-    assert scene_of(it).reason.endswith("although n5 can't know about the commit.")
+    assert scene_of(it).reason.endswith("But n5 can't know about the commit.")
+
+
+def test_the_captions_explain_why_the_old_leader_wins_again() -> None:
+    it = at_first("two-leaders", "own")
+    press(it, "4", "c", "pagedown", "x")
+
+    said = " ".join(beat.reason for beat in it.player.show.beats)
+    assert "n3's vote requests never reached n1 and n2." in said
+    assert "Bob gets no confirmation from n1." in said
+    assert "It hasn't heard of term 3, so it starts only term 2." in said
+    assert "Nobody has won terms 3 and 4." in said
+    assert "n1 has a newer log than n5" in said
+
+
+def test_no_candidate_appears_in_the_live_scene_without_a_word() -> None:
+    show = at_first("crash-any-node", "own").player.show
+    for number, beat in enumerate(show.beats):
+        assert all(it.name in beat.sentence + beat.reason for it in show.act(number).end.rows if it.role == "candidate")

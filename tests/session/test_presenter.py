@@ -256,7 +256,8 @@ x: one 0 The network isn't cut.
 h: one 0 1-9 w / x u b esc Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.
 home: one 0
 ?: one 0 1-9 w / x u b esc Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.
-escape: one 0
+?: one 0
+?: one 0 1-9 w / x u b esc Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.
 escape: '': [One] Two
 right: '': One [Two]
 enter: two 0
@@ -759,7 +760,7 @@ def test_a_clicker_moves_both_ways_in_the_list_of_scenes(key: str, scene: str) -
 
 def test_the_first_step_of_a_lectures_scene_shows_the_title() -> None:
     it = lecture()
-    assert Hall(DARK).frame(it.view()).moving[0].text == "One"
+    assert Hall(DARK).frame(it.view()).moving[0].text == "Scene 1 of 2: One"
 
     press(it, "pagedown", "pagedown")
     assert not it.view().heading

@@ -243,6 +243,17 @@ def test_a_key_hides_the_lectures_buttons_under_a_resting_mouse(visit):
     assert bar.evaluate("it => getComputedStyle(it).opacity") == "0"
 
 
+@pytest.mark.parametrize("place", ["scene=1", "scene=2&step=5", "scene=6&rules=1"])
+def test_one_escape_lists_the_scenes_as_the_help_says(visit, place):
+    page = visit(f"#/present/short-lecture?{place}")
+    page.keyboard.press("?")
+    page.locator(".unseen").get_by_text("scenes", exact=True).wait_for(state="attached")
+
+    page.keyboard.press("Escape")
+
+    page.get_by_role("button", name="Two leaders").wait_for(timeout=30_000)
+
+
 def test_a_chinese_browser_gets_chinese_until_the_reader_switches(visit, site):
     page = visit("#/learn", locale="zh-CN")
     assert page.get_attribute("html", "lang") == "zh"

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING
 
 from raftlab.core.events import ClientAsked
 from raftlab.language import listed, sentences, tr, tr_count
+from raftlab.scene.story.words import is_person, tight
 
 if TYPE_CHECKING:
     from raftlab.scene.story.beat import Beat
@@ -28,6 +30,16 @@ def name_own_entry(beats: list[Beat], command: str) -> None:
         beat.reason = sentences(yours, beat.reason)
 
 
+def name_buyers(beats: list[Beat]) -> None:
+    """If a command is only a person's name, call it "Eva's entry". Otherwise a node would seem to store a person."""
+
+    def named(command: re.Match[str]) -> str:
+        return tr("{person}'s entry", person=command[1]) if is_person(command[1]) else command[0]
+
+    for beat in beats:
+        beat.sentence, beat.reason = (tight(re.sub("`([^`]*)`", named, it)) for it in (beat.sentence, beat.reason))
+
+
 def name_other_client(timeline: Timeline, beats: list[Beat], own: list[str], seen: list[Beat]) -> None:
     """Say who sent a workload's command, in the first caption that names it. `own` has the user's commands.
 
@@ -37,7 +49,8 @@ def name_other_client(timeline: Timeline, beats: list[Beat], own: list[str], see
     writers = {name for name, it in timeline.state(0).clients.items() if it.workload and not it.workload.reads}
     requests = map(timeline.event, timeline.postings("ClientAsked"))
     sent = {it.text for it in requests if isinstance(it, ClientAsked) and it.client in writers} - set(own)
-    unnamed = {it for it in sent if not any(f"`{it}`" in beat.facts.get("whose", "") for beat in seen)}
+    strange = {it for it in sent if not is_person(it)}  # `name_buyers` explains a command that is a name.
+    unnamed = {it for it in strange if not any(f"`{it}`" in beat.facts.get("whose", "") for beat in seen)}
     for beat in beats:
         if new := [it for it in dict.fromkeys(f"{beat.sentence} {beat.reason}".split("`")[1::2]) if it in unnamed]:
             unnamed -= set(new)

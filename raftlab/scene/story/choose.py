@@ -89,6 +89,8 @@ def tell(
     most: int = MOST,
     start: int = 0,
     stop: int | None = None,
+    *,
+    whole_elections: bool = False,
 ) -> Story:
     """Return the story of a run, or of a part of it.
 
@@ -99,6 +101,7 @@ def tell(
         most: This limits the number of beats before the last beat. For `etcd up`, elections can add more beats.
         start: The part begins with the event at this position.
         stop: The part ends before this position. With None, it goes to the end of the run.
+        whole_elections: If true, each election that the story tells has a start and a result, even beyond `most`.
     """
     if (
         timeline.header.source == OWN_RAFT
@@ -136,7 +139,7 @@ def tell(
     beats = _best(found, most + 1)
     if timeline.header.source == LIVE_ETCD:
         return Story(_explain_terms(_written(_whole_elections(found, beats), cluster), timeline), walk.commits)
-    return Story(_written(beats, cluster), walk.commits)
+    return Story(_written(_whole_elections(found, beats) if whole_elections else beats, cluster), walk.commits)
 
 
 def _no_majority(cluster: Cluster) -> str:

@@ -104,9 +104,6 @@ class Lecture(Page):
         self._clicks += 1
         if key in ("pageup", "pagedown") and self._presenter.view().titles:
             self._presenter.turn_page(1 if key == "pagedown" else -1)
-        elif key == "escape":
-            self._presenter.close_help()
-            self.press(key)
         elif key:
             self.press(key)
 

@@ -1,0 +1,102 @@
+"""Explain what happens between the pictures that follow a teacher's action, such as elections that nobody wins."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from raftlab.core import events as e
+from raftlab.core.messages import RequestVote
+from raftlab.core.model import CANDIDATE
+from raftlab.language import listed, sentences, tr, tr_count
+from raftlab.scene.reach import runs
+from raftlab.scene.story.words import is_person, list_or_count
+
+if TYPE_CHECKING:
+    from raftlab.scene.story.beat import Beat
+    from raftlab.trace import Timeline
+
+
+def explain_gaps(timeline: Timeline, beats: list[Beat], action: int) -> None:
+    """Rewrite the reasons of `beats`, so that no term is skipped, and no waiting person disappears, without a word.
+
+    `action` is the position of the last event before the teacher's action.
+    """
+    if timeline.header.modified:
+        return  # These reasons rely on the rules of Raft.
+    wins = {at: _term_at(timeline, at) for at in timeline.postings("BecameLeader")}
+    winners = {(timeline.event(at).node, term) for at, term in wins.items()}
+    beats[0].reason = beats[0].reason or _lost_requests(timeline, action, winners)
+    before = action
+    for beat in beats:
+        if beat.is_about("elect.start", "elect.two", "elect.again", "elect.win"):
+            won = max((term for at, term in wins.items() if at < beat.position), default=0)
+            explain = _why_it_wins if beat.kind == "elect.win" else _why_this_term
+            beat.reason = explain(timeline, beat, won) or beat.reason
+        elif beat.kind == "entry.copy" and not beat.reason:
+            beat.reason = tr("A leader copies its whole log, including the entries from older terms.")
+        elif beat.is_about("down.", "fault"):
+            beat.reason = sentences(beat.reason, _left_waiting(timeline, before, beat))
+        before = beat.position
+
+
+def _term_at(timeline: Timeline, position: int) -> int:
+    return timeline.state(position).nodes[str(timeline.event(position).node)].current_term
+
+
+def _lost_requests(timeline: Timeline, action: int, winners: set[tuple[str | None, int]]) -> str:
+    """If a candidate won't win, and a partition has stopped some of its requests, say so. Otherwise return ""."""
+    cluster = timeline.state(action)
+    for name, node in cluster.nodes.items():
+        if node.role is CANDIDATE and runs(cluster, name) and (name, node.current_term) not in winners:
+            fates = {
+                it.to: it.fate
+                for it in timeline.events(0)
+                if isinstance(it, e.MessageSent) and isinstance(it.message, RequestVote)
+                if (it.node, it.message.term) == (name, node.current_term)
+            }
+            if cut := [to for to, fate in fates.items() if fate == "cut"]:
+                text = tr("{node}'s vote requests never reached {nodes}. {node} won't win term {term}.")
+                return text.format(node=name, nodes=list_or_count(cut, 4), term=node.current_term)
+    return ""
+
+
+def _why_this_term(timeline: Timeline, beat: Beat, won: int) -> str:
+    """Explain a candidate's term, if the term is too low or doesn't follow the last leader's term `won`."""
+    cluster, node, term = timeline.state(beat.position), beat.facts["node"], beat.facts["term"]
+    highest = max(it.current_term for it in cluster.nodes.values())
+    if term < highest and beat.kind == "elect.start":
+        text = tr("{node} hears no leader. It hasn't heard of term {highest}, so it starts only term {term}.")
+        return text.format(node=node, highest=highest, term=term)
+    if term <= won + 1:
+        return ""
+    terms = [str(it) for it in range(won + 1, term)]
+    failed = tr_count("Nobody has won term {terms}.", "Nobody has won terms {terms}.", len(terms), terms=listed(terms))
+    if len(terms) > 3:
+        failed = tr("Nobody has won terms {first} to {last}.", first=terms[0], last=terms[-1])
+    text = tr("In term {term}, a candidate again needs {needs} votes.", term=term, needs=beat.facts["needs"])
+    return sentences(failed, text)
+
+
+def _why_it_wins(timeline: Timeline, beat: Beat, won: int) -> str:
+    """If nodes have refused other candidates since term `won` because of their logs, compare them with the winner."""
+    refusals = (timeline.event(at) for at in timeline.postings("VoteRefused") if at < beat.position)
+    behind = {it.candidate for it in refusals if isinstance(it, e.VoteRefused) and it.reason == "log" and it.term > won}
+    logs = {name: (it.log.last_term, it.log.last_index) for name, it in timeline.state(beat.position).nodes.items()}
+    node = beat.facts["node"]
+    if "count" not in beat.facts:  # The election has started before the action.
+        return beat.reason or tr("A majority has voted for {node}.", node=node)
+    if not (older := sorted(it for it in behind if logs[it] < logs[node])):
+        return ""
+    text = tr("{node} has a newer log than {nodes}, and gets {count} votes. That is a majority.")
+    return text.format(node=node, count=beat.facts["count"], nodes=list_or_count(older))
+
+
+def _left_waiting(timeline: Timeline, before: int, beat: Beat) -> str:
+    """If a leader crashes or steps down in this beat, name the people who have waited for its commit."""
+    cluster = timeline.state(beat.position)
+    gone = [it for it in beat.facts["who"] if not runs(cluster, it)] if beat.kind == "fault" else [beat.facts["node"]]
+    for node in timeline.state(before).leaders():
+        people = [name for name, _ in node.waiting.values() if is_person(name)]
+        if people and node.name in gone and not (beat.kind == "fault" and cluster.nodes[node.name].waiting):
+            return tr("{person} gets no confirmation from {node}.", person=people[0], node=node.name)
+    return ""
