@@ -39,9 +39,10 @@ KEYS: Final[tuple[Key, ...]] = (
     ("u", tr("undo")),
     ("b", tr("black screen")),
     ("esc", tr("scenes")),
+    ("?", tr("close")),
 )
 """The help (key `?`) lists these keys."""
-_LAST_KEYS: Final = (("PageUp", tr_as("key", "back")), ("F5", tr("full screen")), *KEYS[-2:])
+_LAST_KEYS: Final = (("PageUp", tr_as("key", "back")), ("F5", tr("full screen")), *KEYS[-3:])
 """The help lists these keys in the last picture."""
 _WATCHING_KEYS: Final = (("PageDown", tr("go on")), *_LAST_KEYS)
 """The help lists these keys if the teacher can't change the picture."""
