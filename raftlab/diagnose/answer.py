@@ -306,7 +306,7 @@ def _with_endpoints_note(actions: list[Action]) -> tuple[Action, ...]:
             note = tr(
                 "Add your TLS flags to each `etcdctl` command. "
                 "If the command has no `--endpoints` flag, add this flag, too. "
-                "Use the client URL of a running node, as in `--endpoints=http://10.0.0.1:2379`."
+                "Use the client URL of a running node, as in `--endpoints=http://HOST:2379`."
             )
             actions[place] = replace(it, note=note)
             break

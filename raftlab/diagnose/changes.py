@@ -23,13 +23,13 @@ _SAME_START: Final = SECOND // 10
 _TEXTS: Final[dict[str, Sentences]] = {
     "new-version": tr("{node} starts with etcd {new} instead of {old}."),
     "new-flag": (
-        tr("{node} starts, and reports {new} instead of {old} for `--{flag}`."),
+        tr("{node} restarts with `--{flag}={new}`. Before, the value was `{old}`."),
         tr("{node} starts with the new flag `--{flag}={new}`."),
         tr("{node} starts without its earlier flag `--{flag}={old}`."),
     ),
     "odd-version": tr("{node} starts with etcd {new}. At the time of the trouble, {others} use {old}."),
     "odd-flag": (
-        tr("{node} starts, and reports {new} for `--{flag}`. At the time of the trouble, {others} use {old}."),
+        tr("{node} starts with `--{flag}={new}`. At the time of the trouble, {others} use `{old}`."),
         tr("{node} starts with the flag `--{flag}={new}`. At the time of the trouble, {others} don't have this flag."),
         tr("{node} starts without the flag `--{flag}={old}`. At the time of the trouble, {others} have this flag."),
     ),

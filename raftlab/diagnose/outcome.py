@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from enum import Enum, auto
+from itertools import pairwise
 from typing import Final
 
 from msgspec import Struct
@@ -59,7 +60,7 @@ def outcome_of(case: Case, system: System) -> Outcome:
     if until == "works-again" and (repair := _repair(case)):
         return repair
     is_back = "back" in case.marks
-    start = _later_start(case) if until and not is_back else None
+    start = _later_start(case) or _start_before_other_trouble(case) if until and not is_back else None
     if _is_removed_later(case):
         return Outcome(State.REMOVED, start)
     if is_back or start:
@@ -119,6 +120,19 @@ def _later_start(case: Case) -> Sign | None:
     after_us = max(_shown_us(case), _last_trouble_us(case) - OLD_NEWS)
     starts = (it for it in history.all("started", "", after_us + 1)[::-1] if original_name(it.node) in names)
     return next((it for it in starts if it not in case.signs and comeback(history, it.node, it.at_us - 1)), None)
+
+
+def _start_before_other_trouble(case: Case) -> Sign | None:
+    """Return a start after which the node follows a leader without this trouble, although a later start fails."""
+    history, node = case.history, case.node
+    # If other nodes complain about the node, then the node's own complaints are about other trouble.
+    signs = [it for it in case.signs if it.peer == node or case.first.peer != node]
+    last_us = max(it.at_us - OLD_NEWS * bool(_REPEATS_OLD_ERRORS.match(it.values.get("text", ""))) for it in signs)
+    starts = history.all("started", node, max(case.first.at_us, last_us) + 1) if node else []
+    for start, later in pairwise(starts):
+        if any(it.peer != node for it in history.all("follows", node, start.at_us, later.at_us)):
+            return start
+    return None
 
 
 def comeback(history: History, node: str, after_us: int) -> Sign | None:

@@ -21,7 +21,7 @@ UPGRADE = (
 )
 CHANGES = {
     "5 c warns data dir = x; 9 c warns data dir = y; 12 c warns data dir = y": (
-        "c starts, and reports y instead of x for `--data-dir`."
+        "c restarts with `--data-dir=y`. Before, the value was `x`."
     ),
     "5 c warns data dir = x; 9 c warns data dir = y; 9 a voters 10 11; 700 a connects b": "",
     "5 ab warns etcd Version: 3; 5 c warns etcd Version: 2": (
@@ -63,7 +63,8 @@ def test_a_finding_names_new_flags_but_no_secret(error: str, tmp_path: Path) -> 
     text = as_text(diagnosed(tmp_path), 200)
 
     assert all(
-        it in text for it in ("--auto-tls=true", "--max-txn-ops=5", "http://y instead of http://x for", "(a.log:4)")
+        it in text
+        for it in ("--auto-tls=true", "--max-txn-ops=5", "=http://y`. Before, the value was `http://x`", "(a.log:4)")
     )
     assert "secret" not in text
     assert (
@@ -84,7 +85,7 @@ PLAIN = "20 a gets-error c HTTP response to HTTPS"
 @pytest.mark.parametrize(
     ("outage", "words", "is_said"),
     [
-        (f"{MOVES}; 10 {DAMAGED}", "y instead of x for `--data-dir`. Ask your team", True),
+        (f"{MOVES}; 10 {DAMAGED}", "`--data-dir=y`. Before, the value was `x`. Ask your team", True),
         (f"{MOVES}; 10 c {EMPTY}", "lost its data", False),
         (f"{MOVES}; 10 c {EMPTY}", "undo the change of `--data-dir`", True),
         (f"{MOVES}; 10 b {EMPTY}", "b lost its data", True),
@@ -94,7 +95,7 @@ PLAIN = "20 a gets-error c HTTP response to HTTPS"
         ("30 ab voters 10 11; 30 b removes c; 40 b stops", "c was removed and", True),
         ("5 a voters 10 11; 7 a voters 10 11 13; 10 c fails cannot fetch cluster info", "mistake", False),
         ("10 abc forces", "repeat only", False),
-        (f"{MOVES}; 10 c is-taken-for b; 10 b is-taken-for c", "instead of", False),
+        (f"{MOVES}; 10 c is-taken-for b; 10 b is-taken-for c", "Before, the value", False),
         (UPGRADE, "a and b changed to etcd 3.5.1, but c did not", True),
         (f"{UPGRADE}; 30 c stops; 31 c warns etcd Version: 3.5.1; 31 c starts 2", "did not", False),
         (UPGRADE.replace("2 abc", "2 ab"), "did not", False),

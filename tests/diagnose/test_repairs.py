@@ -52,6 +52,8 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
             r"n2\+|is down|empty dir",
         ),
         ("certfixed-35", "raftlab can't tell whether the start of n3 at 07:39:42 ended", "no sign"),
+        ("tls-35", "whether the start of n3 at 07:25:35 ended", "refused n3's certificate.*\n.*no sign"),
+        ("update-35", "its own address is http://127.0.0.1:28263", "To find the right port"),
         ("corruptfixed-35", "Do this first: Check whether somebody has already repaired", "nodes have different"),
         ("fullfixed-35", "Nobody could write from", "etcdctl compact"),
         ("forcegrown-35", "The trouble has ended", "nobody can write|is down|are down|empty dir"),

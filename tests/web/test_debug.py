@@ -246,7 +246,7 @@ def test_a_leader_is_down_when_its_log_file_ends_suddenly():
 
 def test_a_replaced_node_keeps_its_name_and_is_no_cause_of_a_lost_majority():
     reader = dropped(*(OUTAGES / "unpromoted-35").iterdir())
-    assert "n1 finds no majority." in texts(reader, "small")
+    assert "n1 finds no majority." in reader.view.text
 
     reader.use("n1 finds no majority. n1.log.gz:126")
 
@@ -440,9 +440,16 @@ def test_a_whole_new_set_of_files_replaces_a_single_open_file():
     assert "(2)" not in reader.view.text
 
 
+def test_why_shows_a_step_of_the_diagnosis_only_in_the_words_of_the_diagnosis():
+    text = dropped(*sorted((OUTAGES / "removed-35").glob("*.log*"))).view.text
+
+    assert "This event is a step of the diagnosis" in text
+    assert "Recorded state" not in text
+
+
 def test_why_explains_the_lines_of_a_node_that_cannot_start():
     reader = dropped(OUTAGES / "disc-35" / "n1.log.gz")
-    assert "n1 wrote this line while its Raft wasn't running." in reader.view.text
+    assert "n1 is starting or stopping, so the picture shows that n1 is down." in reader.view.text
 
     reader.use("Next event")
     reader.use("Next event")

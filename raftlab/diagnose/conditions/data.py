@@ -405,9 +405,17 @@ def address_was_updated(case: Case) -> bool:
     for update in history.all("address-updated", "", at_us - 600 * SECOND, at_us):
         is_repeated = history.last("restarted", update.node, update.at_us - OLD_NEWS, update.at_us)
         if update.peer == case.node and update.values["address"] in case.values["error"] and not is_repeated:
-            case.values["new_url"] = url = update.values["url"]
+            url = update.values["url"]
+            case.values |= _new_address(case, url)
             return case.mark("update", update) and not (flags and flags.values["url"] == url)
     return False
+
+
+def _new_address(case: Case, url: str) -> dict[str, str | bool]:
+    """Return the values for a new peer URL. `own_url` is the URL in the node's flags, if it is known and differs."""
+    flags = case.history.last("flags", case.node)
+    own_url = flags.values["url"] if flags and flags.values["url"] not in (url, DEFAULT_PEER_URL) else ""
+    return {"new_url": url, "own_url": own_url, "no_own_url": not own_url}
 
 
 def has_unused_port(case: Case) -> bool:
@@ -425,7 +433,7 @@ def has_unused_port(case: Case) -> bool:
     old = history.last("flags", case.node) or history.last("place", case.node)
     if not old or any(it.peer == case.node for it in history.all("unreachable", start_us=case.start_us)):
         return False
-    case.values |= {"new_url": url, "old_url": old.values.get("url", "")}
+    case.values |= _new_address(case, url) | {"old_url": old.values.get("url", "")}
     known = [case.values["old_url"], *(it.values["value"] for it in history.all("setting", case.node))]
     return known[0] not in ("", DEFAULT_PEER_URL) and not re.search(rf":{url.rpartition(':')[2]}\b", " ".join(known))
 

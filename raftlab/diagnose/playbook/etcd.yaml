@@ -481,7 +481,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Check that {node} has the status `started`."
       command: etcdctl member list -w table
   updated-address: &correct-address
-    - text: "Check that {new_url} is {node}'s address for other nodes, not its address for clients. If the address is wrong, correct it."
+    - text: "{node}'s log file shows that its own address is {own_url}. If {new_url} was a mistake, correct it with the command below."
+      command: "etcdctl member update {id} --peer-urls={url}"
+      reason: This command needs a majority. Don't delete any data.
+    - text: "{?no_own_url}Check that {new_url} is {node}'s address for other nodes, not its address for clients. If the address is wrong, correct it."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: "To find the right port, search {node}'s log file for `listening for peers` or `listen-peer-urls`. `etcdctl member update` needs a majority. Don't delete any data."
   unused-address: *correct-address
@@ -490,7 +493,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If you still need {node}, add it again. Start it with an empty directory and `--initial-cluster-state=existing`."
       wipes: true
       command: "etcdctl member add {name} --peer-urls={peer_url}"
-      reason: If `etcdctl member list` already shows this peer URL, skip `etcdctl member add`.
+      reason: Also use the settings that this command prints. If `etcdctl member list` already shows this peer URL, skip `etcdctl member add`.
   majority-removed: &keep-data
     - text: "Keep the data of {nodes}, although etcd tells you to delete this data."
     - text: Look for `--force-new-cluster` in the flags of the other nodes. Also give raftlab their log files.

@@ -55,9 +55,7 @@ _WENT_ON: Final = {
     -1: tr("The search started again at the last event."),
 }
 _ENDS: Final = tr("This error stops {node}, so the picture shows that {node} is down.")
-_NOT_RUNNING: Final = tr(
-    "{node} wrote this line while its Raft wasn't running. The picture shows a node as down until its Raft has started."
-)
+_NOT_RUNNING: Final = tr("{node} is starting or stopping, so the picture shows that {node} is down.")
 _TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")
 
 
@@ -354,7 +352,11 @@ class Stepper:
         text = screen_text(line_of(file, line)[:_LONGEST_LINE])
         return self._with_hits(tag("p.raw", tag("b", self._place(file, line)), " ", text, tabindex=0))
 
-    def _row(self, position: int, go: Callable[[int], None], note: str = "", **attributes: object) -> Element:
+    def _row(
+        self, position: int, go: Callable[[int], None], note: str = "", *, step: str = "", **attributes: object
+    ) -> Element:
+        """Return an event's row. The text of a `step` of the diagnosis replaces the event's own sentence."""
+        words = marked(screen_text(step)) if step else screen_text(self._now.words_at(position))
         timeline, is_here = self.lane.timeline, position == self._marked
         event, unit = timeline.event(position), timeline.header.unit
         looks = {
@@ -364,7 +366,7 @@ class Stepper:
         return tag(
             ".".join(["button.event", *(name for name, is_so in looks.items() if is_so)]),
             tag("time", (short_time if unit == "clock" else row_time)(event.at_us, unit)), " ",
-            tag("span", screen_text(self._now.words_at(position)), " ", tag("small", marked(screen_text(note)))), " ",
+            tag("span", words, " ", tag("small", marked(screen_text(note)))), " ",
             tag("cite", self.place(position)),
             on_click=partial(go, position), aria_current=is_here and "true", data_centre=is_here and str(position),
             **attributes,
@@ -375,7 +377,7 @@ class Stepper:
 
     def _why(self) -> Child:
         if self._is_named_by_step:  # The current event doesn't match the step, so its causes would mislead.
-            return self._list(self._row(self.proofs[it], self.seek, it.text) for it in self.findings()[0].steps)
+            return self._list(self._row(self.proofs[it], self.seek, step=it.text) for it in self.findings()[0].steps)
         explained, here = self._explained, self.lane.position
         effects = [self._row(it, self._visit) for it in explained.effects]
         causes, event = explained.causes, self.lane.timeline.event(here)
@@ -400,8 +402,8 @@ class Stepper:
         ):
             down = (_ENDS if event.text.startswith("fatal: ") else _NOT_RUNNING).format(node=event.node)
         remark = len(causes) == 1 and tr("The trace names no earlier event as the cause of this event.")
-        if remark and (steps := next(chains, None)):
-            causes, remark = steps, self._asked in steps and tr("This event is a step of the diagnosis:")
+        if steps := next(chains, {}) if remark else {}:
+            causes, remark = {}, self._asked in steps and tr("This event is a step of the diagnosis:")
         elif remark and ongoing and isinstance(asked, SourceNoted):
             remark = tr("The diagnosis for this time: {headline}", headline=screen_text(ongoing.headline))
         elif remark and isinstance(self.lane.timeline.event(next(iter(causes))), CommandGiven):
@@ -409,6 +411,7 @@ class Stepper:
         rows = self._list(
             remark and tag("p.muted", marked(remark)),
             (self._row(position, self._visit, words) for position, words in causes.items()),
+            (self._row(position, self._visit, step=words) for position, words in steps.items()),
             bool(effects) and tag("p.muted", tr("It led to")),
             effects,
         )
