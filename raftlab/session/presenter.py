@@ -2,7 +2,7 @@
 
 PageDown plays the next beat and stops at its result. PageUp goes back. A digit chooses a node. The next key can crash
 this node, pause it, or cut it off. The simulation goes on from there. Escape never ends a lecture: it only cancels a
-choice, or opens or closes the list of scenes.
+choice, closes the help, or opens or closes the list of scenes.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
 from raftlab.language import tr, tr_as
 from raftlab.scene.hall import PLACES, Key, View
 from raftlab.scene.reach import longer_logs, sides
+from raftlab.scene.story.after_action import YOU, waits_for_new_entry
 from raftlab.session.player import Player
 from raftlab.session.real_player import RealPlayer
 
@@ -27,21 +28,21 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from raftlab.core.commands import AnyCommand
+    from raftlab.scene.scene import Scene
 
 NEXT: Final = ("pagedown", "right", "space", "enter", "down", "n")
 BACK: Final = ("pageup", "left", "up", "backspace", "p")
 BLACK: Final = ("b", ".")
 KEYS: Final[tuple[Key, ...]] = (
-    ("1-9", tr("node")),
     ("w", tr("write")),
     ("/", tr_as("action", "cut")),
     ("x", tr("repair")),
     ("u", tr("undo")),
     ("b", tr("black screen")),
-    ("esc", tr("scenes")),
-    ("?", tr("close")),
+    ("s", tr("scenes")),
+    ("esc", tr("close")),
 )
-"""The help (key `?`) lists these keys."""
+"""The help (key `?`) lists these keys, after the numbers of the nodes."""
 _LAST_KEYS: Final = (("PageUp", tr_as("key", "back")), ("F5", tr("full screen")), *KEYS[-3:])
 """The help lists these keys in the last picture."""
 _WATCHING_KEYS: Final = (("PageDown", tr("go on")), *_LAST_KEYS)
@@ -127,6 +128,11 @@ class Presenter:
         return next((part for part in self.parts if part.without is self.part), None)
 
     @property
+    def scenes_key(self) -> str:
+        """Return the key for a button that opens or closes the list of scenes. Escape would only close the help."""
+        return "s" if self._helping else "escape"
+
+    @property
     def moving(self) -> bool:
         """Return whether the picture changes with time."""
         return not self._black and not self._listing and self.player.moving
@@ -140,7 +146,7 @@ class Presenter:
 
     def press(self, key: str) -> None:
         """Handle a key: one of `NEXT` or `BACK`, "escape", "home", "end", or a character."""
-        if self._helping and key in ("?", "h"):
+        if self._helping and key in ("escape", "?", "h"):
             self._helping = False
             return
         self._message, self._helping = "", False
@@ -160,7 +166,7 @@ class Presenter:
 
     def _play(self, key: str) -> None:
         player, self._skipped = self.player, ""
-        if self.shows_rules and key not in (*NEXT, *BACK, "home", "escape", "?", "h"):
+        if self.shows_rules and key not in (*NEXT, *BACK, "home", "escape", "s", "?", "h"):
             return  # The last picture lists all rules. Only the keys above work in this picture.
         if key in NEXT:
             self._next()
@@ -173,9 +179,9 @@ class Presenter:
             player.skip_to_now()
         elif key == "end":
             self.show_rules()
-        elif key == "escape":
+        elif key in ("escape", "s"):
             self._listing, self._chosen, self._typed = True, self.at, ""
-        elif key == "s":
+        elif key == "a":
             player.play()
         elif key.isascii() and key.isdecimal():
             self._choose_node(key)
@@ -390,7 +396,10 @@ class Presenter:
             self._message = tr("There is no leader now, so no node can store your entry.")
         elif self.player.show.is_lecture:  # In the lecture's story, each entry has a buyer. So you buy a free seat.
             count = sum(isinstance(it, Propose) for _, it in self.player.actions)
-            self._do(Propose(f"{ascii_lowercase[count % 20]}=You", leader))
+            text = f"{ascii_lowercase[count % 20]}={YOU}"
+            if any(it.workload and it.workload.text == "{name}" for it in cluster.clients.values()):
+                text = f"{YOU}{count + 1}" if count else YOU  # This scene's entries are only names.
+            self._do(Propose(text, leader))
         else:
             self._do(Propose(f"z={last + 1}", leader))
 
@@ -447,6 +456,18 @@ class Presenter:
         number, count = self._planned.index(self.part) + 1, len(self._planned)
         return tr("Scene {number} of {count}: {title}", number=number, count=count, title=self.part.title)
 
+    def _node_hint(self) -> Key:
+        numbers = [it for it in "123456789" if self._node_for(it)] or ["1"]
+        return (f"{numbers[0]}-{numbers[-1]}" if len(numbers) > 1 else numbers[0], tr("node"))
+
+    def _with_write_hint(self, scene: Scene) -> Scene:
+        """If the teacher's action ends with an older term's entry that isn't committed, say how to commit it."""
+        player = self.player
+        is_last = player.has_acted and player.beat == len(player.show.beats) - 1
+        if is_last and player.show.is_lecture and not scene.reason and waits_for_new_entry(player.state()):
+            return replace(scene, reason=tr("Press w: the leader will commit a new entry, and all entries before it."))
+        return scene
+
     def view(self) -> View:
         """Return what the screen shows now."""
         if self._black:
@@ -462,7 +483,7 @@ class Presenter:
             )
         if self.shows_rules:
             return View(rules=self._rules, scene=self.player.scene(), keys=_LAST_KEYS if self._helping else ())
-        scene = replace(self.player.scene(), earlier_terms=self.player.earlier_terms)
+        scene = replace(self._with_write_hint(self.player.scene()), earlier_terms=self.player.earlier_terms)
         if self._cut is not None:
             keys: tuple[Key, ...] = (("↑ ↓", tr("move the line")), ("enter", tr_as("action", "cut")))
             if leader := self._leader():
@@ -476,11 +497,11 @@ class Presenter:
             keys = tuple(it for it in KEYS if it[0] != "u" or self.player.lane.can_fork)
             if not self.player.can_act:
                 return View(scene, keys=(*_WATCHING_KEYS, *rule), message=_ONLY_WATCH)
-            return View(scene, keys=(*keys, *rule), message=_NODE_FIRST)
+            return View(scene, keys=(self._node_hint(), *keys, *rule), message=_NODE_FIRST)
         if self._leaving and self.part.is_live and self.part.rule and not self.player.question_waits_for:
             # Show the rule now, because the students have just seen its effect.
             scene = replace(scene, sentence=self.part.rule, question=None)
         if self._rules and not self.player.beat and not self.player.has_acted:  # A scene of a lecture begins.
-            keys = (("1-9", tr("node")), ("c", tr("crash"))) if self.part.is_live else ()
+            keys = (self._node_hint(), ("c", tr("crash"))) if self.part.is_live else ()
             return View(scene, heading=self._heading(), keys=keys, message=self._message)
         return View(scene, message=self._message)

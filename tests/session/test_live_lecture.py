@@ -338,8 +338,29 @@ def test_two_deleted_entries_stay_crossed_out_beside_their_node() -> None:
     assert sum(it.key.endswith("strike") for it in (*frame.still, *frame.moving)) == 2
 
 
+@pytest.mark.parametrize("keys", ["w", "1/w", "1c...w", "1c...2/w", "1c...4/w"])
+def test_the_steps_after_w_tell_what_becomes_of_your_entry(keys: str) -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, *("pagedown" if key == "." else key for key in keys))
+
+    assert it.player.actions[-1][1].text == "You"
+    assert any("your entry" in beat.sentence for beat in it.player.show.beats[:2])
+
+
+def test_the_last_step_says_that_w_commits_an_older_terms_entry() -> None:
+    it = at_first("ann-buys", "own")
+    it.player.go(1)
+    press(it, "1", "c")
+    it.player.go(99)
+    assert scene_of(it).reason.startswith("Press w")
+
+    press(it, "w")
+    it.player.go(99)
+    assert (it.player.state().leader().commit_index, scene_of(it).reason) == (2, "")
+
+
 @pytest.mark.parametrize(
-    ("name", "keys", "command"), [("crash-any-node", "1/w", "a=You"), ("two-leaders", "4w", "a=You")]
+    ("name", "keys", "command"), [("crash-any-node", "w1/w", "You2"), ("two-leaders", "4w", "a=You")]
 )
 def test_the_first_caption_about_the_teachers_entry_says_whose_it_is(name: str, keys: str, command: str) -> None:
     it = at_first(name, "own")

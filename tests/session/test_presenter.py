@@ -251,14 +251,15 @@ b: black
 w: one 0
 .: black
 escape: one 0
-?: one 0 1-9 w / x u b esc ? Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.
+?: one 0 1-3 w / x u b s esc Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.
 x: one 0 The network isn't cut.
-h: one 0 1-9 w / x u b esc ? Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.
+h: one 0 1-3 w / x u b s esc Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.
 home: one 0
-?: one 0 1-9 w / x u b esc ? Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.
+?: one 0 1-3 w / x u b s esc Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.
 ?: one 0
-?: one 0 1-9 w / x u b esc ? Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.
-escape: '': [One] Two
+?: one 0 1-3 w / x u b s esc Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.
+escape: one 0
+s: '': [One] Two
 right: '': One [Two]
 enter: two 0
 o: broken 0
@@ -605,7 +606,7 @@ def test_the_leader_can_crash_before_anybody_has_confirmed_an_entry() -> None:
 def test_a_real_cluster_has_no_keys_that_change_it() -> None:
     it = Presenter([trace_part([str(data_path("tests", "data", "etcd", "part_leader3-zap"))])])
     it.press("?")
-    assert [key for key, _ in it.view().keys] == ["PageDown", "PageUp", "F5", "b", "esc", "?"]
+    assert [key for key, _ in it.view().keys] == ["PageDown", "PageUp", "F5", "b", "s", "esc"]
 
     it.press("w")
     assert it.view().message == "This is a recording. You can't change it."

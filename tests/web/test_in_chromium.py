@@ -244,12 +244,16 @@ def test_a_key_hides_the_lectures_buttons_under_a_resting_mouse(visit):
 
 
 @pytest.mark.parametrize("place", ["scene=1", "scene=2&step=5", "scene=6&rules=1"])
-def test_one_escape_lists_the_scenes_as_the_help_says(visit, place):
+def test_escape_closes_the_help_and_s_lists_the_scenes_as_the_help_says(visit, place):
     page = visit(f"#/present/short-lecture?{place}")
     page.keyboard.press("?")
-    page.locator(".unseen").get_by_text("scenes", exact=True).wait_for(state="attached")
+    hint = page.locator(".unseen").get_by_text("scenes", exact=True)
+    hint.wait_for(state="attached")
 
     page.keyboard.press("Escape")
+    hint.wait_for(state="detached")
+    assert page.get_by_role("button", name="Two leaders").count() == 0
+    page.keyboard.press("s")
 
     page.get_by_role("button", name="Two leaders").wait_for(timeout=30_000)
 

@@ -3,15 +3,35 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from raftlab.core.events import ClientAsked
 from raftlab.language import listed, sentences, tr, tr_count
+from raftlab.scene.reach import config_of, reached, runs
 from raftlab.scene.story.words import is_person, tight
+from raftlab.view.quorum import is_quorum
 
 if TYPE_CHECKING:
+    from raftlab.core.model import Cluster
     from raftlab.scene.story.beat import Beat
     from raftlab.trace import Timeline
+
+YOU: Final = "You"
+"""In a lecture, this is the buyer's name in the teacher's entries."""
+
+
+def waits_for_new_entry(cluster: Cluster) -> bool:
+    """Return whether the leader's last entry is from an older term, isn't committed, and needs only a new entry."""
+    leader = cluster.leader()
+    if leader is None or cluster.off or not runs(cluster, leader.name):
+        return False
+    near = [name for name in reached(cluster, leader.name) if runs(cluster, name)]
+    return (
+        leader.log.last_term < leader.current_term
+        and all(it.commit_index < leader.log.last_index for it in cluster.nodes.values())
+        and all(cluster.nodes[name].current_term <= leader.current_term for name in near)
+        and is_quorum(config_of(cluster, leader.name), near)
+    )
 
 
 def nothing_missing(hidden: int) -> str:
@@ -24,6 +44,8 @@ def nothing_missing(hidden: int) -> str:
 
 def name_own_entry(beats: list[Beat], command: str) -> None:
     """Say that `command` is the user's, in the first caption that names it."""
+    if command == YOU:
+        return  # `name_buyers` calls it "your entry".
     if beat := next((it for it in beats if f"`{command}`" in it.sentence), None):
         yours = tr("`{command}` is your own test entry.", command=command)
         beat.facts["whose"] = sentences(yours, beat.facts.get("whose", ""))
@@ -34,6 +56,9 @@ def name_buyers(beats: list[Beat]) -> None:
     """If a command is only a person's name, call it "Eva's entry". Otherwise a node would seem to store a person."""
 
     def named(command: re.Match[str]) -> str:
+        if command[1] == YOU:
+            is_first = command.string[: command.start()][-2:] in ("", ". ")
+            return tr("Your entry") if is_first else tr("your entry")
         return tr("{person}'s entry", person=command[1]) if is_person(command[1]) else command[0]
 
     for beat in beats:
@@ -62,5 +87,7 @@ def name_other_client(timeline: Timeline, beats: list[Beat], own: list[str], see
             is_missing = not leader.log.snapshot_index and all(it.text != own[-1] for it in leader.log)
             if is_missing and entry and entry.text in sent:
                 text = tr("An automatic client sent {what}. Your `{command}` is not in {leader}'s log.")
+                if own[-1] == YOU:
+                    text = tr("An automatic client sent {what}. Your entry is not in {leader}'s log.")
                 beat.reason = text.format(what=beat.facts["what"], command=own[-1], leader=leader.name)
                 beat.facts["compares_logs"] = True

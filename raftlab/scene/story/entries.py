@@ -228,7 +228,7 @@ class Entries:
                 )
             walk.note("entry.commit", **facts, because=because, with_older=with_older)
             self._told_in, self._more = walk.situation, None
-        elif self._told_in != walk.situation and is_own:
+        elif is_own and (self._told_in != walk.situation or self._is_users_first(entry, stored_at)):
             because = can_commit
             if config.outgoing:
                 because = tr("A majority of the old voters and a majority of the new voters have the entry.")
@@ -252,6 +252,15 @@ class Entries:
             self._more = walk.note(
                 "entry.more", count=1, text=tr("The leader commits one more entry in the same way."), **facts
             )
+
+    def _is_users_first(self, entry: Entry, stored_at: int) -> bool:
+        """Return whether this is the user's new entry, and all commit beats so far are about entries before it."""
+        walk = self.walk
+        told = [*walk.noted("entry.commit"), *walk.noted("entry.can")]
+        if stored_at < walk.start or any(it.facts["start"] >= walk.start for it in told):
+            return False
+        asked = (walk.timeline.event(at) for at in walk.timeline.postings("ClientAsked") if walk.start <= at)
+        return any(isinstance(it, e.ClientAsked) and (it.client, it.text) == ("you", entry.text) for it in asked)
 
     def apply(self, event: e.EntryApplied | e.EntriesApplied) -> None:
         """Add a beat the first time that a leader skips an entry because the entry repeats an earlier request."""

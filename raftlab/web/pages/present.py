@@ -105,7 +105,7 @@ class Lecture(Page):
         if key in ("pageup", "pagedown") and self._presenter.view().titles:
             self._presenter.turn_page(1 if key == "pagedown" else -1)
         elif key:
-            self.press(key)
+            self.press(self._presenter.scenes_key if key == "escape" else key)
 
     def _click_node(self, name: str) -> None:
         self._note = ""
