@@ -661,9 +661,7 @@ class _Writer:
         broke = history.last("connection-broke", start_us=history.end_us - SECOND // 2)
         loss = self._lost_connections(broke) if broke and broke.peer not in named else ""
         same_term = fill(SAME_TERM, leaders_of_one_term(history))
-        # The main finding can say that a node lost elections. Then the sentence speaks of "another node".
-        lost_elections = findings[0].kind in ("log-behind", "votes-refused")
-        ending = self.ending | {"lost_elections": lost_elections}
+        ending = dict(self.ending)
         if findings[0].kind == "many-groups":  # Such a cluster has no single leader.
             ending |= {"no_leader": False, "leader": ""}
         state = fill(SENTENCES, ending)

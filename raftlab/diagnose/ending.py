@@ -30,7 +30,6 @@ SENTENCES: Final = (
     tr("At the end of these files, a node of another cluster answers at {replaced}'s address."),
     tr("{?shutdown}The files end with a shutdown. Just before the shutdown, {down} <down:is|are> down."),
     tr("At the end of these files, {down} <down:is|are> down."),
-    tr("{?no_leader}{?lost_elections}raftlab can't tell whether another node is the leader at the end."),
     tr("{?no_leader}raftlab can't tell whether the cluster has a leader at the end."),
 )
 LAST_LEADER: Final = (

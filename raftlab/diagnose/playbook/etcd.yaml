@@ -181,7 +181,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   empty-majority:
     - text: "If {rest} still <rest:runs|run>, stop <rest:it|them> at once. Then copy <rest:its|their> data <rest:directory|directories> to a safe place."
       reason: The new leader can send entries to each running node. These entries can change the node's old data, even if no client uses this node. To check your copy, run `grep -cF OLD_KEY member/snap/db` in it. OLD_KEY is the name of an old key. If the result is above 0, you can probably restore this key.
-    - text: If all nodes still have their old data, correct `--data-dir` or the mounts, and skip the restore.
+    - text: Look for the old data on the machines of the empty nodes. Perhaps only `--data-dir` or a mount is wrong. If you find all old data, start the nodes with it, and skip the restore.
     - text: Stop all nodes. Restore each node from the same snapshot file. This file must contain the old keys.
       wipes: true
       is_fallback: true

@@ -1017,7 +1017,7 @@ log-behind:
     - "{node} could not become the leader: its log was behind."
   effect:
     - "After that, the cluster had no leader for {leaderless}. It had a leader again at {new_leader.time}."
-    - "{node} can't get the vote of a node with a newer log. And without a connection, {callers} can't get the vote of {unreached}. If nobody gets a majority, the cluster has no leader, and can't write."
+    - "{?callers}{?unreached}Each of these two problems can cost a candidate a vote. If nobody gets a majority, the cluster has no leader, and can't write."
     - "From {time} on, {others} refused to vote for {node}."
   steps:
     first: "{first} refuses to vote for {node}, whose log is behind."

@@ -28,7 +28,7 @@ from raftlab.diagnose.playbook import kinds
 from raftlab.language import sentences, tr
 from raftlab.scene.colours import term_line
 from raftlab.scene.moment import Moments
-from raftlab.scene.picture import Picture, snapshot_text
+from raftlab.scene.picture import UNTOLD, Picture, snapshot_text
 from raftlab.scene.reach import members
 from raftlab.scene.scene import Scene
 from raftlab.session import Lane, Opened
@@ -300,7 +300,7 @@ class Stepper:
             tag("div.moment", words, steps),
             _snapshot_note(self._scene.after),
             picture,
-            _ring_note(self._scene.after),
+            _notes(self._scene.after),
         )
         moment = tag("div.card", content, data_reveal=self._reveals or None)
         note = self._name_note(tag("div", words, panel))
@@ -513,10 +513,15 @@ def _snapshot_note(shown: Picture) -> Child:
     return None
 
 
-def _ring_note(shown: Picture) -> Child:
-    """Return a note that explains the ring of a pre-candidate, if the picture has one."""
-    text = tr("A dashed ring marks a pre-candidate. This node asks the others whether it could win an election.")
-    return any(row.is_pre_candidate for row in shown.rows) and tag("p.muted.snapshot-note", text)
+def _notes(shown: Picture) -> Child:
+    """Return a note that explains the colours of the nodes, and the rare marks that the picture has."""
+    notes = [tr("A node's colour and number show its term. Only a leader has a crown.")]
+    if any(row.last == UNTOLD for row in shown.rows):
+        notes.append(tr("`?` means that the log files don't show this value."))
+    if any(row.is_pre_candidate for row in shown.rows):
+        ring = tr("A dashed ring marks a pre-candidate. This node asks the others whether it could win an election.")
+        notes.append(ring)
+    return tag("p.muted.snapshot-note", marked(sentences(*notes)))
 
 
 def table(rows: Sequence[Sequence[Child]]) -> Element:

@@ -144,6 +144,7 @@ class TimeScale:
             words = words | {"lost": tr("tried to become the leader (the colour shows the term)")}
         if len({it.term for it in shown if it.kind in ("leads", "unsure")}) > 1:
             words = words | {"leads": tr("leader (the colour shows the term)")}
+            fills["leads"] = "--fill:none"  # The followers in the picture can have the same colour as a bar.
         signs = (tag(f"span.is-{it}", words[it], style=fills.get(it)) for it in kinds)
         missing = not all(self._lanes.values()) and tag("span.is-missing", tr("no log file"))
         more = tr_count("{count} more node isn't shown", "{count} more nodes aren't shown", self._left_out)
