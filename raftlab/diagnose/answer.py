@@ -454,7 +454,7 @@ class _Writer:
             text = tr("The trouble has ended: at {time}, {nodes} <nodes:works|work> with other nodes again.")
             return fill(text, {"time": time, "nodes": sorted({node for it in outcomes for node in it.nodes})})
         if start := last.sign:
-            text = tr("raftlab can't tell whether the start of {node} at {time} ended the trouble.")
+            text = tr("Later, at {time}, {node} starts again. raftlab can't tell whether that ended the trouble.")
             return fill(text, {"node": start.node, "time": self._time(start.at_us)})
         return ""
 

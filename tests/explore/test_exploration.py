@@ -415,3 +415,10 @@ def test_a_condition_that_no_run_reaches_names_what_the_search_leaves_out() -> N
     answer = " ".join(search.result().sentences)
     assert "PreVote" in answer
     assert "restarts in the same step" in answer
+
+
+def test_any_node_can_begin_if_the_condition_compares_names() -> None:
+    runs = explore(limits=Limits(terms=1), reach="leader.name == max(n.name for n in nodes)")
+    runs.advance(1000)
+
+    assert runs.progress().depth == 1

@@ -53,7 +53,7 @@ advice:
     - text: "{?back}Find out why {ended} stopped."
       command: &killed journalctl -t kernel | grep -i -E 'oom|killed process'
       reason: Run this on each machine where a node stopped. The output shows whether the kernel ended a process to free memory.
-    - text: "{?not_back}Repair the problem that stopped {failed}."
+    - text: "Repair the problem that stopped {failed}."
       reason: "{fatal} logs this message: `{fatal.text}`."
     - text: "{?not_back}Start {to_restart}, if <to_restart:its|their> data is good."
       reason: When a majority is running, the cluster works again without your help. Restore a backup only if the disks are lost for ever.

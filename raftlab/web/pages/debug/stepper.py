@@ -202,12 +202,14 @@ class Stepper:
             self._said = tr("The list has no later event.") if way > 0 else tr("The list has no earlier event.")
 
     def _tells_nothing(self, position: int) -> bool:
-        """Return whether an event only says what the files don't show. The list and the arrows skip such an event."""
+        """Return whether an event is only raftlab's own note. The list and the arrows skip such an event."""
         event = self._now.event_at(position)
         if isinstance(event, NodeObserved):
             return bool(event.unknown) and event == NodeObserved(
                 event.at_us, event.node, event.cause, event.rule, unknown=event.unknown
             )
+        if isinstance(event, SourceNoted):  # The diagnosis needs such a note, but nothing happened at that time.
+            return event.text.startswith("raftlab found that")  # not for people
         return isinstance(event, MessageDropped) and event.reason == "unseen"
 
     def place(self, position: int) -> str:

@@ -142,9 +142,10 @@ class TimeScale:
             words = words | {"lost": tr("tried to become the leader (the number is the term)")}
         elif len({it.term for it, _ in circles}) > 1:
             words = words | {"lost": tr("tried to become the leader (the colour shows the term)")}
-        if len({it.term for it in shown if it.kind in ("leads", "unsure")}) > 1:
+        if len(led := sorted({it.term or 0 for it in shown if it.kind in ("leads", "unsure")})) > 1:
             words = words | {"leads": tr("leader (the colour shows the term)")}
-            fills["leads"] = "--fill:none"  # The followers in the picture can have the same colour as a bar.
+            # With only one colour, a follower in the picture could look like a leader.
+            fills["leads"] = f"--fill:linear-gradient(90deg, {term_colour(led[-2])} 50%, {term_colour(led[-1])} 0)"
         signs = (tag(f"span.is-{it}", words[it], style=fills.get(it)) for it in kinds)
         missing = not all(self._lanes.values()) and tag("span.is-missing", tr("no log file"))
         more = tr_count("{count} more node isn't shown", "{count} more nodes aren't shown", self._left_out)
