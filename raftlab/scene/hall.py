@@ -173,7 +173,11 @@ class Hall:
             size = size_to_fit(name, 40, 552 - indent, bold=True)
             found.append(Text(f"scene {place} number", 1, x + 4, y + 326, number, 38, theme.muted))
             found.append(Text(f"scene {place} title", 1, x + indent, y + 326, name, size, theme.ink, bold=True))
-        keys = (("PageUp PageDown", tr("choose")), ("enter", tr("show (or b)")), ("a–z", tr("find another one")))
+        keys = (
+            ("PageUp PageDown", tr("choose")),
+            ("enter", tr("show this scene")),
+            ("a–z", tr("search more scenarios")),
+        )
         return [*found, *self._keys(View(keys=(*keys, ("esc", tr("back")))))]
 
     def _rules(self, rules: tuple[str, ...]) -> list[Shape]:

@@ -179,7 +179,7 @@ def test_entries_from_before_an_action_get_their_commit_and_repeated_ones_are_ex
 def test_logs_that_stay_different_get_their_reason_and_the_key_that_helps() -> None:
     it = at_first("two-leaders", "own")
     press(it, "x", "pagedown", "pagedown")
-    assert scene_of(it).reason == "When n4 gets an entry 2, this entry will replace the extra entries on n1 and n2."
+    assert scene_of(it).reason == "After the next write, n1 and n2 will delete the entries that n4 doesn't have."
 
     press(it, "pagedown")
     assert "Press w" in it.view().message

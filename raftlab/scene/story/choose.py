@@ -163,8 +163,8 @@ def _why_logs_differ(cluster: Cluster) -> str:
         return text.format(leader=leader.name, nodes=list_or_count(others))
     if leader is None or not longer:
         return ""
-    text = tr("When {leader} gets an entry {index}, this entry will replace the extra entries on {nodes}.")
-    return text.format(leader=leader.name, index=leader.log.last_index + 1, nodes=list_or_count(longer))
+    text = tr("After the next write, {nodes} will delete the entries that {leader} doesn't have.")
+    return text.format(leader=leader.name, nodes=list_or_count(longer))
 
 
 def _why_it_leads(cluster: Cluster) -> str:
