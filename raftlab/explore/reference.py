@@ -42,33 +42,33 @@ class ReferenceModel:
     _symmetric = False
 
     def __init__(self, limits: Limits) -> None:
-        self._limits = limits
+        self.limits = limits
         self._nodes: Numbers[Node] = Numbers()
         self._networks: Numbers[frozenset[Message]] = Numbers()
         self._shifts = [BITS * (name + 1) for name in range(limits.nodes)]
         self.start = self._networks[frozenset()]
         self.start += sum(self._field(Node(name, (Peer(),) * limits.nodes)) for name in range(limits.nodes))
-        self._steps: Memo[int, list[tuple[int, Memo[int, Steps]]]]
-        self._steps = Memo(lambda network: [(it, Memo(partial(self._differences, network))) for it in self._shifts])
+        self.steps: Memo[int, list[tuple[int, Memo[int, Steps]]]]
+        self.steps = Memo(lambda network: [(it, Memo(partial(self._differences, network))) for it in self._shifts])
         self._originals: Originals[Any] = Originals()
         self._arriving = Memo(self._messages_to)
         self._outcomes = Memo(self._steps_of)
         self._network_changes: Memo[tuple[Message | None, Message | None], Memo[int, int | None]]
         self._network_changes = Memo(lambda change: Memo(partial(self._change_network, *change)))
         self._verdicts = Memo(self._check)
-        self._first_table = self._verdicts[()]
+        self.verdicts = self._verdicts[()]
 
     def successors(self, state: int) -> list[int]:
         """Return the state after each possible step. Leave out steps that change nothing or exceed the limits."""
         return [
             self._lowest(state + difference)
-            for shift, table in self._steps[state & FIELD]
+            for shift, table in self.steps[state & FIELD]
             for difference, _ in table[state >> shift & FIELD][1]
         ]
 
     def expand(self, states: list[int], parents: Parents) -> tuple[int, int | None]:
         """Add the successors of `states` to `parents`. Check the guarantees only after steps that can affect them."""
-        tables, symmetric, generated, found = self._steps, self._symmetric, 0, None
+        tables, symmetric, generated, found = self.steps, self._symmetric, 0, None
         for state in states:
             for shift, table in tables[state & FIELD]:
                 count, differences = table[state >> shift & FIELD]
@@ -87,7 +87,7 @@ class ReferenceModel:
 
     def broken(self, state: int) -> str | None:
         """Return the name of a guarantee that is broken in this state, or None."""
-        table = self._first_table
+        table = self.verdicts
         for shift in self._shifts:
             table = table[state >> shift & FIELD]
         verdict: str | None = table
@@ -122,7 +122,7 @@ class ReferenceModel:
         """
         old, outcomes = self._nodes.key[key[0]], []
         for new, sent, removed in steps(old, key[1]):
-            within = new.term <= self._limits.terms and len(new.log) <= self._limits.commands
+            within = new.term <= self.limits.terms and len(new.log) <= self.limits.commands
             difference = self._field(new) - self._field(old) if within else None
             outcomes.append(
                 (difference, _checked_part(new) != _checked_part(old), self._network_changes[sent, removed])
@@ -131,7 +131,7 @@ class ReferenceModel:
 
     def _change_network(self, sent: Message | None, removed: Message | None, network: int) -> int | None:
         rest = self._networks.key[network] - {removed}
-        if sent and (len(rest) == self._limits.messages or sent in rest):
+        if sent and (len(rest) == self.limits.messages or sent in rest):
             return None
         return self._networks[rest | {sent} if sent else rest] - network
 
@@ -140,7 +140,7 @@ class ReferenceModel:
 
         If `nodes` is not the whole cluster yet, return a table instead. Its key is the number of the next node's state.
         """
-        if len(nodes) < self._limits.nodes:
+        if len(nodes) < self.limits.nodes:
             return Memo(lambda it: self._verdicts[*nodes, _checked_part(self._nodes.key[it])])
         return next(filter(None, (broken_between(*pair) for pair in combinations(nodes, 2))), None)
 

@@ -1,6 +1,6 @@
 """Take the steps of a search for thousands of states at once, with NumPy.
 
-The result is exactly that of `ClusterModel.expand`, which the browser uses. This module only reads the model's tables,
+The result is exactly that of `Model.expand`, which the browser uses. This module only reads the model's tables,
 and knows no rule of Raft.
 
 An array can't store a table or a list. So each such object gets a number, and the array stores this number.
@@ -17,6 +17,7 @@ import numpy as np
 from raftlab.core.model import LEADER, UP, Node
 from raftlab.explore.actions import Change
 from raftlab.explore.cluster import BITS, FIELD, ClusterModel
+from raftlab.explore.reference import ReferenceModel
 from raftlab.explore.search import newest
 from raftlab.jobs.states import MIX, Layout, as_bytes, hashes
 
@@ -56,19 +57,20 @@ class Stepper:
 
     def __init__(self, model: Model) -> None:
         self._model, self._layout = model, Layout(model)
-        # A condition depends on the whole cluster, so it has no tables.
-        self._arrays = _Arrays(model) if isinstance(model, ClusterModel) and model.reach is None else None
+        self._arrays: _Arrays | None = None  # A condition and symmetry depend on the whole cluster, so they have none.
+        if isinstance(model, ClusterModel) and model.reach is None:
+            self._arrays = _ClusterArrays(model)
+        elif type(model) is ReferenceModel and model.limits.nodes > 1:  # With one node, a row has a spare column.
+            self._arrays = _ReferenceArrays(model)
         self._recent: Parents = {model.start: None}
 
     def expand(self, batch: Rows) -> Reached:
         """Return the successors of the states in `batch`."""
-        if self._arrays and len(batch) >= FEWEST_STATES:
-            origins, rows = self._arrays.successors(batch.astype(np.int64))
-            pasts = np.flatnonzero(np.bincount(rows[:, _PAST])).tolist()
-            if not any(map(self._model.broken, pasts)):  # Otherwise the model's own loop stops at the right state.
-                small = rows.astype(np.int32)
-                kept = _without_most_repeats(small)
-                return Reached(small.take(kept, axis=0), origins[kept], len(rows), found=False)
+        if self._arrays and len(batch) >= FEWEST_STATES and (steps := self._arrays.expand(batch.astype(np.int64))):
+            origins, wide_rows, generated = steps
+            rows = wide_rows.astype(np.int32)
+            kept = _without_most_repeats(rows)
+            return Reached(rows.take(kept, axis=0), origins[kept], generated, found=False)
         return self._one_by_one(self._layout.states(batch))
 
     def _one_by_one(self, states: list[int]) -> Reached:
@@ -132,10 +134,67 @@ class _Cache:
 
 
 class _Arrays:
-    def __init__(self, model: ClusterModel) -> None:
-        self._model = model
+    """Takes the steps of a model for whole arrays. Each kind of model has a subclass."""
+
+    def __init__(self) -> None:
         self._objects: list[Any] = [None]
         self._numbers = {id(None): 0}
+
+    def expand(self, batch: Integers) -> tuple[Integers, Integers, int] | None:
+        """Return the index of each successor's parent, the successors, and the number of steps.
+
+        Return None if a successor breaks a property. Then the model's own loop must stop at the right state.
+        """
+        raise NotImplementedError
+
+    def _number(self, it: object) -> int:
+        number = self._numbers.setdefault(id(it), len(self._objects))
+        if number == len(self._objects):
+            self._objects.append(it)
+        return number
+
+    def _always(self, it: object) -> Integers:
+        return np.array([self._number(it)])
+
+    def _listed(self, items: Sized) -> tuple[int, int]:
+        return self._number(items), len(items)
+
+
+class _ReferenceArrays(_Arrays):
+    """Compare `ReferenceModel.expand`. In this model, the first column is the network, and the others are nodes."""
+
+    def __init__(self, model: ReferenceModel) -> None:
+        super().__init__()
+        self._model = model
+        self._tables = _Cache(self._objects, 1, lambda tables, place: (self._number(tables[place][1]),))
+        self._steps = _Cache(self._objects, 3, lambda table, node: (table[node][0], *self._listed(table[node][1])))
+        self._step = _Cache(self._objects, 3, self._read_step)
+        self._entry = _Cache(self._objects, 1, lambda table, key: (self._number(table[key]),))
+
+    def expand(self, batch: Integers) -> tuple[Integers, Integers, int] | None:
+        nodes = batch.shape[1] - 1
+        (of_network,) = self._entry(self._always(self._model.steps), batch[:, 0])
+        (tables,) = self._tables(of_network.repeat(nodes), np.tile(np.arange(nodes), len(batch)))
+        counts, *differences = self._steps(tables, batch[:, 1:].ravel())
+        owners, (for_network, for_node, check) = _each(self._step, *differences)
+        ends = batch.take(owners // nodes, axis=0)
+        ends[:, 0] += for_network
+        ends[np.arange(len(ends)), 1 + owners % nodes] += for_node
+        verdicts = self._always(self._model.verdicts)
+        for column in ends[check > 0].T[1:]:
+            (verdicts,) = self._entry(verdicts, column)
+        return None if verdicts.any() else (owners // nodes, ends, int(counts.sum()))
+
+    def _read_step(self, differences: tuple[tuple[int, bool], ...], place: int) -> tuple[int, ...]:
+        difference, check = differences[place]
+        for_network = (difference + FIELD // 2 & FIELD) - FIELD // 2
+        return for_network, _in_its_field(difference - for_network), check
+
+
+class _ClusterArrays(_Arrays):
+    def __init__(self, model: ClusterModel) -> None:
+        super().__init__()
+        self._model = model
         objects, number, listed = self._objects, self._number, self._listed
         self._own = _Cache(objects, 1, lambda table, past: (number(table(past)),))
         self._actors = _Cache(objects, 2, cache(lambda own, network: listed(model.actors(own, network << BITS))))
@@ -151,7 +210,12 @@ class _Arrays:
         self._loss = _Cache(objects, 1, lambda losses, place: (losses[place] >> BITS,))
         self._rank = _Cache(objects, 1, lambda nodes, node: (_rank(nodes[node]),))
 
-    def successors(self, rows: Integers) -> tuple[Integers, Integers]:
+    def expand(self, batch: Integers) -> tuple[Integers, Integers, int] | None:
+        origins, rows = self._successors(batch)
+        pasts = np.flatnonzero(np.bincount(rows[:, _PAST])).tolist()
+        return None if any(map(self._model.broken, pasts)) else (origins, rows, len(rows))
+
+    def _successors(self, rows: Integers) -> tuple[Integers, Integers]:
         """Return the index of each successor's parent, and the successors. Compare `ClusterModel.successors`."""
         model = self._model
         (own,) = self._own(self._always(model.own), rows[:, _PAST])
@@ -197,18 +261,6 @@ class _Arrays:
             rows[:, _NETWORK] += self._send(sending, rows[:, _NETWORK])[0]
 
     # -- methods that turn the model's objects into integers ------------------------------------------------------
-
-    def _number(self, it: object) -> int:
-        number = self._numbers.setdefault(id(it), len(self._objects))
-        if number == len(self._objects):
-            self._objects.append(it)
-        return number
-
-    def _always(self, it: object) -> Integers:
-        return np.array([self._number(it)])
-
-    def _listed(self, items: Sized) -> tuple[int, int]:
-        return self._number(items), len(items)
 
     def _read_actor(self, actors: list[tuple[int, Moves]], place: int) -> tuple[int, ...]:
         shift, moves = actors[place]

@@ -24,7 +24,7 @@ from click.testing import CliRunner, Result
 from raftlab.cli import main
 from raftlab.cli.explore_work import progress_line
 from raftlab.core.errors import RaftlabError
-from raftlab.explore import Limits, Progress, Search, default_limits, defaults, explore
+from raftlab.explore import Limits, Progress, Search, default_limits, defaults, explore, reference
 from raftlab.explore.cluster import ClusterModel
 from raftlab.explore.reference import LIMITS
 from raftlab.exports.state_graph import state_graph
@@ -96,6 +96,9 @@ def test_workers_and_a_checkpoint_change_nothing(question: Question, others: lis
         Question(limits=Limits(terms=1, commands=1, restarts=1, snapshots=1, disk="slow", depth=7)),
         Question(limits=Limits(nodes=4, terms=1, commands=1, learners=1, depth=4)),
         Question(("several-at-once",)),
+        Question(limits=LIMITS.changed(["nodes=2", "terms=3"]), model="tla"),
+        Question(limits=LIMITS.changed(["messages=2", "depth=7"]), model="tla"),
+        Question(limits=LIMITS.changed(["nodes=1"]), model="tla"),
         Question(limits=Limits(terms=2, changes=1)),
         Question(limits=Limits(terms=2, changes=1, membership="joint", torn=1, elections="won", depth=5)),
         Question(reach="two leaders at once"),
@@ -148,6 +151,14 @@ def test_a_search_with_workers_can_stop_after_each_batch(others: list[Executor],
         checkpoint.load(continued := in_batches(question), question, path)
 
         assert finished(search) == finished(continued) == whole
+
+
+def test_batches_stop_where_the_specification_breaks(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(reference, "broken_between", lambda one, other: "No Leader" if other.role == "leader" else None)
+    question = Question(limits=LIMITS.changed(["nodes=2"]), model="tla")
+
+    assert finished(search := in_batches(question)) == finished(question.search())
+    assert search.found is not None
 
 
 def test_the_table_of_states_acts_like_a_dict() -> None:
