@@ -75,6 +75,8 @@ _NO_FAILED_STARTS: Final = ("down", "started", "leads")
 """Trouble that begins with one of these events is about a stop or a restore. New flags are normal in both cases."""
 _NEED_NO_FLAG: Final = ("rolling-restart", "forced-new-cluster", "plain-http")
 """These kinds of trouble already have an explanation, so the advice doesn't suspect a new flag."""
+_NEED_ONLY_A_START: Final = ("majority-lost", "stopped", "killed", "heartbeat-late", "overloaded")
+"""After these kinds of trouble, a node can start with its old data."""
 _REFUSALS: Final = ("certificate-expired", "certificate-early", "trusts-nobody", "tls-rejected", "own-certificate")
 """These kinds of trouble can cost the majority, and then no other finding reports this loss."""
 _TLS_FLAG: Final = re.compile("cert-|ca-file|key-file")
@@ -175,7 +177,7 @@ def diagnose(
         ends = "back" in cases[-1].marks, outcome.works_again, outcome.state is State.NO_SIGN_OF_AN_END
         alike.setdefault((headline, *ends) if headline else key, []).append(cases)
     findings = tuple(writer.with_changes(writer.joined(groups), groups[0][-1]) for groups in alike.values())
-    findings = writer.with_quick_repair(tuple(map(writer.with_lost_majority, findings)))
+    findings = writer.with_majority_first(writer.with_quick_repair(tuple(map(writer.with_lost_majority, findings))))
     if timeline.header.has_unreliable_times:
         return _with_time_warning(findings, writer)
     findings = _with_name_notes(findings, writer)
@@ -286,7 +288,9 @@ def _words(value: object) -> str:
         text = text[:-1]
     if len(text) <= _LONGEST_VALUE:
         return text
-    start, end = re.sub(r" \S{0,30}$", "", text[:100]), re.sub(r"^\S{0,30} ", "", text[-50:])  # Don't cut a word.
+    cause = text.rpartition(": ")[2]  # The cause of an error comes after the last colon. Keep all of it.
+    end = cause if 50 <= len(cause) <= 100 else re.sub(r"^\S{0,30} ", "", text[-50:])
+    start = re.sub(r" \S{0,30}$", "", text[: 150 - max(50, len(end))])  # Don't cut a word.
     return f"{start} … {end}"
 
 
@@ -559,6 +563,20 @@ class _Writer:
             replace(it, do_first=(start, *it.do_first)) if it is findings[0] or it.kind == "majority-lost" else it
             for it in findings
         )
+
+    def with_majority_first(self, findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
+        """If the repair of a wrong ID needs a majority that is lost, first advise to start the voters that ended."""
+        if not (findings and findings[0].kind == "wrong-id" and self.ending["too_few"]) or self.history.shutdown:
+            return findings
+        first, *rest = findings
+        troubled = {node for it in findings if it.kind not in _NEED_ONLY_A_START for node in it.nodes}
+        stops = (self.history.last("down", node) for node in sorted(self.voters - troubled))
+        nodes = [it.node for it in stops if it and "back" not in it.marks]
+        text = fill(tr("Start {nodes} with <nodes:its|their> old data."), {"nodes": nodes})
+        if not text or any(it.text == text for it in first.do_first):
+            return findings
+        start = Action(text, "", tr("A membership change works only if the cluster has a majority."))
+        return (replace(first, do_first=(start, *first.do_first)), *rest)
 
     def with_leader_check(self, finding: Finding) -> Finding:
         """If the files don't show whether the cluster has a leader at the end, add the advice to check this."""

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from raftlab.diagnose import Finding, as_text, diagnose
+from raftlab.diagnose.answer import fill
 from raftlab.diagnose.playbook import Sentences, kinds, system_of
 from raftlab.diagnose.rendering import as_markdown
 from raftlab.session import open_traces
@@ -146,3 +147,16 @@ def test_the_risk_comes_before_its_command() -> None:
 
     for text in (as_text(found, 500), as_markdown(found)):
         assert text.index("Risk: after this command, you can't read older values") < text.index("compact REVISION")
+
+
+def test_a_lost_majority_comes_before_the_repair_of_a_copied_id() -> None:
+    main, *others = diagnosed(OUTAGES / "copykill-34").findings
+
+    assert (main.kind, main.do_first[0].text) == ("wrong-id", "Start n1 with its old data.")
+    assert "first-request-fails" not in [it.kind for it in others]
+
+
+def test_a_shortened_error_keeps_its_whole_cause() -> None:
+    cause = "request timed out, possibly due to previous leader failure"
+
+    assert fill("{text}", {"text": f"{'failed to publish ' * 8}error: {cause}"}).endswith(f" … {cause}")

@@ -819,7 +819,7 @@ def test_all_lost_elections_look_alike_if_one_has_no_room_for_its_number(terms, 
 
     assert len({it.attributes["r"] for it in view.walk() if it.tag == "circle"}) == 1
     assert not {it.text for it in view.walk() if it.tag == "text"} & set(map(str, terms))
-    assert "tried to become the leader (the colour shows the term)" in view.text
+    assert "tried to become the leader (the colour changes with each term)" in view.text
 
 
 def test_the_line_of_a_node_with_a_new_id_begins_when_it_is_added():
@@ -852,7 +852,7 @@ def test_the_picture_shows_the_last_entry_that_the_selected_line_names(tmp_path)
 
     assert "lastindex: 2" in texts(reader, "raw")[0]
     assert "Its term is 2. Its last entry is 2" in texts(reader, "stepper")[0]
-    assert "leader (the colour shows the term)" in texts(reader, "legend")[0]
+    assert "leader (the colour changes with each term)" in texts(reader, "legend")[0]
 
 
 def test_a_node_without_a_name_has_one_name_in_both_pictures(tmp_path):
@@ -1136,3 +1136,11 @@ def test_a_quotation_in_the_advice_is_no_block_so_its_full_stop_stays_on_the_lin
 
     assert "aside code {" not in css
     assert [it.text for it in advice.walk() if it.attributes.get("class") == "flag"] == ["--pre-vote"]
+
+
+def test_the_table_of_nodes_says_that_an_id_comes_from_the_member_list():
+    reader = dropped(*sorted((OUTAGES / "copykill-34").iterdir()))
+
+    reader.use("Nodes")
+
+    assert "ID in the member list" in reader.view.text

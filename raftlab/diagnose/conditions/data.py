@@ -72,6 +72,8 @@ def first_request_fails(case: Case) -> bool:
     failed = next((it for it in errors if re.search("publish.*timed out", it.values["text"])), None)
     if not (follows and failed) or follows.values.get("term") != start.values.get("term"):
         return False
+    if any(it.peer == node for it in history.all("wrong-id", "", start.at_us, failed.at_us)):
+        return False  # The process has the ID of another node, and this explains the failed request.
     case.marks |= {"follows": follows, "failed": failed}
     case.start_us = case.end_us = failed.at_us
     reasons = ("election", "unreachable", "slow-disk", "lost-leader", "down")

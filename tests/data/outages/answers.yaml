@@ -270,6 +270,10 @@ token-35:
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.
 copy-34:
 - The process at e2's address had the ID of e3.
+copykill-34:
+- The process at n3's address had the ID of n2.
+- n1 ended suddenly. raftlab can't tell why.
+- n2 sent heartbeats too late. Perhaps its CPU or its disk was overloaded.
 removedown-35:
 - e1 was removed and e3 was down, so the cluster of 2 nodes lost its majority.
 - e1 was removed from the cluster, but somebody started it again.

@@ -472,7 +472,9 @@ class Stepper:
 
         fullest_first = sorted(facts.values(), key=len, reverse=True)
         fields = sorted(dict.fromkeys(field for it in fullest_first for field in it), key=lambda it: it == "id")
-        rows = [[field, *(cell(name, field) for name in nodes)] for field in fields]
+        # A process with a copy of another node's data has another ID than the cluster expects.
+        labels = {"id": tr("ID in the member list")} if self.lane.timeline.header.source == "etcd-log" else {}
+        rows = [[labels.get(field, field), *(cell(name, field) for name in nodes)] for field in fields]
         if any(logs := [log_words(it) for it in nodes.values()]):
             rows.append([tr("log, newest first"), *([tag("p", line) for line in log] for log in logs)])
         return tag("div.scrolls", table([["", *nodes], *rows]), tabindex=0)

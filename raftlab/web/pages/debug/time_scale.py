@@ -141,9 +141,9 @@ class TimeScale:
         if has_numbers:
             words = words | {"lost": tr("tried to become the leader (the number is the term)")}
         elif len({it.term for it, _ in circles}) > 1:
-            words = words | {"lost": tr("tried to become the leader (the colour shows the term)")}
+            words = words | {"lost": tr("tried to become the leader (the colour changes with each term)")}
         if len(led := sorted({it.term or 0 for it in shown if it.kind in ("leads", "unsure")})) > 1:
-            words = words | {"leads": tr("leader (the colour shows the term)")}
+            words = words | {"leads": tr("leader (the colour changes with each term)")}
             # With only one colour, a follower in the picture could look like a leader.
             fills["leads"] = f"--fill:linear-gradient(90deg, {term_colour(led[-2])} 50%, {term_colour(led[-1])} 0)"
         signs = (tag(f"span.is-{it}", words[it], style=fills.get(it)) for it in kinds)
