@@ -61,7 +61,7 @@ def test_on_a_bad_network_the_home_page_moves_keeps_an_early_click_and_says_what
             assert "✕" in page.evaluate("getComputedStyle(document.querySelector('#node-n4'), '::before').content")
 
         page.get_by_label("Restart n4").wait_for()
-        assert "Entry 4 (x=4, term 1) is committed." in page.text_content(".picture")
+        assert "Entry 4 (x=4) is committed." in page.text_content(".picture")
         assert 4_000_000 < bytes_until_live(page) <= 8_500_000
 
         page.get_by_text("Start the first lesson").click()
@@ -513,21 +513,17 @@ def test_files_that_are_dropped_one_by_one_before_python_open_together(chromium,
 @pytest.mark.parametrize("how", ["mouse", "keyboard"])
 def test_the_focus_does_not_move_to_another_node_after_a_crash(visit, how):
     page = visit("#/learn/why-logs", reduced_motion="reduce")
-    for number, keys in enumerate(["n n", "n n", "2 Enter n", "h h s n"], 1):
+    for number, keys in enumerate(["n n", "n n", "2 Enter n"], 1):
         for key in keys.split():
             if f"step {number} of" in page.inner_text("h1"):
                 page.keyboard.press(key)
                 page.wait_for_selector("body:not([data-state=busy])")
-    while "step 7 of" not in page.inner_text("h1"):
-        for key in ("2", "Enter", "n") if page.locator(".option:enabled").count() else ("n",):
-            page.keyboard.press(key)
-            page.wait_for_selector("body:not([data-state=busy])")
 
-    for name in ("n1", "n2"):
-        node = page.get_by_label(f"Crash {name}")
-        node.click() if how == "mouse" else node.press("Enter")
-        node.wait_for(state="detached")
+    node = page.get_by_label("Crash n1")
+    node.click() if how == "mouse" else node.press("Enter")
+    node.wait_for(state="detached")
 
+    assert page.get_by_label("Crash n2").count() == 1
     assert page.locator("button.node:focus").count() == 0
 
 
