@@ -7,6 +7,7 @@ import pytest
 from raftlab.content import data_path
 from raftlab.documents.lecture import read_lecture
 from raftlab.web.page import Problem
+from raftlab.web.pages import home
 from tests.web.reader import Reader
 
 
@@ -112,3 +113,9 @@ def test_the_picture_has_no_terms_and_no_pale_nodes():
         reader.send({"tick": 1000})
         assert "Its term" not in reader.view.text
         assert not any(row.is_dim for row in reader.host.page._scene().after.rows)
+
+
+def test_all_frames_of_a_step_share_their_pictures():
+    player = home._new_player()
+
+    assert home._plain(player.scene().after) is home._plain(player.scene().after)

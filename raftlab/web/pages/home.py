@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from functools import partial
+from functools import lru_cache, partial
 from typing import Final
 
 from msgspec.structs import replace
@@ -147,6 +147,7 @@ class Home(Page):
         self._is_playing, self._is_waiting, self._has_clicked, self._alone = True, False, True, 0
 
 
+@lru_cache(maxsize=4)  # The drawing reuses its shapes only if it gets the same object again.
 def _plain(picture: Picture) -> Picture:
     """Return the picture without terms and pale nodes. No legend explains them here, and a pale node looks crashed."""
     rows = tuple(replace(row, is_dim=False) for row in picture.rows)
