@@ -37,6 +37,7 @@ _PAST, _NETWORK, _FIRST_NODE = 0, 1, 2
 _SLOT_BITS: Final = 17
 _NO_KEY: Final = -1
 _MOST_RECENT: Final = 200_000
+"""The model's own loop remembers about this many states, so that it reports fewer of them twice."""
 
 
 class Reached(NamedTuple):
@@ -57,7 +58,8 @@ class Stepper:
 
     def __init__(self, model: Model) -> None:
         self._model, self._layout = model, Layout(model)
-        self._arrays: _Arrays | None = None  # A condition and symmetry depend on the whole cluster, so they have none.
+        # With `--reach` or symmetry, a step depends on the whole cluster. Then we take the steps one by one.
+        self._arrays: _Arrays | None = None
         if isinstance(model, ClusterModel) and model.reach is None:
             self._arrays = _ClusterArrays(model)
         elif type(model) is ReferenceModel and model.limits.nodes > 1:  # With one node, a row has a spare column.
@@ -161,7 +163,7 @@ class _Arrays:
 
 
 class _ReferenceArrays(_Arrays):
-    """Compare `ReferenceModel.expand`. In this model, the first column is the network, and the others are nodes."""
+    """Takes the steps of `ReferenceModel`. Here, the first column is the network, and the others are nodes."""
 
     def __init__(self, model: ReferenceModel) -> None:
         super().__init__()
@@ -192,6 +194,8 @@ class _ReferenceArrays(_Arrays):
 
 
 class _ClusterArrays(_Arrays):
+    """Takes the steps of `ClusterModel`."""
+
     def __init__(self, model: ClusterModel) -> None:
         super().__init__()
         self._model = model

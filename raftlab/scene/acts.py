@@ -740,7 +740,7 @@ def _bars(
 
 def _undimmed(picture: Picture) -> Picture:
     """Return the picture with all nodes and logs clearly visible."""
-    return replace(picture, rows=tuple(replace(row, is_dim=False) for row in picture.rows), faint_logs=False)
+    return replace(picture.without_pale_nodes(), faint_logs=False)
 
 
 def _with(picture: Picture, roles: dict[str, str]) -> Picture:

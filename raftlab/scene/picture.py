@@ -172,6 +172,10 @@ class Picture(Struct, frozen=True):
         """Return whether to mark a node as cut off. We do this only if there is exactly one leader or candidate."""
         return row.is_cut and sum(other.role != "follower" for other in self.rows) == 1
 
+    def without_pale_nodes(self) -> Picture:
+        """Return the picture with all nodes in their full colours."""
+        return replace(self, rows=tuple(replace(row, is_dim=False) for row in self.rows))
+
     def without(self, hidden: Collection[str]) -> Picture:
         """Return the picture without the things that a lesson hasn't explained yet: "crowns", "terms" or "members"."""
         rows, columns = self.rows, self.columns

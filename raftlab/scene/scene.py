@@ -151,8 +151,7 @@ class Show:
     def show_all_nodes(self, number: int) -> None:
         """Dim no node in the last picture of this beat."""
         act = self.act(number)
-        rows = tuple(replace(row, is_dim=False) for row in act.end.rows)
-        self._acts[number] = replace(act, end=replace(act.end, rows=rows))
+        self._acts[number] = replace(act, end=act.end.without_pale_nodes())
         self._landings.pop(number, None)
 
     def has_bar_or_client(self) -> bool:

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 def explain_gaps(timeline: Timeline, beats: list[Beat], action: int) -> None:
-    """Rewrite the reasons of `beats`, so that no term is skipped, and no waiting person disappears, without a word.
+    """Rewrite the reasons of `beats`, so that they explain each skipped term and each person who stops waiting.
 
     `action` is the position of the last event before the teacher's action.
     """
@@ -33,7 +33,7 @@ def explain_gaps(timeline: Timeline, beats: list[Beat], action: int) -> None:
             explain = _why_it_wins if beat.kind == "elect.win" else _why_this_term
             beat.reason = explain(timeline, beat, won) or beat.reason
         elif beat.kind == "entry.copy" and not beat.reason:
-            beat.reason = tr("A leader copies its whole log, including the entries from older terms.")
+            beat.reason = tr("A leader also copies its entries from older terms.")
         elif beat.is_about("down.", "fault"):
             beat.reason = sentences(beat.reason, _left_waiting(timeline, before, beat))
         before = beat.position

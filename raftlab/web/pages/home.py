@@ -150,8 +150,7 @@ class Home(Page):
 @lru_cache(maxsize=4)  # The drawing reuses its shapes only if it gets the same object again.
 def _plain(picture: Picture) -> Picture:
     """Return the picture without terms and pale nodes. No legend explains them here, and a pale node looks crashed."""
-    rows = tuple(replace(row, is_dim=False) for row in picture.rows)
-    return replace(picture, rows=rows, faint_logs=False, without_terms=True)
+    return replace(picture.without_pale_nodes(), faint_logs=False, without_terms=True)
 
 
 def _command(number: int) -> Propose:

@@ -147,7 +147,7 @@ class Stepper:
         reason = tr("{when} · event {position:,} of {count:,}", when=when, position=position, count=len(timeline))
         scene = self._moments.scene(position, screen_text(self._caption()), reason, self._now.cluster)
         # No node is pale, because the sentence can be about any node. A pale node also looks crashed.
-        picture = replace(scene.after, rows=tuple(replace(it, is_dim=False) for it in scene.after.rows))
+        picture = scene.after.without_pale_nodes()
         self._scene = replace(scene, before=picture, after=picture)
 
     def _caption(self) -> str:
