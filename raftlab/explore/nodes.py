@@ -7,7 +7,7 @@ need to run.
 from __future__ import annotations
 
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from raftlab.core.chance import Chance
 from raftlab.core.events import FsyncStarted
@@ -18,7 +18,7 @@ from raftlab.explore.guarantees import WITH_FACTS, Fact, facts_of
 from raftlab.explore.tables import Memo, Numbers, Originals
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Hashable
+    from collections.abc import Collection, Hashable
 
     from raftlab.core.events import Event
     from raftlab.core.messages import Message
@@ -45,8 +45,6 @@ class NodeStates:
 
     `reactions[number, action]` is the cached result of an action. With a broken rule, an action can make an assertion
     in the engine fail. Then the node ignores the action, and `stuck` becomes True.
-
-    If several processes share a search, `prepared` has the other processes' results, and `listeners` get our results.
 
     Args:
         guarantees: Only the facts for these guarantees are recorded.
@@ -78,8 +76,6 @@ class NodeStates:
         self.numbers: Numbers[Hashable] = Numbers()
         self.nodes: list[Node] = []
         self.reactions: Memo[tuple[int, Action], Reaction] = Memo(lambda key: self.react(*key))
-        self.prepared: dict[tuple[int, Action], Reaction] = {}
-        self.listeners: list[Callable[[tuple[int, Action, Reaction]], None]] = []
         self.stuck = False
         self.first = [self.number(node) for node in self._cluster.nodes.values()]
 
@@ -121,25 +117,11 @@ class NodeStates:
             self.enter(self.nodes[number])
         return self._cluster
 
-    def original(self, value: Any) -> Any:
-        """Return `value`, but with our own copy of each message in it. A table finds our own copy faster."""
-        if type(value) is tuple:
-            return tuple(map(self.original, value))
-        return self._messages[value] if type(value) is Receive else value
-
     def react(self, number: int, action: Action) -> Reaction:
         """Return the result of an action in the node state `number`. `reactions` is the cached version."""
-        reaction = self.prepared.pop((number, action), None) if self.prepared else None
-        if reaction is None:
-            reaction = self._run(number, action)
-            for listener in self.listeners:
-                listener((number, action, reaction))
-        return reaction
-
-    def _run(self, number: int, action: Action) -> Reaction:
-        node = self.nodes[number].copy()
-        if node.status is not UP:
+        if self.nodes[number].status is not UP:
             return Reaction(number)
+        node = self.nodes[number].copy()
         self._sent, self._facts = [], []
         try:
             action.run(self.enter(node))

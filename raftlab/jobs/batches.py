@@ -5,12 +5,15 @@ and knows no rule of Raft.
 
 An array can't store a table or a list. So each such object gets a number, and the array stores this number.
 The number of None is 0.
+
+Caches keep what we have read from the model. If a cache lacks some keys, the work on a batch pauses: it yields these
+keys, and continues when they are in the cache. So a worker can do this work, although only the main process runs rules.
 """
 
 from __future__ import annotations
 
 from functools import cache
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar
 
 import numpy as np
 
@@ -22,15 +25,20 @@ from raftlab.explore.search import newest
 from raftlab.jobs.states import MIX, Layout, as_bytes, hashes
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sized
+    from collections.abc import Callable, Generator, Sized
 
     from raftlab.explore.cluster import Answers, Differences, Exchange, Move, Moves
     from raftlab.explore.search import Model, Parents
     from raftlab.explore.tables import Table
     from raftlab.jobs.states import Integers, Rows
 
+    Result = TypeVar("Result")
+    ForCache = tuple[int, Integers]
+    """The index of a cache, and keys or rows for this cache."""
+    Work = Generator[ForCache, None, Result]
+
 BATCH: Final = 8000
-"""A batch of about this many states is the fastest. A worker sends an index in a batch as two bytes."""
+"""A batch of about this many states is the fastest."""
 FEWEST_STATES = 500
 """With fewer states, the model's own loop is faster. That loop also handles the start state, which is special."""
 _PAST, _NETWORK, _FIRST_NODE = 0, 1, 2
@@ -54,28 +62,55 @@ class Reached(NamedTuple):
 
 
 class Stepper:
-    """Finds the successors of batches. The search must add the results in the order of the calls."""
+    """Finds the successors of batches.
+
+    `news` has all rows that `fill` has added to the caches. Another process can add the same rows with `store`.
+    """
 
     def __init__(self, model: Model) -> None:
         self._model, self._layout = model, Layout(model)
-        # With `--reach` or symmetry, a step depends on the whole cluster. Then we take the steps one by one.
+        self._caches: list[_Cache] = []
+        # With symmetry, a step depends on the whole cluster. Then we take the steps one by one.
         self._arrays: _Arrays | None = None
-        if isinstance(model, ClusterModel) and model.reach is None:
-            self._arrays = _ClusterArrays(model)
+        if isinstance(model, ClusterModel):
+            self._arrays = _ClusterArrays(self._caches, model)
         elif type(model) is ReferenceModel and model.limits.nodes > 1:  # With one node, a row has a spare column.
-            self._arrays = _ReferenceArrays(model)
+            self._arrays = _ReferenceArrays(self._caches, model)
         self._recent: Parents = {model.start: None}
+        self.news: list[ForCache] = []
 
-    def expand(self, batch: Rows) -> Reached:
-        """Return the successors of the states in `batch`."""
-        if self._arrays and len(batch) >= FEWEST_STATES and (steps := self._arrays.expand(batch.astype(np.int64))):
-            origins, wide_rows, generated = steps
-            rows = wide_rows.astype(np.int32)
-            kept = _without_most_repeats(rows)
-            return Reached(rows.take(kept, axis=0), origins[kept], generated, found=False)
-        return self._one_by_one(self._layout.states(batch))
+    def takes(self, count: int) -> bool:
+        """Return whether `at_once` can expand a batch with this many states."""
+        return self._arrays is not None and count >= FEWEST_STATES
 
-    def _one_by_one(self, states: list[int]) -> Reached:
+    def at_once(self, batch: Rows) -> Work[Reached | None]:
+        """Return the successors of the states in `batch`. The condition of `--reach` is not checked.
+
+        Return None if a successor breaks a guarantee. Then `one_by_one` must find the right state.
+        """
+        assert self._arrays
+        steps = yield from self._arrays.expand(batch.astype(np.int64))
+        if steps is None:
+            return None
+        origins, wide_rows, generated = steps
+        rows = wide_rows.astype(np.int32)
+        kept = _without_most_repeats(rows)
+        return Reached(rows.take(kept, axis=0), origins[kept], generated, found=False)
+
+    def fill(self, index: int, keys: Integers) -> None:
+        """Read the values of these keys from the model, and add them to the cache with this index."""
+        rows = self._caches[index].read_unknown(keys)
+        if len(rows):
+            self.store(index, rows)
+            self.news.append((index, rows))
+
+    def store(self, index: int, rows: Integers) -> None:
+        """Add new rows to the cache with this index."""
+        self._caches[index].store(rows)
+
+    def one_by_one(self, batch: Rows) -> Reached:
+        """Return the successors from the model's own loop. The search must add them before the next call."""
+        states = self._layout.states(batch)
         if len(self._recent) > _MOST_RECENT:
             self._recent.clear()
         known = len(self._recent)
@@ -93,25 +128,27 @@ class _Cache:
     The cache is a hash table. Each row has a key and its results. If a key's row is in use, the key tries the next row.
     """
 
-    def __init__(self, objects: list[Any], results: int, function: Callable[[Any, int], tuple[int, ...]]) -> None:
-        self._objects, self._function = objects, function
+    def __init__(self, index: int, results: int, function: Callable[[int], tuple[int, ...]]) -> None:
+        self._index, self._function = index, function
         self._rows = np.full((1, 1 + results), _NO_KEY)
         self._count = 0
-        self._store(np.zeros((1, 1 + results), np.int64))  # So (None, 0) always gives zeros.
+        self.store(np.zeros((1, 1 + results), np.int64))  # So (None, 0) always gives zeros.
 
-    def __call__(self, objects: Integers, values: Integers | int) -> Integers:
+    def __call__(self, objects: Integers, values: Integers | int) -> Work[Integers]:
         keys = objects << BITS | values
         rows = self._rows.take(self._slots(keys), axis=0)
         others = np.flatnonzero(rows[:, 0] != keys)
-        if len(others):
+        while len(others):
             rows[others] = self._rows.take(self._find(keys[others]), axis=0)
-            missing = others[rows[others, 0] == _NO_KEY]
-            if len(missing):
-                new, places = np.unique(keys[missing], return_inverse=True)
-                found = np.array([(it, *self._function(self._objects[it >> BITS], it & FIELD)) for it in new.tolist()])
-                rows[missing] = found[places]
-                self._store(found)
+            others = others[rows[others, 0] == _NO_KEY]
+            if len(others):
+                yield self._index, _distinct(keys[others])
         return rows.T[1:]
+
+    def read_unknown(self, keys: Integers) -> Integers:
+        """Return a row for each of these keys that the cache lacks."""
+        unknown = _distinct(keys[self._rows[self._find(keys), 0] == _NO_KEY])
+        return np.array([(key, *self._function(key)) for key in unknown.tolist()])
 
     def _slots(self, keys: Integers) -> Integers:
         return (keys ^ keys >> 15) * MIX >> 65 - len(self._rows).bit_length() & len(self._rows) - 1
@@ -125,7 +162,8 @@ class _Cache:
             slots[left] = slots[left] + 1 & len(self._rows) - 1
         return slots
 
-    def _store(self, new: Integers) -> None:
+    def store(self, new: Integers) -> None:
+        """Add rows with new keys."""
         self._count += len(new)
         if 8 * self._count > len(self._rows):
             new = np.vstack([self._rows[self._rows[:, 0] != _NO_KEY], new])
@@ -138,16 +176,22 @@ class _Cache:
 class _Arrays:
     """Takes the steps of a model for whole arrays. Each kind of model has a subclass."""
 
-    def __init__(self) -> None:
+    def __init__(self, caches: list[_Cache]) -> None:
+        self._caches = caches
         self._objects: list[Any] = [None]
         self._numbers = {id(None): 0}
 
-    def expand(self, batch: Integers) -> tuple[Integers, Integers, int] | None:
+    def expand(self, batch: Integers) -> Work[tuple[Integers, Integers, int] | None]:
         """Return the index of each successor's parent, the successors, and the number of steps.
 
-        Return None if a successor breaks a property. Then the model's own loop must stop at the right state.
+        Return None if a successor breaks a guarantee.
         """
         raise NotImplementedError
+
+    def _cache(self, results: int, read: Callable[[Any, int], tuple[int, ...]]) -> _Cache:
+        objects = self._objects
+        self._caches.append(_Cache(len(self._caches), results, lambda key: read(objects[key >> BITS], key & FIELD)))
+        return self._caches[-1]
 
     def _number(self, it: object) -> int:
         number = self._numbers.setdefault(id(it), len(self._objects))
@@ -156,6 +200,7 @@ class _Arrays:
         return number
 
     def _always(self, it: object) -> Integers:
+        """Return an object's number as an array. Call this only in `__init__`, so all processes get the same number."""
         return np.array([self._number(it)])
 
     def _listed(self, items: Sized) -> tuple[int, int]:
@@ -165,26 +210,26 @@ class _Arrays:
 class _ReferenceArrays(_Arrays):
     """Takes the steps of `ReferenceModel`. Here, the first column is the network, and the others are nodes."""
 
-    def __init__(self, model: ReferenceModel) -> None:
-        super().__init__()
-        self._model = model
-        self._tables = _Cache(self._objects, 1, lambda tables, place: (self._number(tables[place][1]),))
-        self._steps = _Cache(self._objects, 3, lambda table, node: (table[node][0], *self._listed(table[node][1])))
-        self._step = _Cache(self._objects, 3, self._read_step)
-        self._entry = _Cache(self._objects, 1, lambda table, key: (self._number(table[key]),))
+    def __init__(self, caches: list[_Cache], model: ReferenceModel) -> None:
+        super().__init__(caches)
+        self._all_steps, self._all_verdicts = self._always(model.steps), self._always(model.verdicts)
+        self._tables = self._cache(1, lambda tables, place: (self._number(tables[place][1]),))
+        self._steps = self._cache(3, lambda table, node: (table[node][0], *self._listed(table[node][1])))
+        self._step = self._cache(3, self._read_step)
+        self._entry = self._cache(1, lambda table, key: (self._number(table[key]),))
 
-    def expand(self, batch: Integers) -> tuple[Integers, Integers, int] | None:
+    def expand(self, batch: Integers) -> Work[tuple[Integers, Integers, int] | None]:
         nodes = batch.shape[1] - 1
-        (of_network,) = self._entry(self._always(self._model.steps), batch[:, 0])
-        (tables,) = self._tables(of_network.repeat(nodes), np.tile(np.arange(nodes), len(batch)))
-        counts, *differences = self._steps(tables, batch[:, 1:].ravel())
-        owners, (for_network, for_node, check) = _each(self._step, *differences)
+        (of_network,) = yield from self._entry(self._all_steps, batch[:, 0])
+        (tables,) = yield from self._tables(of_network.repeat(nodes), np.tile(np.arange(nodes), len(batch)))
+        counts, *differences = yield from self._steps(tables, batch[:, 1:].ravel())
+        owners, (for_network, for_node, check) = yield from _each(self._step, *differences)
         ends = batch.take(owners // nodes, axis=0)
         ends[:, 0] += for_network
         ends[np.arange(len(ends)), 1 + owners % nodes] += for_node
-        verdicts = self._always(self._model.verdicts)
+        verdicts = self._all_verdicts
         for column in ends[check > 0].T[1:]:
-            (verdicts,) = self._entry(verdicts, column)
+            (verdicts,) = yield from self._entry(verdicts, column)
         return None if verdicts.any() else (owners // nodes, ends, int(counts.sum()))
 
     def _read_step(self, differences: tuple[tuple[int, bool], ...], place: int) -> tuple[int, ...]:
@@ -196,73 +241,76 @@ class _ReferenceArrays(_Arrays):
 class _ClusterArrays(_Arrays):
     """Takes the steps of `ClusterModel`."""
 
-    def __init__(self, model: ClusterModel) -> None:
-        super().__init__()
+    def __init__(self, caches: list[_Cache], model: ClusterModel) -> None:
+        super().__init__(caches)
         self._model = model
-        objects, number, listed = self._objects, self._number, self._listed
-        self._own = _Cache(objects, 1, lambda table, past: (number(table(past)),))
-        self._actors = _Cache(objects, 2, cache(lambda own, network: listed(model.actors(own, network << BITS))))
-        self._actor = _Cache(objects, 2, self._read_actor)
-        self._moves = _Cache(objects, 2, lambda table, node: listed(table(node)))
-        self._move = _Cache(objects, 7, self._read_move)
-        self._exchange = _Cache(objects, 3, self._read_exchange)
-        self._delivery = _Cache(objects, 2, self._read_delivery)
-        self._answer = _Cache(objects, 3, lambda table, node: self._read_effect(*table(node) or (0, None, None)))
-        self._remember = _Cache(objects, 1, lambda table, past: (table(past) if table else 0,))
-        self._send = _Cache(objects, 1, lambda table, network: (table(network << BITS) >> BITS if table else 0,))
-        self._losses = _Cache(objects, 2, lambda table, network: listed(table(network << BITS)))
-        self._loss = _Cache(objects, 1, lambda losses, place: (losses[place] >> BITS,))
-        self._rank = _Cache(objects, 1, lambda nodes, node: (_rank(nodes[node]),))
+        number, listed = self._number, self._listed
+        self._all_own, self._all_losses = self._always(model.own), self._always(model.losses)
+        self._all_nodes, self._all_pasts = self._always(model.nodes.nodes), self._always(model.pasts.key)
+        self._broken = self._cache(1, lambda pasts, past: (type(pasts[past]) is str,))
+        self._own = self._cache(1, lambda table, past: (number(table(past)),))
+        self._actors = self._cache(2, cache(lambda own, network: listed(model.actors(own, network << BITS))))
+        self._actor = self._cache(2, self._read_actor)
+        self._moves = self._cache(2, lambda table, node: listed(table(node)))
+        self._move = self._cache(7, self._read_move)
+        self._exchange = self._cache(3, self._read_exchange)
+        self._delivery = self._cache(2, self._read_delivery)
+        self._answer = self._cache(3, lambda table, node: self._read_effect(*table(node) or (0, None, None)))
+        self._remember = self._cache(1, lambda table, past: (table(past) if table else 0,))
+        self._send = self._cache(1, lambda table, network: (table(network << BITS) >> BITS if table else 0,))
+        self._losses = self._cache(2, lambda table, network: listed(table(network << BITS)))
+        self._loss = self._cache(1, lambda losses, place: (losses[place] >> BITS,))
+        self._rank = self._cache(1, lambda nodes, node: (_rank(nodes[node]),))
 
-    def expand(self, batch: Integers) -> tuple[Integers, Integers, int] | None:
-        origins, rows = self._successors(batch)
-        pasts = np.flatnonzero(np.bincount(rows[:, _PAST])).tolist()
-        return None if any(map(self._model.broken, pasts)) else (origins, rows, len(rows))
+    def expand(self, batch: Integers) -> Work[tuple[Integers, Integers, int] | None]:
+        origins, rows = yield from self._successors(batch)
+        (broken,) = yield from self._broken(self._all_pasts, np.flatnonzero(np.bincount(rows[:, _PAST])))
+        return None if broken.any() else (origins, rows, len(rows))
 
-    def _successors(self, rows: Integers) -> tuple[Integers, Integers]:
+    def _successors(self, rows: Integers) -> Work[tuple[Integers, Integers]]:
         """Return the index of each successor's parent, and the successors. Compare `ClusterModel.successors`."""
         model = self._model
-        (own,) = self._own(self._always(model.own), rows[:, _PAST])
-        origins, (actors, tables) = _each(self._actor, *self._actors(own, rows[:, _NETWORK]))
-        owners, parts = _each(self._move, *self._moves(tables, rows[origins, actors]))
+        (own,) = yield from self._own(self._all_own, rows[:, _PAST])
+        lists = yield from self._actors(own, rows[:, _NETWORK])
+        origins, (actors, tables) = yield from _each(self._actor, *lists)
+        lists = yield from self._moves(tables, rows[origins, actors])
+        owners, parts = yield from _each(self._move, *lists)
         if model.limits.changes:  # Only the newest leader gets a membership change.
-            ranks = [self._ranks(nodes) for nodes in rows.T[_FIRST_NODE:]]
-            is_newest = np.argmax(ranks, axis=0)[origins] + _FIRST_NODE == actors
+            (ranks,) = yield from self._rank(self._all_nodes, rows[:, _FIRST_NODE:].ravel())
+            is_newest = ranks.reshape(len(rows), -1).argmax(axis=1)[origins] + _FIRST_NODE == actors
             allowed = np.flatnonzero(is_newest[owners] >= parts[-1])
             owners, parts = owners[allowed], parts[:, allowed]
         origins, actors, (*effect, exchanges, sizes, must_win, _) = origins[owners], actors[owners], parts
         ends, moves = rows.take(origins, axis=0), np.arange(len(origins))
-        self._apply(ends, actors, *effect)
+        yield from self._apply(ends, actors, *effect)
         for place in range(sizes.max(initial=0)):  # Try both cases: the message arrives, or it is lost.
             chosen = np.flatnonzero(sizes[moves] > place)
             more, every = ends.take(chosen, axis=0), np.arange(len(chosen))
-            senders, receivers, deliveries = self._exchange(exchanges[moves[chosen]], place)
-            received, answers = self._delivery(deliveries, more[every, receivers])
-            answered, remembering, sending = self._answer(answers, more[every, senders])
+            senders, receivers, deliveries = yield from self._exchange(exchanges[moves[chosen]], place)
+            received, answers = yield from self._delivery(deliveries, more[every, receivers])
+            answered, remembering, sending = yield from self._answer(answers, more[every, senders])
             more[every, receivers] += received
-            self._apply(more, senders, answered, remembering, sending)
+            yield from self._apply(more, senders, answered, remembering, sending)
             changed = np.flatnonzero(received | answered | remembering | sending)
             ends, moves = np.vstack([ends, more.take(changed, axis=0)]), np.hstack([moves, moves[chosen[changed]]])
         order = moves.argsort(kind="stable")
         if must_win.any():
-            order = order[self._ranks(ends[order, actors[moves[order]]]) >= must_win[moves[order]]]
+            (ranks,) = yield from self._rank(self._all_nodes, ends[order, actors[moves[order]]])
+            order = order[ranks >= must_win[moves[order]]]
         origins, ends = origins[moves[order]], ends.take(order, axis=0)
         if model.limits.messages:
-            owners, (lost,) = _each(self._loss, *self._losses(self._always(model.losses), ends[:, _NETWORK]))
+            losses = yield from self._losses(self._all_losses, ends[:, _NETWORK])
+            owners, (lost,) = yield from _each(self._loss, *losses)
             origins, ends = origins[owners], ends.take(owners, axis=0)
             ends[:, _NETWORK] += lost
         return origins, ends
 
-    def _ranks(self, nodes: Integers) -> Integers:
-        (ranks,) = self._rank(self._always(self._model.nodes.nodes), nodes)
-        return np.asarray(ranks)
-
-    def _apply(self, rows: Integers, actors: Integers, *effect: Integers) -> None:
+    def _apply(self, rows: Integers, actors: Integers, *effect: Integers) -> Work[None]:
         differences, remembering, sending = effect
         rows[np.arange(len(rows)), actors] += differences
-        rows[:, _PAST] += self._remember(remembering, rows[:, _PAST])[0]
+        rows[:, _PAST] += (yield from self._remember(remembering, rows[:, _PAST]))[0]
         if self._model.limits.messages:
-            rows[:, _NETWORK] += self._send(sending, rows[:, _NETWORK])[0]
+            rows[:, _NETWORK] += (yield from self._send(sending, rows[:, _NETWORK]))[0]
 
     # -- methods that turn the model's objects into integers ------------------------------------------------------
 
@@ -297,10 +345,16 @@ def _in_its_field(difference: int) -> int:
     return difference >> max(0, difference.bit_length() - 1) // BITS * BITS
 
 
-def _each(read: _Cache, lists: Integers, sizes: Integers) -> tuple[Integers, Integers]:
+def _each(read: _Cache, lists: Integers, sizes: Integers) -> Work[tuple[Integers, Integers]]:
     """Read all items of many lists. Return the index of each item's list, and the results of `read`."""
     owners = np.arange(len(sizes)).repeat(sizes)
-    return owners, read(lists[owners], np.arange(len(owners)) - (sizes.cumsum() - sizes)[owners])
+    return owners, (yield from read(lists[owners], np.arange(len(owners)) - (sizes.cumsum() - sizes)[owners]))
+
+
+def _distinct(keys: Integers) -> Integers:
+    """Return each key once. `np.unique` does the same, but is slower."""
+    keys = np.sort(keys)
+    return keys.compress(keys != np.append(keys[1:], _NO_KEY))
 
 
 def _without_most_repeats(rows: Rows) -> Integers:

@@ -120,8 +120,6 @@ def _restore(search: SharedSearch, header: _Header, file: IO[bytes]) -> None:
     translator, table = Translator(search.model), search.table
     while (known := len(table)) < header.distinct:
         record = _read(file, _States)
-        if record.packet.translations:
-            raise ValueError("a file can't know our numbers")  # not for people
         rows, origins = translator.unpack(record.packet), np.frombuffer(record.origins, "<u4")
         table.add(rows, origins.astype(np.int64))
         if len(table) != known + len(origins) or (origins >= np.arange(known, len(table))).any():
@@ -134,7 +132,7 @@ def _restore(search: SharedSearch, header: _Header, file: IO[bytes]) -> None:
 
 def _states(table: StateTable, translator: Translator, first: int) -> _States:
     end = min(first + _STATES_IN_A_RECORD, len(table))
-    return _States(translator.pack_from(table, first, end), table.origins[first:end].astype("<u4").tobytes())
+    return _States(translator.pack(table, first, end), table.origins[first:end].astype("<u4").tobytes())
 
 
 def _write(file: IO[bytes], record: Struct) -> None:

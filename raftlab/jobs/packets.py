@@ -1,8 +1,8 @@
-"""Encode the states of a search for another process, or for a file.
+"""Encode the states of a search for a checkpoint file.
 
 A state is an integer made of bit fields. Each field holds a number that represents a value, such as the state of a
-node. Each process gives different numbers to the same values. So for each new number, the sender adds an example: "Step
-3 from state A leads to state B." The receiver takes the same step in its own model, and learns its own numbers for B.
+node. Each search can give different numbers to the same values. So for each new number, the writer adds an example:
+"Step 3 from state A leads to state B." The reader takes the same step in its model, and learns its own numbers for B.
 """
 
 from __future__ import annotations
@@ -17,22 +17,20 @@ from raftlab.explore.cluster import FIELD, ClusterModel
 from raftlab.jobs.states import Layout
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
+    from collections.abc import Iterator
 
     from raftlab.explore.search import Model
     from raftlab.jobs.states import Rows, StateTable
 
 
 class Packet(Struct, frozen=True):
-    """States in the sender's numbering, with the examples that explain new numbers.
+    """States in the writer's numbering, with the examples that explain new numbers.
 
-    An example is (state, index of the step, next state). A translation answers an example: it has the next state in
-    the sender's numbering, and in the receiver's numbering. `stuck` is a copy of `NodeStates.stuck`.
+    An example is (state, index of the step, next state). `stuck` is a copy of `NodeStates.stuck`.
     `columns` has the numbers of each bit field, and how many bytes each of these numbers takes.
     """
 
     examples: list[tuple[bytes, int, bytes]]
-    translations: list[tuple[bytes, bytes]]
     columns: list[tuple[bytes, Literal[1, 2, 4]]]
     stuck: bool
 
@@ -56,37 +54,28 @@ class _Table:
 
 
 class Translator:
-    """Packs and unpacks states for one other process. That process must unpack all packets in their order."""
+    """Packs or unpacks the states of one file. The reader must unpack all packets in their order."""
 
     def __init__(self, model: Model) -> None:
         self._model, self._layout = model, Layout(model)
         self._explained = {shift: _Table() for shift in self._layout.shifts}
         self._ours = {shift: _Table() for shift in self._layout.shifts}
         self._examples: list[tuple[bytes, int, bytes]] = []
-        self._translations: list[tuple[bytes, bytes]] = []
         for tables in (self._explained, self._ours):
             _note(tables, model.start, model.start)
 
-    def pack(self, rows: Rows, ancestors: Callable[[int], Iterable[int]]) -> Packet:
-        """Return a packet with these states.
-
-        `ancestors(place)` has the state in `rows[place]`, its parent, and so on. It must reach the start state, or a
-        state that this translator has already packed or unpacked.
-        """
+    def pack(self, table: StateTable, first: int, end: int) -> Packet:
+        """Return a packet with the states `table.rows[first:end]`."""
         columns: list[tuple[bytes, Any]] = []
-        for explained, numbers in zip(self._explained.values(), rows.T.copy(), strict=True):
+        for explained, numbers in zip(self._explained.values(), table.rows[first:end].T.copy(), strict=True):
             new = np.flatnonzero(explained.many(numbers) < 0)
             for place in new[np.unique(numbers[new], return_index=True)[1]].tolist():
-                self._explain(iter(ancestors(place)))
+                self._explain(table.ancestors(first + place))
             size = np.min_scalar_type(numbers.max(initial=0)).itemsize
             columns.append((numbers.astype(f"<u{size}").tobytes(), size))
-        examples, translations, self._examples, self._translations = self._examples, self._translations, [], []
+        examples, self._examples = self._examples, []
         stuck = isinstance(self._model, ClusterModel) and self._model.nodes.stuck
-        return Packet(examples, translations, columns, stuck)
-
-    def pack_from(self, table: StateTable, first: int, end: int) -> Packet:
-        """Return a packet with the states `table.rows[first:end]`."""
-        return self.pack(table.rows[first:end], lambda place: table.ancestors(first + place))
+        return Packet(examples, columns, stuck)
 
     def unpack(self, packet: Packet) -> Rows:
         """Return the packet's states in this process's numbering.
@@ -95,8 +84,6 @@ class Translator:
         """
         if packet.stuck and isinstance(self._model, ClusterModel):
             self._model.nodes.stuck = True
-        for their_state, our_state in packet.translations:
-            _note(self._ours, int.from_bytes(their_state), int.from_bytes(our_state))
         for before, step, after in packet.examples:
             self._learn(int.from_bytes(before), step, int.from_bytes(after))
         theirs = [np.frombuffer(data, f"<u{size}") for data, size in packet.columns]
@@ -122,11 +109,7 @@ class Translator:
         fields = [ours.one(before >> shift & FIELD) << shift for shift, ours in self._ours.items()]
         if min(fields) < 0 or self._model.broken(parent := sum(fields)):
             raise ValueError("an example starts in an impossible state")  # not for people
-        state = self._model.successors(parent)[step]
-        _note(self._ours, after, state)
-        if self._is_new(state):
-            self._translations.append((state.to_bytes(self._layout.size), after.to_bytes(self._layout.size)))
-            _note(self._explained, state, state)
+        _note(self._ours, after, self._model.successors(parent)[step])
 
 
 def _note(tables: dict[int, _Table], key: int, value: int) -> None:
@@ -135,4 +118,4 @@ def _note(tables: dict[int, _Table], key: int, value: int) -> None:
         if known < 0:
             table.put(key >> shift & FIELD, value >> shift & FIELD)
         elif known != value >> shift & FIELD:
-            raise ValueError("the same step has different results in two processes")  # not for people
+            raise ValueError("the same step has different results in two searches")  # not for people

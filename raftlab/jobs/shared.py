@@ -4,72 +4,67 @@ The main process stores all states, and cuts the waiting states into batches. It
 If all workers have enough to do, the main process expands the next batch itself.
 The main process adds the results batch by batch, so the order of the states is always the same.
 
+Only the main process runs the rules. A worker has a copy of the caches (see `batches`). If this copy lacks some keys,
+the worker pauses the batch, and asks for the keys. Its next task brings the new rows of the caches.
+A worker has several tasks at once, so it doesn't have to wait for these rows.
+
 This could be better: the main process must store all states, so workers don't allow a larger search.
 """
 
 from __future__ import annotations
 
-import gc
+import time
 from collections import deque
-from concurrent.futures import BrokenExecutor, ProcessPoolExecutor
+from concurrent.futures import BrokenExecutor
 from contextlib import suppress
-from typing import TYPE_CHECKING, Final
+from functools import lru_cache
+from typing import TYPE_CHECKING, Any, Final
 from uuid import uuid4
 
 import numpy as np
 from msgspec import Struct
 
 from raftlab.explore import Search
+from raftlab.explore.cluster import ClusterModel
 from raftlab.jobs.batches import BATCH, Reached, Stepper
-from raftlab.jobs.packets import Packet, Translator
-from raftlab.jobs.reactions import News, Reactions
-from raftlab.jobs.states import Layout, StateTable
+from raftlab.jobs.local_worker import LocalWorker
+from raftlab.jobs.states import StateTable
 from raftlab.jobs.workers import memory_bytes
 
 if TYPE_CHECKING:
     from concurrent.futures import Executor, Future
 
-    from raftlab.jobs.question import Question
+    from numpy.typing import NDArray
 
-FEWEST_STATES = 400
-"""We use workers only after the search has found this many states. Before that, workers slow the search down."""
+    from raftlab.jobs.batches import ForCache, Work
+    from raftlab.jobs.question import Question
+    from raftlab.jobs.states import Integers, Rows
+
 SMALLEST_BATCH = 600
-_TASKS_FOR_A_WORKER: Final = 6
-_BATCHES_FOR_A_PROCESS: Final = 16
+_TASKS_FOR_A_WORKER: Final = 4
+_BATCHES_IN_A_TASK: Final = 3
+_BATCHES_FOR_A_PROCESS: Final = 24
 
 
 class Answer(Struct, frozen=True):
-    """A worker's answer to a task. `packet` has the new states. For the next three fields, see `Reached`."""
+    """A worker's answer to a task. We name a batch by the index of its first state.
 
-    packet: Packet
-    origins: bytes
-    generated: int
-    found: bool
-    news: News
+    `finished` has the result of each finished batch. The batches in `paused` need the keys in `needed`.
+    """
+
+    finished: dict[int, Reached | None]
+    paused: list[int]
+    needed: dict[int, list[Integers]]
     memory_bytes: int
 
 
 class _Worker:
-    """A worker, as the main process sees it. `running` has its open tasks, and `results` has the finished ones."""
+    """A worker, as the main process sees it. The worker has got the first `told` items of `Stepper.news`."""
 
-    def __init__(self, executor: Executor, search: Search) -> None:
+    def __init__(self, executor: Executor) -> None:
         self.executor, self.name = executor, uuid4().hex  # Workers in one Dask process need unique names.
-        self.translator, self.reactions = Translator(search.model), Reactions(search.model)
         self.running: deque[Future[Answer]] = deque()
-        self.results: deque[Reached] = deque()
-        self.memory_bytes = 0
-
-    def start(self, table: StateTable, first: int, end: int) -> None:
-        packet = self.translator.pack_from(table, first, end)
-        self.running.append(self.executor.submit(_expand, self.name, self.reactions.write(), packet))
-
-    def read_answers(self) -> None:
-        while self.running and self.running[0].done():
-            it = self.running.popleft().result()
-            self.reactions.read(it.news)
-            origins = np.frombuffer(it.origins, "<u2").astype(np.int64)
-            self.results.append(Reached(self.translator.unpack(it.packet), origins, it.generated, it.found))
-            self.memory_bytes = it.memory_bytes
+        self.told = self.memory_bytes = 0
 
 
 class SharedSearch(Search):
@@ -78,11 +73,10 @@ class SharedSearch(Search):
     def __init__(self, new: Search, question: Question, workers: list[Executor]) -> None:
         super().__init__(new.model, new.most_steps)
         self.parents = self.table = StateTable(self.model)
-        self.workers = [_Worker(executor, self) for executor in workers]
+        self.workers = [_Worker(executor) for executor in workers]
         self._stepper = Stepper(self.model)
-        self._own_results: deque[Reached] = deque()
-        # For each batch that we haven't added yet, this has the index of its end, and its worker or None.
-        self._begun: deque[tuple[int, _Worker | None]] = deque()
+        self._begun: deque[range] = deque()  # These batches are not yet in the table.
+        self._finished: dict[int, Reached | None] = {}  # None means that we must take the steps one by one.
         for begun in [worker.executor.submit(_begin, worker.name, question) for worker in self.workers]:
             begun.result()
 
@@ -93,7 +87,7 @@ class SharedSearch(Search):
 
     def needed_bytes(self) -> int:
         """Return the bytes that this process and its local workers use, plus room for the table to grow."""
-        here = [worker.memory_bytes for worker in self.workers if isinstance(worker.executor, ProcessPoolExecutor)]
+        here = [worker.memory_bytes for worker in self.workers if isinstance(worker.executor, LocalWorker)]
         return memory_bytes() + sum(here) + self.table.bytes_to_grow()
 
     def close(self) -> None:
@@ -109,65 +103,130 @@ class SharedSearch(Search):
         So the caller can stop the search even if a worker hangs.
         """
         size = min(count, self.batch)
-        for it in self.workers if self.distinct >= FEWEST_STATES else ():
-            it.read_answers()
-            while len(it.running) < _TASKS_FOR_A_WORKER and (batch := self._take_batch(size, it)):
-                it.start(self.table, *batch)
-        if not self._next_results() and (batch := self._take_batch(size, None)):
-            self._own_results.append(self._stepper.expand(self.table.rows[slice(*batch)].copy()))
-        elif not self._next_results() and (worker := self._begun[0][1]):
-            with suppress(TimeoutError):
-                worker.running[0].exception(timeout=0.1)  # This call only waits for the task.
-        if not (results := self._next_results()):
+        self._serve_workers(size)
+        if self.expanded not in self._finished:
+            if batch := self._take_batch(size):
+                self._finished[batch.start] = self._expand_here(batch, size)
+            else:
+                with suppress(TimeoutError):  # This call only waits for the task.
+                    next(it for it in self.workers if it.running).running[0].exception(timeout=0.01)
+        if self.expanded not in self._finished:
             return 0
-        reached, (end, _) = results.popleft(), self._begun.popleft()
-        self.table.add(reached.rows, reached.origins + self.expanded)
-        self.generated += reached.generated
-        if reached.found:
-            self.found = self.table.layout.state(reached.rows[-1])
-        return end - self.expanded
+        batch = self._begun.popleft()
+        self._add(batch, self._finished.pop(batch.start))
+        return len(batch)
 
-    def _next_results(self) -> deque[Reached] | None:
-        """Return the finished results of the process that has the oldest batch."""
-        if not self._begun:
+    def _expand_here(self, batch: range, size: int) -> Reached | None:
+        if not self._stepper.takes(len(batch)):
             return None
-        worker = self._begun[0][1]
-        return worker.results if worker else self._own_results
+        work = self._stepper.at_once(self._rows(batch))
+        try:
+            while True:
+                self._stepper.fill(*next(work))
+                self._serve_workers(size)
+        except StopIteration as end:
+            reached: Reached | None = end.value
+            return reached
 
-    def _take_batch(self, size: int, worker: _Worker | None) -> tuple[int, int] | None:
-        """Reserve the next states for a worker or for this process. Return the first index and the end, or None."""
-        first, level_end = self._begun[-1][0] if self._begun else self.expanded, sum(self.levels)
+    def _add(self, batch: range, reached: Reached | None) -> None:
+        known, table = self.distinct, self.table
+        reached = reached or self._stepper.one_by_one(self._rows(batch))
+        table.add(reached.rows, reached.origins.astype(np.int64) + batch.start)
+        if reached.found:
+            self.found = table.layout.state(reached.rows[-1])
+        elif self._has_reached_goal(range(known, self.distinct)):
+            table.keep_first(known)
+            self._add(batch, None)
+            return
+        self.generated += reached.generated
+
+    def _has_reached_goal(self, states: range) -> bool:
+        """Return whether one of these states meets the condition of `--reach`."""
+        if not isinstance(self.model, ClusterModel) or self.model.reach is None:
+            return False
+        return any(map(self.model.broken, self.table.layout.states(self._rows(states))))
+
+    def _rows(self, states: range) -> Rows:
+        return self.table.rows[states.start : states.stop].copy()
+
+    def _serve_workers(self, size: int) -> None:
+        """Read the workers' answers, and give the workers new tasks."""
+        for worker in self.workers:
+            while worker.running and worker.running[0].done():
+                answer = worker.running.popleft().result()
+                self._finished |= answer.finished
+                worker.memory_bytes = answer.memory_bytes
+                for index, keys in answer.needed.items():
+                    self._stepper.fill(index, np.concatenate(keys))
+                self._start_task(worker, answer.paused, size)
+            while len(worker.running) < _TASKS_FOR_A_WORKER and self._start_task(worker, [], size):
+                pass
+
+    def _start_task(self, worker: _Worker, paused: list[int], size: int) -> bool:
+        """Let a worker continue the paused batches, and begin new batches. Return whether there was work."""
+        new: dict[int, Rows] = {}
+        while len(paused) + len(new) < _BATCHES_IN_A_TASK and self._stepper.takes(len(self._next_batch(size))):
+            batch = self._take_batch(size)
+            new[batch.start] = _narrow(self._rows(batch))
+        if paused or new:
+            news, worker.told = self._stepper.news[worker.told :], len(self._stepper.news)
+            worker.running.append(worker.executor.submit(_expand, worker.name, news, paused, new))
+        return bool(paused or new)
+
+    def _take_batch(self, size: int) -> range:
+        if batch := self._next_batch(size):
+            self._begun.append(batch)
+        return batch
+
+    def _next_batch(self, size: int) -> range:
+        """Return the indices of the next states to expand. The range is empty if we must first add some results."""
+        if len(self._begun) >= _BATCHES_FOR_A_PROCESS * (1 + len(self.workers)):
+            return range(0)
+        first, level_end = self._begun[-1].stop if self._begun else self.expanded, sum(self.levels)
         # A batch stays in one level. We can begin the next level early, so no process waits at the end of a level.
         is_early = first >= level_end and len(self.levels) != self.most_steps
-        end = min(first + size, self.distinct if is_early else level_end)
-        if first == end or len(self._begun) >= _BATCHES_FOR_A_PROCESS * (1 + len(self.workers)):
-            return None
-        self._begun.append((end, worker))
-        return first, end
+        return range(first, min(first + size, self.distinct if is_early else level_end))
+
+
+def _narrow(numbers: NDArray[Any]) -> NDArray[Any]:
+    """Return the same numbers in the smallest possible type, so that we send fewer bytes."""
+    return numbers.astype(np.min_scalar_type(numbers.max(initial=0)))
 
 
 # -- in a worker -------------------------------------------------------------------------------------------------
 
-_searches: dict[str, tuple[Stepper, Layout, Translator, Reactions]] = {}
+_searches: dict[str, tuple[Stepper, dict[int, Work[Reached | None]]]] = {}
 
 
 def _begin(name: str, question: Question) -> None:
-    gc.set_threshold(1_000_000)  # A search makes little garbage, so run the collector less often.
-    model = question.search().model
-    _searches[name] = Stepper(model), Layout(model), Translator(model), Reactions(model)
+    _searches[name] = Stepper(question.search().model), {}
 
 
 def _forget(name: str) -> None:
     _searches.pop(name, None)
 
 
-def _expand(name: str, news: News, packet: Packet) -> Answer:
+@lru_cache(maxsize=1)
+def _memory_bytes_in(second: int) -> int:
+    """Measure the memory only once a second. A measurement in each task would take 3% of the worker's time."""
+    return memory_bytes()
+
+
+def _expand(name: str, news: list[ForCache], paused: list[int], new: dict[int, Rows]) -> Answer:
     if name not in _searches:  # Dask has restarted this worker.
         raise BrokenExecutor
-    stepper, layout, translator, reactions = _searches[name]
-    reactions.read(news)
-    batch = translator.unpack(packet)
-    rows, origins, generated, found = stepper.expand(batch)
-    packet = translator.pack(rows, lambda place: map(layout.state, (rows[place], batch[origins[place]])))
-    places = origins.astype("<u2").tobytes()
-    return Answer(packet, places, generated, found, reactions.write(), memory_bytes())
+    stepper, works = _searches[name]
+    for index in {index for index, _ in news}:
+        stepper.store(index, np.vstack([rows for it, rows in news if it == index]))
+    works |= {first: stepper.at_once(rows) for first, rows in new.items()}
+    answer = Answer({}, [], {}, _memory_bytes_in(int(time.monotonic())))
+    for first in (*paused, *new):
+        try:
+            index, keys = next(works[first])
+            answer.needed.setdefault(index, []).append(keys)
+            answer.paused.append(first)
+        except StopIteration as end:
+            del works[first]
+            it = end.value
+            answer.finished[first] = it and it._replace(rows=_narrow(it.rows), origins=_narrow(it.origins))
+    return answer

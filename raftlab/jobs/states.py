@@ -119,6 +119,11 @@ class StateTable(Mapping[int, int | None]):
         self.rows[first : self._count], self.origins[first : self._count] = rows.take(new, axis=0), origins[new]
         self._slots[slots[new]] = np.arange(first, self._count, dtype=np.uint32)
 
+    def keep_first(self, count: int) -> None:
+        """Remove all states after the first `count` states."""
+        self._slots[self._slots >= count] = _FREE
+        self._count = count
+
     def _make_room(self, more: int) -> None:
         needed = self._count + more
         if needed > len(self.rows):

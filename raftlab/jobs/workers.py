@@ -2,21 +2,17 @@
 
 from __future__ import annotations
 
-import os
 import re
-import signal
-import sys
-from concurrent.futures import BrokenExecutor, CancelledError, Executor, Future, ProcessPoolExecutor, ThreadPoolExecutor
-from contextlib import ExitStack, contextmanager, suppress
+from concurrent.futures import BrokenExecutor, CancelledError, Executor, Future, ThreadPoolExecutor
+from contextlib import ExitStack, contextmanager
 from functools import partial
 from hashlib import sha256
-from multiprocessing import get_context, parent_process
 from operator import call
 from pathlib import Path
-from threading import Thread
 from typing import TYPE_CHECKING, Any
 
 from raftlab.core.errors import RaftlabError
+from raftlab.jobs.local_worker import LocalWorker
 from raftlab.language import tr
 
 if TYPE_CHECKING:
@@ -32,10 +28,8 @@ def workers(processes: int, dask: str | None = None) -> Iterator[list[Executor]]
     """
     with ExitStack() as stack:
         started = [] if dask is None else _connect(dask, stack)
-        stack.callback(sys.setswitchinterval, sys.getswitchinterval())
-        sys.setswitchinterval(0.0002)  # Switch threads often, so the threads that serve workers don't wait.
         try:
-            started.extend(_LocalWorker() for _ in range(processes))
+            started.extend(LocalWorker() for _ in range(processes))
             yield started
         except BrokenExecutor:
             raise lost_worker() from None
@@ -67,48 +61,6 @@ def code_version() -> str:
     packages = ("core", "engine", "sim", "trace", "explore", "jobs")
     files = sorted(file for it in packages for file in (root / it).rglob("*.py"))
     return sha256(b"".join(file.read_bytes() for file in files)).hexdigest()
-
-
-class _LocalWorker(ProcessPoolExecutor):
-    """One worker process. Only the main process reacts to Ctrl+C, SIGTERM and SIGHUP.
-
-    This could be better: it uses private attributes, because Python before 3.14 has no public way to kill a worker.
-    """
-
-    def __init__(self) -> None:
-        # A new process inherits the blocked signals.
-        stops = {signal.SIGINT, signal.SIGTERM, signal.SIGHUP}
-        before = signal.pthread_sigmask(signal.SIG_BLOCK, stops)
-        try:
-            super().__init__(1, get_context("spawn"))  # This starts Python's resource tracker, which unblocks signals.
-            signal.pthread_sigmask(signal.SIG_BLOCK, stops)
-            self.submit(_end_with_parent)  # This starts the worker.
-        finally:
-            signal.pthread_sigmask(signal.SIG_SETMASK, before)
-        (self._process,) = self._processes.values()
-        # Close our copies of the worker's pipe ends.
-        # Otherwise we wait for ever if the worker ends in the middle of a message.
-        vars(self)["_result_queue"]._writer.close()
-        vars(self)["_call_queue"]._reader.close()
-        # Make room for whole messages. Otherwise the worker waits until the main process has time to read or write.
-        with suppress(ImportError, OSError):  # Only Linux can change the size of a pipe.
-            from fcntl import F_SETPIPE_SZ, fcntl
-
-            for pipe in vars(self)["_result_queue"]._reader, vars(self)["_call_queue"]._writer:
-                fcntl(pipe, F_SETPIPE_SZ, 1 << 20)
-
-    def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
-        self._process.kill()  # A worker that hangs would never end. All its open tasks now fail.
-        super().shutdown(wait)
-
-
-def _end_with_parent() -> None:
-    def wait() -> None:
-        if parent := parent_process():
-            parent.join()
-            os._exit(1)
-
-    Thread(target=wait, daemon=True).start()
 
 
 def _connect(address: str, stack: ExitStack) -> list[Executor]:

@@ -31,7 +31,6 @@ from raftlab.exports.state_graph import state_graph
 from raftlab.jobs import batches, checkpoint, shared
 from raftlab.jobs.packets import Translator
 from raftlab.jobs.question import Question
-from raftlab.jobs.reactions import Reactions
 from raftlab.jobs.workers import workers
 
 QUESTIONS = [
@@ -41,12 +40,14 @@ QUESTIONS = [
     Question(limits=Limits(nodes=1, commands=2, restarts=1)),
     Question(limits=Limits(step="message", messages=2, depth=4)),
     Question(limits=LIMITS.changed(["depth=9"]), model="tla-symmetry"),
+    Question(limits=LIMITS.changed(["depth=12"]), model="tla"),
+    Question(limits=Limits(terms=2, changes=1)),
+    Question(reach="n2.commit >= 2 and n3.term == 2"),
 ]
 
 
 @pytest.fixture(autouse=True)
 def share_small_searches(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(shared, "FEWEST_STATES", 0)
     monkeypatch.setattr(shared, "SMALLEST_BATCH", 20)
     monkeypatch.setattr(batches, "FEWEST_STATES", 2)
 
@@ -99,7 +100,6 @@ def test_workers_and_a_checkpoint_change_nothing(question: Question, others: lis
         Question(limits=LIMITS.changed(["nodes=2", "terms=3"]), model="tla"),
         Question(limits=LIMITS.changed(["messages=2", "depth=7"]), model="tla"),
         Question(limits=LIMITS.changed(["nodes=1"]), model="tla"),
-        Question(limits=Limits(terms=2, changes=1)),
         Question(limits=Limits(terms=2, changes=1, membership="joint", torn=1, elections="won", depth=5)),
         Question(reach="two leaders at once"),
     ],
@@ -175,16 +175,24 @@ def test_the_table_of_states_acts_like_a_dict() -> None:
     assert 99 not in table
 
 
-def test_a_process_does_not_repeat_the_rules_of_another_process() -> None:
-    first, second = (Question(limits=Limits(commands=1)).search() for _ in range(2))
-    writer, reader, repeated = Reactions(first.model), Reactions(second.model), Reactions(second.model)
-    whole = finished(first)
+def test_a_worker_runs_no_rules(monkeypatch: pytest.MonkeyPatch) -> None:
+    question, searches = Question(limits=Limits(commands=1)), []
+    search, new_search = question.search(), Question.search
+    monkeypatch.setattr(Question, "search", lambda it: searches.append(new_search(it)) or searches[-1])
 
-    reader.read(writer.write())
-    repeated.write()
+    with closing(shared.SharedSearch(search, question, [SlowWorker()])) as together:
+        finished(together)
 
-    assert finished(second) == whole
-    assert not repeated.write().rows
+    assert together.workers[0].told
+    assert not searches[0].model.nodes.reactions
+
+
+def test_a_worker_takes_tasks_that_are_larger_than_its_pipes(others: list[Executor]) -> None:
+    tasks = [others[0].submit(bytes, bytes([number]) * 3_000_000) for number in range(3)]
+    failing = others[0].submit(int, "x")
+
+    assert [task.result()[-1] for task in tasks] == [0, 1, 2]
+    assert isinstance(failing.exception(), ValueError)
 
 
 def test_a_packet_tells_that_a_node_was_stuck() -> None:
@@ -193,7 +201,7 @@ def test_a_packet_tells_that_a_node_was_stuck() -> None:
     assert isinstance(receiver.model, ClusterModel)
     sender.model.nodes.stuck = True
 
-    Translator(receiver.model).unpack(Translator(sender.model).pack_from(sender.table, 0, 0))
+    Translator(receiver.model).unpack(Translator(sender.model).pack(sender.table, 0, 0))
 
     assert receiver.model.nodes.stuck
 
@@ -318,7 +326,7 @@ def test_the_graph_has_each_state_and_the_shortest_run(tmp_path: Path) -> None:
 
 
 if __name__ == "__main__":  # `make soak` tries the limits of each variant
-    shared.FEWEST_STATES = 0
+    batches.FEWEST_STATES = 2
     with workers(2) as started:
         for variant in defaults.LIMITS:
             asked = Question((variant,))

@@ -24,14 +24,14 @@ from multiprocessing import active_children
 from signal import SIGHUP, SIGINT, SIGKILL, SIGSTOP, SIGTERM
 from raftlab.cli import main
 from raftlab.explore import Search
-from raftlab.jobs import checkpoint, shared
+from raftlab.jobs import batches, checkpoint, shared
 from raftlab.jobs.question import Question
 
 def advance(search, count):
     while search.distinct < 200:
         Search.advance(search, 1)
     del shared.SharedSearch.advance
-    shared.FEWEST_STATES = 0
+    batches.FEWEST_STATES = 2
     worker = active_children()[0].pid
 {action}
 

@@ -6,7 +6,6 @@ from __future__ import annotations
 import gc
 import time
 from collections.abc import Iterator
-from concurrent.futures import wait
 
 from raftlab.cli.bench.figure import Figure
 from raftlab.explore import Limits
@@ -59,5 +58,6 @@ def _turn(search: SharedSearch, end: int) -> float:
     begin_s = time.perf_counter()
     while not search.done and search.expanded < end:
         search.advance(search.batch)
-    wait([task for worker in search.workers for task in worker.running])
+    for task in [task for worker in search.workers for task in worker.running]:
+        task.result()
     return time.perf_counter() - begin_s
