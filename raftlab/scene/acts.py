@@ -514,9 +514,8 @@ class Director:
         if end.row(node) is None:
             return Act(_crossed_out(start, who, lost), end)
         flights = self._entries(self.state(beat.position), node, who, index)
-        if len(lost) <= 3:  # More entries would crowd the picture.
-            cells = ((row.name, it) for row in start.rows if row.name in who for it in row.log)
-            end = replace(end, deleted=tuple((name, it) for name, it in cells if (it.index, it.term) in lost))
+        cells = ((row.name, it) for row in start.rows if row.name in who for it in row.log)
+        end = replace(end, deleted=tuple((name, it) for name, it in cells if (it.index, it.term) in lost))
         return Act(start, end, tuple(replace(it, replaces=lost) for it in flights))
 
     def catch_up(self, beat: Beat) -> Act:
@@ -655,6 +654,8 @@ def look_of(message: m.Message, sender: str, node: str) -> MessageLook:
             one, count = message.entries[0], len(message.entries)
             kind, near, term = "entry", message.entries[-1].index, one.term
             lit, text = (one.index, _short(one)) if count == 1 else (0, f"+{count}")
+            if count == 2 and len(both := " ".join(map(_short, message.entries))) <= LONGEST:
+                text = both
         case m.AppendEntries() | m.Heartbeat():
             text = HEARTBEAT
         case m.AppendEntriesReply():

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from raftlab.language import tr
 from raftlab.scene.acts import NO
-from raftlab.scene.colours import mix, term_colour, term_line, text_on_term
+from raftlab.scene.colours import contrast, mix, term_colour, term_line, text_on_term
 from raftlab.scene.measure import size_to_fit, two_lines, width_of
 from raftlab.scene.picture import COLUMNS, EMPTY_LOG, JOINT, UNTOLD, short_name, snapshot_text
 from raftlab.scene.places import PILL, Places, wide
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
     from raftlab.scene.acts import Flight
     from raftlab.scene.colours import Theme
-    from raftlab.scene.picture import Bar, Cell, Client, Picture, Row
+    from raftlab.scene.picture import Bar, Cell, Check, Client, Picture, Row
     from raftlab.scene.scene import Flying, Scene
     from raftlab.scene.story import Question
 
@@ -39,6 +39,8 @@ _LINE: Final = 108
 """A pair of long options needs this height, including the gap below it."""
 _SMALLEST: Final = 36
 """Labels normally have at least this font size. Terms and column numbers can be smaller."""
+_BAND: Final = 36
+"""The stripe that names an entry's term has this height."""
 _MOST_EARLIER: Final = 40
 """The progress bar keeps at most this many beats from before the teacher's last action."""
 
@@ -239,7 +241,9 @@ class Painting:
         self.y = {row.name: y for row, y in zip(picture.rows, self.ys, strict=True)}
         self.rows = {row.name: row for row in picture.rows}
         self.radius = min(52.0, self.row_height * 0.40)
-        self.cell_height = min(80.0, self.row_height * 0.66)
+        has_terms = not picture.without_terms and places.columns <= COLUMNS
+        self.cell_height = min(90.0 if has_terms else 80.0, self.row_height * 0.66)
+        self.gap = self.row_height - self.cell_height  # This much room is free between two logs.
 
     def shapes(self) -> list[Shape]:
         found = self._columns()
@@ -260,6 +264,8 @@ class Painting:
             found.append(Path(f"cut {place}", 1, (left, y, right, y), self.theme.bad, 5, DASHED))
         for row in self.picture.rows:
             found += self._row(row)
+        if self.picture.check is not None and self.picture.check.index in self.columns:
+            found += self._check(self.picture.check)
         has_room = not (self.places.bars_on_top and self.picture.bars)
         if self.picture.client is not None and self.picture.client.node in self.y and has_room:
             found += self._client(self.picture.client)
@@ -288,6 +294,7 @@ class Painting:
         picture, places, theme, found = self.picture, self.places, self.theme, list[Shape]()
         if picture.faint_logs or not any(row.log for row in picture.rows):
             return found
+        found.append(Text("columns", 1, places.log_x - 14, places.top - 14, tr("entry"), 34, theme.muted, "end"))
         for place, index in enumerate(self.columns):
             x, lit = places.log_x + place * places.column, index == picture.lit
             if lit:  # The highlight has a gap at each partition line, so that it doesn't touch the line's words.
@@ -295,11 +302,7 @@ class Painting:
                 for part, (top, end) in enumerate(pairwise([places.top - 78, *cuts, places.bottom + 30])):
                     key = f"lit {part}"  # not for people
                     found.append(Box(key, 1, x - 6, top + 26, places.column + 4, end - top - 52, 16, theme.lit))
-            text = (
-                tr("entry {index}", index=index)
-                if lit and width_of(tr("entry {index}", index=index), 34, bold=True) < places.column
-                else str(index)
-            )
+            text = str(index)
             colour = theme.ink if lit else theme.muted
             middle = x + (places.column - 8) / 2
             size = size_to_fit(text, 34, places.column - 4, bold=lit)
@@ -352,14 +355,13 @@ class Painting:
             found.append(Path(f"{row.name} cut", 1, (end - 90, y, end, y), self.theme.bad, 5, DASHED))
         if row.name in self.picture.refused:
             found += self._refusal(row, y)
-        found += self._deleted(row, y)
+        found += self._deleted(row, y) + self._commit_index(row, y)
         found += self._node(row, self.x(row), y, self.size(row))
         return found if opacity == 1 else self._faded(found, opacity)
 
     def _mark(self, row: Row, cell: Cell, y: float) -> list[Shape]:
         """Draw a red frame around an entry. A thin gap keeps the frame visible beside an orange entry."""
-        x = self.places.log_x + (cell.index - self.columns[0]) * self.places.column
-        entry = (x, y - self.cell_height / 2, self.places.column - 8, self.cell_height)
+        entry = (self._entry_x(cell.index), y - self.cell_height / 2, self.places.column - 8, self.cell_height)
         return [
             Box(f"{row.name} mark {cell.index} gap", 1, *_inside(*entry, 2), 10, "", self.theme.ground, 5),
             Box(f"{row.name} mark {cell.index}", 1, *_inside(*entry, -3), 14, "", self.theme.bad, 7),
@@ -372,24 +374,69 @@ class Painting:
         box = Box(key, 1, x - 42, y - height / 2, 84, height, 11, theme.ground, theme.muted, 4)
         return [box, _label(f"{key} text", x, y + 12, NO, 36, theme.ink)]
 
-    def _deleted(self, row: Row, y: float) -> list[Shape]:
-        """If a follower has just deleted entries, draw them crossed out at the left of the node. This needs room."""
-        cells, places = [cell for name, cell in self.picture.deleted if name == row.name], self.places
-        x = places.line_x - PILL[0] / 2 - 24 - len(cells) * places.column
-        if row.role != "follower" or places.bars_on_top or not places.bar_width or x < 40:
+    def _entry_x(self, index: int) -> float:
+        return self.places.log_x + (index - self.columns[0]) * self.places.column
+
+    def _check(self, check: Check) -> list[Shape]:
+        """Draw the leader's question above the entry that the follower compares. A missing entry gets an empty box."""
+        theme, places, row = self.theme, self.places, self.rows[check.node]
+        x, top, width = self._entry_x(check.index), self.y[row.name] - self.cell_height / 2, places.column - 8
+        colour = theme.bad if check.matches is False else theme.ink
+        found: list[Shape] = [Box("check ring", 1, *_inside(x, top, width, self.cell_height, -3), 14, "", colour, 5)]
+        if all(it.index != check.index for it in row.log):
+            size = size_to_fit(tr("missing"), 32, width - 14)
+            y = self.y[row.name] + size * 0.35
+            found.append(Text("check missing", 1, x + width / 2, y, tr("missing"), size, theme.muted, "middle"))
+        height, middle = min(58.0, max(38, self.gap - 20)), x + width / 2
+        size = size_to_fit(check.words, min(36, height - 8), places.right - places.log_x - 28, bold=True)
+        wide = width_of(check.words, size, bold=True) + 28
+        left = max(places.log_x, min(middle - wide / 2, places.right - wide))
+        bottom = top - min(22.0, self.gap - height - 3)
+        tip = (middle - 14, bottom - 2, middle, top - 4, middle + 14, bottom - 2)
+        return [
+            *found,
+            Path("check tip", 1, tip, colour, 2, fill=colour),
+            Box("check", 1, left, bottom - height, wide, height, 12, colour),
+            _label("check text", left + wide / 2, bottom - height / 2 + size * 0.35, check.words, size, theme.ground),
+        ]
+
+    def _commit_index(self, row: Row, y: float) -> list[Shape]:
+        """Underline the entries of which a node knows that they are committed."""
+        if not self.columns or row.commit_index < self.columns[0]:
             return []
-        found = []
-        for number, cell in enumerate(cells):
-            key = f"{row.name} deleted {cell.index}"  # not for people
-            found += self._lost(key, cell, x + number * places.column, y)
+        end = self._entry_x(min(row.commit_index, self.columns[-1]) + 1) - 8
+        key, ink, y = f"{row.name} commit", self.theme.ink, y + self.cell_height / 2 + 12  # not for people
+        words = tr("{node} knows: committed up to {index}", node=row.name, index=row.commit_index)
+        size = size_to_fit(words, min(32, self.gap - 18), self.places.right - self.places.log_x)
+        start = max(self.places.log_x, end - width_of(words, size))
+        return [
+            Path(key, 1, (self.places.log_x, y, end, y, end, y - 8), ink, 5),
+            Text(f"{key} text", 1, start, y + size + 2, words, size, ink),
+        ]
+
+    def _deleted(self, row: Row, y: float) -> list[Shape]:
+        """If a node has just deleted entries, draw each of them crossed out, below its old place. This needs room."""
+        cells = [cell for name, cell in self.picture.deleted if name == row.name and cell.index in self.columns]
+        if not cells or self.gap < 40:
+            return []
+        height = min(50.0, self.gap - 8)
+        y += self.cell_height / 2 + 4 + height / 2
+        found: list[Shape] = []
+        for cell in cells:
+            found += self._lost(f"{row.name} deleted {cell.index}", cell, y, height)  # not for people
+        if (x := self._entry_x(cells[0].index) - 14) - width_of(tr("deleted"), 32) >= self.places.log_x - 14:
+            found.append(Text(f"{row.name} deleted", 1, x, y + 11, tr("deleted"), 32, self.theme.bad, "end"))
         return found
 
-    def _lost(self, key: str, cell: Cell, x: float, y: float) -> list[Shape]:
-        """Draw an entry that is crossed out."""
-        theme, width, height = self.theme, self.places.column - 8, self.cell_height
-        box = Box(key, 1, *_inside(x, y - height / 2, width, height, 2), 11, theme.ground, theme.muted, 4, DASHED)
-        strike = Path(f"{key} strike", 1, (x + 8, y, x + width - 8, y), theme.bad, 5)
-        return [box, *self._cell_text(key, cell, x, y, width, theme.muted), strike]
+    def _lost(self, key: str, cell: Cell, y: float, height: float) -> list[Shape]:
+        """Draw an entry that is crossed out. It keeps the colour of its term, and its text stays readable."""
+        theme, x, width = self.theme, self._entry_x(cell.index), self.places.column - 8
+        fill, line = mix(theme.ground, term_colour(cell.term), 0.2), term_line(cell.term, theme)
+        box = Box(key, 1, *_inside(x, y - height / 2, width, height, 2), 11, fill, line, 4, DASHED)
+        slope = height / 2 - 6
+        strike = Path(f"{key} strike", 1, (x + 6, y + slope, x + width - 6, y - slope), theme.bad, 5)
+        shown = replace(cell, text=str(cell.term)) if self.places.columns > COLUMNS else cell
+        return [box, strike, *self._cell_text(key, shown, x, y, width, theme.ink, min(36, height * 0.8))]
 
     def _faded(self, shapes: list[Shape], part: float) -> list[Shape]:
         """Return the shapes with less opacity. Texts get the main text colour, so that they stay readable."""
@@ -398,12 +445,12 @@ class Painting:
     def _cell(self, row: Row, cell: Cell, y: float) -> list[Shape]:
         """Draw a log entry: filled if it is committed, dashed if it isn't, and crossed out if it will be deleted."""
         places, theme, term = self.places, self.theme, cell.term
-        x = places.log_x + (cell.index - self.columns[0]) * places.column
+        x = self._entry_x(cell.index)
         width, height = places.column - 8, self.cell_height
         key = f"{row.name} entry {cell.index} {term}"  # not for people
         top = y - height / 2
         if cell.state == "lost":
-            return self._lost(key, cell, x, y)
+            return self._lost(key, cell, y, height)
         if cell.state == "committed":
             ink = text_on_term(term)
             fill = term_colour(term)
@@ -416,21 +463,31 @@ class Painting:
         if places.columns > COLUMNS:
             return [box, _label(f"{key} text", x + width / 2, y + 12, str(term), 34, ink)]
         found: list[Shape] = [box]
-        notch = 0.0
+        notch, inset = 0.0, 0 if cell.state == "committed" else 4
+        if not self.picture.without_terms and height >= 78 and cell.text != JOINT:
+            # People take a number without the word "term" for the entry's index.
+            words = tr("term {term}", term=term)
+            size, shade = size_to_fit(words, 30, width - 16), "#000000" if contrast(ink, "#000000") > 7 else "#FFFFFF"
+            band = Box(f"{key} notch", 0.25, x + inset, top + inset, width - 2 * inset, _BAND - inset, 9, shade)
+            found += [band, Text(f"{key} term", 1, x + width / 2, top + 30, words, size, ink, "middle")]
+            return [*found, *self._cell_text(key, cell, x, y + _BAND / 2 - 2, width, ink)]
         if not self.picture.without_terms and (cell.starts_term or cell.index == self.columns[0]):
             notch = 36.0 if term < 10 else 56.0
-            inset = 0 if cell.state == "committed" else 4
             found.append(
                 Box(f"{key} notch", 0.2, x + inset, top + inset, notch - inset, height - 2 * inset, 10, "#000000")
             )
             found.append(_label(f"{key} term", x + notch / 2 + 1, y + 13, str(term), 36, ink))
         return [*found, *self._cell_text(key, cell, x + notch, y, width - notch, ink)]
 
-    def _cell_text(self, key: str, cell: Cell, x: float, y: float, room: float, colour: str) -> list[Shape]:
+    def _cell_text(
+        self, key: str, cell: Cell, x: float, y: float, room: float, colour: str, most: float = 36
+    ) -> list[Shape]:
         """Draw the text of an entry, in a size that fits into the width `room`."""
         borders = 26 if room == self.places.column - 8 else 14  # Beside a term, the text has only one border.
-        size = size_to_fit(cell.text, 36, room - borders, mono=True)
-        if cell.text == JOINT and size < 30 and self.cell_height >= 70:  # In two lines, the letters can be larger.
+        size = size_to_fit(cell.text, most, room - borders, mono=True)
+        if (
+            cell.text == JOINT and size < 30 and most == 36 and self.cell_height >= 70
+        ):  # In two lines, the letters can be larger.
             size, (old, new) = size_to_fit("+new", 34, room - 14, mono=True), JOINT.split("+")
             return [
                 Text(f"{key} text {line}", 1, x + room / 2, y + down * size, line, size, colour, "middle", mono=True)

@@ -72,6 +72,7 @@ class Row(Struct, frozen=True):
         is_pre_candidate: If true, this "candidate" asks only for pre-votes.
         timer: The election timer has this part of the longest timeout left. With 0, the picture shows no timer.
         runs_out_next: If true, the timer is bright, because it will run out before all other election timers.
+        commit_index: If this isn't 0, the picture shows that the node knows of the commits up to this index.
     """
 
     name: str
@@ -92,6 +93,25 @@ class Row(Struct, frozen=True):
     is_pre_candidate: bool = False
     timer: float = 0
     runs_out_next: bool = False
+    commit_index: int = 0
+
+
+class Check(Struct, frozen=True):
+    """The leader asks whether `node` has the entry with this index and term. `matches` is None until it knows."""
+
+    node: str
+    index: int
+    term: int
+    matches: bool | None = None
+
+    @property
+    def words(self) -> str:
+        """Return the label of the check: the leader's question, and the result if the node has compared."""
+        if self.matches is None:
+            return tr("entry {index} from term {term}?", index=self.index, term=self.term)
+        if self.matches:
+            return tr("entry {index} from term {term}? Yes", index=self.index, term=self.term)
+        return tr("entry {index} from term {term}? No", index=self.index, term=self.term)
 
 
 class Bar(Struct, frozen=True):
@@ -140,6 +160,7 @@ class Picture(Struct, frozen=True):
         refused: These nodes have refused to vote for the candidate.
         marked: The entries with these commands get a red frame.
         deleted: Each pair is a node and an entry that this node has just deleted.
+        check: This check appears at the entry that the follower compares.
         waiting: These clients still wait for an answer, although the beat isn't about them.
         position: The director has drawn the cluster after the event at this position.
     """
@@ -161,6 +182,7 @@ class Picture(Struct, frozen=True):
     refused: tuple[str, ...] = ()
     marked: tuple[str, ...] = ()
     deleted: tuple[tuple[str, Cell], ...] = ()
+    check: Check | None = None
     waiting: tuple[Client, ...] = ()
     position: int = 0
 
@@ -225,7 +247,8 @@ class Stage:
         self.order = order or _row_order(timeline, self.end)
         self._short = ShortCommands(timeline)
         self.longest = _longest(self.end, self._short)
-        self.width = _log_width(timeline.state(timeline.index_at(timeline.time_of(0))), self.end, self.longest)
+        start = timeline.state(timeline.index_at(timeline.time_of(0)))
+        self.width = _log_width(start, max(_last_index(self.end), _last_deleted(timeline)), self.longest)
 
     def rows(self, cluster: Cluster, position: int, columns: tuple[int, ...]) -> tuple[Row, ...]:
         """Return a row for each node, as it is after the event at `position`."""
@@ -312,10 +335,16 @@ def _last_index(cluster: Cluster) -> int:
     )
 
 
-def _log_width(start: Cluster, end: Cluster, longest: int) -> int:
+def _last_deleted(timeline: Timeline) -> int:
+    """Return the highest index that the first deletion of a run removes, or 0."""
+    events = map(timeline.event, timeline.postings("LogTruncated")[:1])
+    return next((it.last_index for it in events if isinstance(it, e.LogTruncated) and it.last_index is not UNKNOWN), 0)
+
+
+def _log_width(start: Cluster, last_index: int, longest: int) -> int:
     """Return how many entries the pictures of a run show. Long commands need wide cells."""
     only_terms = {it.text for node in start.nodes.values() for it in node.log.between(1, COLUMNS)} == {""}
-    last = max(_last_index(start), _last_index(end))  # A log gets shorter if its node deletes entries.
+    last = max(_last_index(start), last_index)  # A log gets shorter if its node deletes entries.
     if (3 if only_terms else COLUMNS) < _last_index(start) <= MANY:  # Even the smallest screen has room for 3 entries.
         return min(MANY, max(COLUMNS + 1, last))
     return min(COLUMNS if longest < 6 else 4 if longest == 6 else 3, max(3, last or COLUMNS))

@@ -100,6 +100,7 @@ def fitted(
     letters = max(3, picture.longest, *(widths.cells(cell.text) for cell in cells))
     column = (52 if is_narrow else 72) if only_terms else min(wide(columns).column, 70 + 22 * letters)
     last = max(picture.lit, 0, *(row.log[-1].index if row.log else row.snapshot for row in picture.rows))
+    last = max([last, *(cell.index for _, cell in picture.deleted)])
     if is_still or not last:
         columns = max(WIDE.columns + 1 if only_terms else 3, sum(index <= last for index in picture.columns))
     if is_narrow:

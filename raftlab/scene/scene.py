@@ -22,7 +22,7 @@ from raftlab.scene.story import recite, tell
 from raftlab.scene.story.beat import LETTERS, Beat, Question
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
+    from collections.abc import Callable, Collection, Sequence
 
     from raftlab.core.scenario import StoryLine
     from raftlab.trace import Timeline
@@ -84,6 +84,7 @@ class Show:
     _course: Course | None = None  # This is None for log files, because they don't show every state.
     waiting: tuple[Flying, ...] = ()  # These messages are in every scene, and don't move.
     is_lecture = False  # A lecture's pictures have more details.
+    _detail: Callable[[Act, Beat, Timeline], Act] | None = None
 
     def __init__(
         self,
@@ -127,6 +128,10 @@ class Show:
                 beat.sentence, beat.reason = text.format(**beat.facts), reason
             elif beat.kind == "entry.commit" and beat.facts.get("with_older"):
                 beat.reason = tr("A majority has a new entry. So the new entry and all entries before it are safe.")
+
+    def add_detail(self, detail: Callable[[Act, Beat, Timeline], Act]) -> None:
+        """Let `detail` change the animation of each beat. See the module `log_details`."""
+        self._detail, self._acts, self._landings = detail, {}, {}
 
     def explain_filled_copies(self) -> None:
         """If a commit fills an entry on a node that has taken no part in it, say why."""
@@ -198,6 +203,12 @@ class Show:
         act = self._director.act(self.beats[number]) if self._course is None else self._course.stop(number).act
         if self.is_lecture and self._course is not None:
             act = Act(self._detailed(act.start, number), self._detailed(act.end, number), act.flights)
+        if self._detail is not None:
+            act = self._detail(act, self.beats[number], self.timeline)
+            if number and self.beats[number].is_about("entry.yes", "stays", *_COMMITS):
+                # A lesson's text can be about a deletion, so the last picture must still show it.
+                start, end = (replace(it, deleted=self.act(number - 1).end.deleted) for it in (act.start, act.end))
+                act = Act(start, end, act.flights)
         # Two pictures that look the same must be equal, or the animation would wait for a change.
         act = replace(act, start=replace(act.start, position=0), end=replace(act.end, position=0))
         if self._director.stage.is_recording:  # In a recording, a bug can really make a term or a commit index go down.

@@ -17,6 +17,7 @@ from raftlab.core.scenario import StoryLine
 from raftlab.documents.commands import word_of
 from raftlab.language import sentences, tr
 from raftlab.scene.acts import look_of
+from raftlab.scene.log_details import check_in, with_check, with_commit_indices
 from raftlab.scene.reach import runs
 from raftlab.scene.scene import Flying, Show
 from raftlab.scene.sheet import Box
@@ -32,6 +33,8 @@ if TYPE_CHECKING:
 
     from raftlab.core.commands import AnyCommand
     from raftlab.core.model import Cluster
+    from raftlab.scene.acts import Act
+    from raftlab.scene.picture import Check
     from raftlab.scene.sheet import Rows
     from raftlab.session.lesson_play import LessonPlay
     from raftlab.trace import Timeline
@@ -181,12 +184,21 @@ class LessonShow:
         if self.play.allowed and lane.state().leader() is not None and show.act(0).end.bars:
             # With the kind `stays`, the majority bar counts the nodes that the leader reaches, and not votes.
             show = Show(timeline, only_lines=True, lines=(line,), beats=[replace(show.beats[0], kind="stays")])
+        self._add_detail(show)
         sent = (it for it in lane.state().flights.values() if isinstance(it, MessageSent))
         if waiting := next((it for it in sent if (it.node, it.to) == self.play.step.on_the_way), None):
             show.waiting = (Flying(look_of(waiting.message, str(waiting.node), waiting.to).flight, 0.8),)
+            if self.play.lesson.shows_checks and (check := check_in(waiting.message, waiting.to)):
+                show.add_detail(lambda act, *_: _with_open_check(act, check))
         player = Player(lane, show)
         player.go(0)
         return player
+
+    def _add_detail(self, show: Show) -> None:
+        if any(it.kind == "commits" for it in self.play.step.tables):
+            show.add_detail(with_commit_indices)
+        elif self.play.lesson.shows_checks:
+            show.add_detail(with_check)
 
     def watch(self) -> None:
         """Run the clusters until there is a verdict, and show the beats."""
@@ -342,6 +354,7 @@ class LessonShow:
                 continue
             if self.play.lesson.has_simple_commits:
                 show.simplify_commits()
+            self._add_detail(show)
             self.players[number] = Player(lane, show)
             self._queue += [_Turn(show.beats[place].at_us, number, place) for place in self._worth_telling(show)]
         self._queue.sort()
@@ -472,6 +485,11 @@ def _first_timeout(timeline: Timeline, position: int) -> int:
     """Return the position of the first timer that runs out at the time of the event at `position`, or -1."""
     first = timeline.index_at(timeline.time_of(position) - 1) + 1
     return next((at for at in range(first, position + 1) if isinstance(timeline.event(at), TimerFired)), -1)
+
+
+def _with_open_check(act: Act, check: Check) -> Act:
+    picture = replace(act.end, check=check, lit=check.index)
+    return replace(act, start=picture, end=picture)
 
 
 def _two_leaders(cluster: Cluster) -> str:

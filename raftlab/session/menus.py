@@ -147,8 +147,8 @@ class Menus:
                 self._display.ask(Writing(next_value(self._cluster), self._propose))
 
         if offer:
-            options = [*(Option(text, text) for text in offer), Option("", tr("type another command"))]
-            self._display.ask(Choice(tr("Which command do you send?"), options, then=take))
+            options = [*(Option(text, text) for text in offer), Option("", tr("type something else"))]
+            self._display.ask(Choice(tr("What does the client send to the leader?"), options, then=take))
         else:
             take("")
 

@@ -100,6 +100,7 @@ class Lesson(Struct, frozen=True):
     folder: Path | None = None
     skips_lost_elections: bool = False
     has_simple_commits: bool = False
+    shows_checks: bool = False
 
     @property
     def exam(self) -> tuple[Step, ...]:

@@ -47,7 +47,7 @@ def read_lesson(text: str, name: str, file: str, folder: Path | None = None) -> 
     """
     document = Document(text, file, LessonError)
     fields = document.reader().fields(
-        ("minutes", "clusters", "steps"), ("boards", "skip-lost-elections", "simple-commits")
+        ("minutes", "clusters", "steps"), ("boards", "skip-lost-elections", "simple-commits", "log-checks")
     )
     minutes = fields["minutes"].integer(1, 120) if "minutes" in fields else 1
     clusters = _clusters(fields["clusters"]) if "clusters" in fields else {}
@@ -57,7 +57,16 @@ def read_lesson(text: str, name: str, file: str, folder: Path | None = None) -> 
     is_simple = "simple-commits" in fields and fields["simple-commits"].boolean()
     document.finish()
     return Lesson(
-        name, minutes, clusters, steps, file, boards, folder, skips_lost_elections=skips, has_simple_commits=is_simple
+        name,
+        minutes,
+        clusters,
+        steps,
+        file,
+        boards,
+        folder,
+        skips_lost_elections=skips,
+        has_simple_commits=is_simple,
+        shows_checks="log-checks" in fields and fields["log-checks"].boolean(),
     )
 
 

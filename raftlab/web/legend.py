@@ -18,7 +18,7 @@ from raftlab.web.prose import inline
 from raftlab.web.stage import picture
 
 _PLACES: Final = Places(
-    width=280, margin=4, bar_width=272, forward_x=-200, line_x=-200, log_x=6, column=138, top=55, bottom=165, columns=2
+    width=280, margin=4, bar_width=272, forward_x=-200, line_x=-200, log_x=6, column=138, top=48, bottom=178, columns=2
 )
 """This layout has room for two entries or one bar. The node in front of the entries is not visible."""
 _FIRST: Final = Cell(1, 1, "x=1", "committed")
@@ -46,10 +46,10 @@ def legend(browser: Browser) -> Element:
             _FIRST,
             _SECOND,
         ),
-        tr(
-            "The **colour and small number of an entry** show the term in which a leader created the entry."
-            " An entry without this number has the same term as the previous entry."
-        ): (_FIRST, Cell(2, 2, "y=2", "committed")),
+        tr("An entry shows the **term** in which a leader created it. Its colour shows this term, too."): (
+            _FIRST,
+            Cell(2, 2, "y=2", "committed"),
+        ),
         tr(
             "A **filled** entry is committed in the cluster. A follower learns about the commit later, and "
             "then it applies the entry. An entry with a **dashed** border isn't committed yet."

@@ -128,7 +128,8 @@ class Stage:
             left, top = (0, 10) if is_narrow else (56, 190)
             top = int(places.top) - 70 if is_still or (is_narrow and self.has_rows_only) else top
             drawing = self._drawings.setdefault((is_dark, places), Drawing(theme, lambda _: places))
-            return drawing, (left, top, places.width - 2 * left, places.bottom + (12 if is_still else 42) - top)
+            below = 42 if shown.deleted or any(it.commit_index for it in shown.rows) or not is_still else 12
+            return drawing, (left, top, places.width - 2 * left, places.bottom + below - top)
         drawing = self._drawings.setdefault((is_dark, is_narrow), Drawing(theme, narrow if is_narrow else wide))
         is_zoomed = self.zooms and not any(it.log or it.last or it.snapshot for it in shown.rows)
         return drawing, _NARROW if is_narrow else _WIDE_WITHOUT_LOGS if is_zoomed else _WIDE
@@ -173,6 +174,10 @@ def description(shown: Picture) -> Element:
         for start, stop in pairwise((0, *shown.cuts, len(shown.rows))):
             names = ", ".join(row.name for row in shown.rows[start:stop])
             lines.append(tr("The network has a partition. One part contains {names}.", names=names))
+    if shown.check:
+        lines.append(
+            tr("The leader's check at {node}: {quotation}", node=shown.check.node, quotation=shown.check.words)
+        )
     for bar in shown.bars:
         label = share_of(len(bar.counted), len(bar.voters), "nodes") if bar.is_open and bar.blocked else bar.label
         lines.append(tr("{node}: {quotation}", node=bar.node, quotation=label))

@@ -113,7 +113,7 @@ STATES: dict[str, tuple[Picture, tuple[str, ...]]] = {
     "a crashed node": (Picture((Row("n1", status="crashed", term=3),)), ("┌────×┐", "│n1  3│")),
     "a paused node": (Picture((Row("n1", status="paused", term=3),)), ("▄▄▄▄▄║▄",)),
     "a learner": (Picture((Row("n1", is_learner=True, term=3),)), ("┌╌╌╌╌╌┐",)),
-    "entries": (Picture((Row("n1", log=FIVE),), columns=(1, 2, 3)), ("1   x=1", "2   x=2")),
+    "entries": (Picture((Row("n1", log=FIVE),), columns=(1, 2, 3)), ("term 1", "x=1", "╌term 2╌", "x=2")),
     "a snapshot": (Picture((Row("n1", snapshot=12),), columns=(11, 12, 13)), ("│││", "1–12")),
     "a membership entry": (
         Picture((Row("n1", log=(Cell(1, 1, JOINT, "waiting"),)),), columns=(1, 2, 3)), ("old+new",),
@@ -280,14 +280,14 @@ STILL = """
 
 
                 majority       ▁▐▄█▄▌▁                      1      2      3
-  ▄▄▄▄▄▄▄▄ ┌──────┐ ┃ ┌──────┐ ▎      ▎     ▄▄▄▄          ▄▄▄▄▄▄ ┌╌╌╌╌┐
-     n1    │      │ ┃ │      │ ▎n1  2 ▎ · ·  n2 · · · ·   1 x=1  2 x=2┆
+  ▄▄▄▄▄▄▄▄ ┌──────┐ ┃ ┌──────┐ ▎      ▎     ▄▄▄▄          term 1 term 2
+     n1    │      │ ┃ │      │ ▎n1  2 ▎ · ·  n2 · · · ·     x=1  ┆ x=2┆
   ▄▄▄▄▄▄▄▄ └──────┘ ┃ └──────┘ ▎      ▎     ▄▄▄▄          ▄▄▄▄▄▄ └╌╌╌╌┘
-  1 of 3 has it                ▔▔▔▔▔▔▔        │    ▄▄▄▄▄▄ ▄▄▄▄▄▄ ┌╌╌╌╌┐
-                                              ╰───  n2 2  1 x=1  2 x=2┆
+  1 of 3 has it                ▔▔▔▔▔▔▔        │    ▄▄▄▄▄▄ term 1 term 2
+                                              ╰───  n2 2    x=1  ┆ x=2┆
                                                    ▄▄▄▄▄▄ ▄▄▄▄▄▄ └╌╌╌╌┘
-                                                   ┌───×┐ ▄▄▄▄▄▄
-                                                   │n3 1│ 1 x=1
+                                                   ┌───×┐ term 1
+                                                   │n3 1│   x=1
                                                    └────┘ ▄▄▄▄▄▄
 
 
@@ -314,7 +314,7 @@ def looks(picture: Picture, letters: str, **more: Any) -> list[tuple[str, int]]:
 
 
 @pytest.mark.parametrize("state", ["committed", "waiting"])
-@pytest.mark.parametrize(("command", "words"), [("x=2", "7 x=2"), ("x=200", "x=200")])
+@pytest.mark.parametrize(("command", "words"), [("x=2", "term 7 term 7"), ("x=200", "x=200")])
 def test_each_entry_shows_its_term_if_its_command_still_fits(state: str, command: str, words: str) -> None:
     log = (Cell(1, 7, "x=1", state), Cell(2, 7, command, state, starts_term=False))
 

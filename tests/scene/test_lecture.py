@@ -250,7 +250,7 @@ def test_the_winner_of_a_real_election_keeps_the_label_of_its_log() -> None:
 
 
 @pytest.mark.parametrize(("number", "nodes"), [(6, ["n1", "n2"]), (8, ["n2", "n3"]), (9, ["n5"])])
-def test_a_deleted_entry_stays_beside_its_node(number: int, nodes: list[str]) -> None:
+def test_a_deleted_entry_stays_in_the_picture(number: int, nodes: list[str]) -> None:
     assert nodes_with("deleted", scene(number), steps(scene(number), "log.drop")[-1]) == nodes
 
 

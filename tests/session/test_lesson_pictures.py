@@ -16,7 +16,7 @@ from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing import Drawing
 from raftlab.scene.places import fitted
-from raftlab.scene.shapes import SOLID
+from raftlab.scene.shapes import SOLID, Box, Text
 from raftlab.scene.story import status
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
@@ -50,7 +50,7 @@ def pictures(name: str, step: int) -> list[str]:
         ("why-logs", 4, "1 tea="),
         ("uses", 4, "missing"),
         ("snapshots", 1, "1–4 5 6 7 8"),
-        ("final-exam", 5, "1 +n4 1 +n5"),
+        ("final-exam", 5, "+n4 +n5"),
         ("single-server-changes", 8, "-n1"),
         ("partition-recovery", 1, "Alice ┈"),
     ],
@@ -164,25 +164,57 @@ def test_the_last_picture_has_the_votes_that_the_explanation_counts(
     assert {bar.node: len(bar.counted) for bar in show.players[0].scene().after.bars} == votes
 
 
-@pytest.mark.parametrize(
-    ("name", "step", "entries"),
-    [("log-replication", 3, [4, 3, 2]), ("log-replication", 9, [4]), ("figure-7", 6, [10, 6])],
-)
-def test_the_picture_shows_how_the_leader_goes_back_in_the_log(name: str, step: int, entries: list[int]) -> None:
-    show = at(name, step)
+def test_the_picture_shows_how_the_leader_goes_back_in_the_log() -> None:
+    show = at("figure-7", 6)
     show.solve()
     story = show.players[0].show
     acts = map(story.act, range(len(story.beats)))
-    assert [act.end.lit for act in acts if any(it.kind == "no" for it in act.flights)] == entries
+    assert [act.end.lit for act in acts if any(it.kind == "no" for it in act.flights)] == [10, 6]
 
 
-@pytest.mark.parametrize(("step", "label"), [(3, "heartbeat"), (6, "x=2"), (9, "y=e")])
-def test_a_question_about_a_message_shows_this_message(step: int, label: str) -> None:
-    assert [it.flight.text for it in at("log-replication", step).players[0].scene().flying] == [label]
+def texts_in(scene: Scene) -> tuple[set[str], str]:
+    """Return the texts of a scene in the window or on the site, and in the terminal."""
+    shapes = Drawing(DARK).nodes(scene).still
+    return {it.text for it in shapes if isinstance(it, Text)}, "\n".join(CellDrawing(98, 38, DARK).draw(scene).lines())
+
+
+@pytest.mark.parametrize(
+    ("step", "label", "check", "result"),
+    [
+        (2, "heartbeat", "entry 4 from term 1?", "No"),
+        (4, "y=e", "entry 4 from term 3?", "No"),
+        (5, "y=c y=d", "entry 2 from term 1?", "Yes"),
+        (7, "x=2", "entry 1 from term 1?", "Yes"),
+    ],
+)
+def test_a_question_about_a_message_shows_its_check(step: int, label: str, check: str, result: str) -> None:
+    asked = at("log-replication", step).players[0].scene()
+
+    assert [it.flight.text for it in asked.flying] == [label]
+    assert all(check in it and f"{check} {result}" not in it for it in texts_in(asked))
+    assert all(f"{check} {result}" in it for it in texts_in(last_scenes("log-replication", step)[0]))
+
+
+def test_the_check_goes_back_until_an_entry_matches() -> None:
+    show = at("log-replication", 3)
+    show.solve()
+    checks = [show.players[0].show.act(it).end.check for it in range(3)]
+    assert [(it.index, it.matches) for it in checks if it] == [(3, False), (2, False), (1, True)]
+
+
+def test_an_entry_names_its_term_with_a_word() -> None:
+    assert all("term 2" in it for it in texts_in(at("log-replication", 5).players[0].scene()))
+
+
+def test_the_picture_shows_who_knows_about_a_commit() -> None:
+    asked, answered = at("log-replication", 9).players[0].scene(), last_scenes("log-replication", 9)[0]
+
+    assert {"n1 knows: committed up to 5", "n3 knows: committed up to 4"} <= texts_in(asked)[0]
+    assert "n3 knows: committed up to 5" in texts_in(answered)[0]
 
 
 def test_a_message_with_a_committed_entry_is_not_dashed() -> None:
-    scene = at("log-replication", 6).players[0].scene()
+    scene = at("log-replication", 7).players[0].scene()
     without_message = replace(scene, flying=())
 
     in_cells = ("".join(CellDrawing(98, 38, DARK).draw(it).lines()).count("┆") for it in (scene, without_message))
@@ -211,7 +243,7 @@ def last_scenes(name: str, step: int) -> list[Scene]:
 
 
 def test_a_heartbeat_that_brings_a_commit_leaves_the_picture() -> None:
-    assert last_scenes("log-replication", 2)[0].flying == ()
+    assert last_scenes("log-replication", 9)[0].flying == ()
 
 
 def test_a_loser_that_the_caption_names_is_not_dimmed() -> None:
@@ -326,11 +358,15 @@ def test_the_timer_of_a_new_candidate_is_at_zero_when_the_sentence_says_that_it_
     assert "n4: 0 ms" in show.tables()[0][1].text
 
 
-def test_three_deleted_entries_stay_in_the_picture() -> None:
-    show = at("log-replication", 4)
+@pytest.mark.parametrize(("step", "indices"), [(5, (3, 4, 5)), (6, (3, 4))])
+def test_deleted_entries_stay_in_their_columns(step: int, indices: tuple[int, ...]) -> None:
+    show = at("log-replication", step)
     show.solve()
     show.finish()
 
     scene = show.players[0].scene()
     frame = Drawing(DARK, lambda _: fitted(scene.after, is_narrow=False, is_still=False)).nodes(scene)
-    assert {f"n3 deleted {index} strike" for index in (3, 4, 5)} <= {it.key for it in (*frame.still, *frame.moving)}
+    middles = {it.key: it.x + it.width / 2 for it in frame.still if isinstance(it, Box)}
+    columns = {it.key: it.x for it in frame.still if isinstance(it, Text)}
+    assert [middles[f"n3 deleted {it}"] for it in indices] == pytest.approx([columns[f"column {it}"] for it in indices])
+    assert "× z=q" in texts_in(scene)[1]

@@ -322,7 +322,7 @@ async def test_a_screen_draws_nothing_after_a_quit_has_left_it_half_built() -> N
         half_built.update_views()
 
 
-@pytest.mark.parametrize("step", ["wrong-entries", "one-match", "exam-hidden-log", "exam-wrong-term"])
+@pytest.mark.parametrize("step", ["wrong-entries", "one-match", "a-guess", "wrong-term"])
 async def test_a_small_terminal_shows_the_logs_that_a_step_of_lesson_6_compares(step: str) -> None:
     lesson = LessonPlay(*open_lesson("log-replication"), Progress(), step)
     async with showing(lambda: LearnScreen(lesson), SMALL) as (app, _pilot):

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from raftlab.scene.cells.canvas import Canvas
     from raftlab.scene.cells.palette import Palette
     from raftlab.scene.cells.places import Places
-    from raftlab.scene.picture import Cell, Client, Picture, Row
+    from raftlab.scene.picture import Cell, Check, Client, Picture, Row
     from raftlab.scene.story.beat import Question
 
 DIM: Final = 0.42
@@ -56,6 +56,8 @@ class Painting:
             self._log(row)
             if row.name not in without:
                 self.node(row, self.x(row))
+        if self.picture.check is not None and self.picture.check.index in self.columns:
+            self._check(self.picture.check)
         if self.client is not None:
             self._client(self.client)
 
@@ -100,10 +102,36 @@ class Painting:
         for cell in row.log:
             if cell.index in columns:
                 self._entry(cell, places.log_x + columns.index(cell.index) * places.column, y, palette)
+        self._deleted(row, y + 1 + places.high, palette)
         if columns and row.snapshot >= columns[0]:
             self._snapshot(row, y, palette)
         elif columns and columns[0] > 1 and row.log and row.log[-1].index < columns[0]:
             self.canvas.text(places.log_x, y, "…", palette.lines[hue(row.log[0].term)])
+
+    def _check(self, check: Check) -> None:
+        """Write the leader's question at the entry that the follower compares: above it if that line is free."""
+        places, y = self.places, self.y[check.node]
+        x = places.log_x + self.columns.index(check.index) * places.column + (places.column - 1) // 2
+        ink = self.palette.bad if check.matches is False else self.palette.ink
+        line, arrow = y - 1 - places.high, "↓"
+        if any(abs(line - it) <= places.high for it in places.ys) or y == places.ys[0]:
+            line, arrow = y + 1 + places.high, "↑"
+        if not any(abs(line - it) <= places.high for it in places.ys):
+            fits = line < y and x + 2 + cells(check.words) <= places.width  # Deleted entries are below, at the right.
+            self.canvas.text(x, line, arrow, ink, style=BOLD)
+            self.canvas.text(x + 2 if fits else x - 1 - cells(check.words), line, check.words, ink, style=BOLD)
+
+    def _deleted(self, row: Row, y: int, palette: Palette) -> None:
+        """If a node has just deleted entries, write each of them below its old place. This needs a free line."""
+        places = self.places
+        if y > places.bottom or y in places.cuts or any(abs(y - it) <= places.high for it in places.ys):
+            return
+        for name, cell in self.picture.deleted:
+            if name == row.name and cell.index in self.columns:
+                x = places.log_x + self.columns.index(cell.index) * places.column
+                text = str(cell.term) if len(self.picture.columns) > COLUMNS else cell.text
+                self.canvas.text(x, y, "×", palette.bad, style=BOLD)
+                self.canvas.text(x + 1, y, cut(" " + text, places.column - 2), palette.lines[hue(cell.term)])
 
     def _last_entry(self, row: Row, y: int, palette: Palette) -> None:
         """Show where a log ends. If no row shows any entries, draw the last entry as a box under a heading."""
@@ -124,15 +152,20 @@ class Painting:
         canvas, term, high, width = self.canvas, hue(cell.term), self.places.high, self.places.column - 1
         text, filled, lost = cell.command or cell.text, cell.state == "committed", cell.state == "lost"
         tag = str(cell.term)[-2:]
-        if len(tag) + 1 + cells(text) > width and not cell.starts_term and cell.index != self.columns[0]:
-            tag = ""  # The text needs the room, and an entry to the left already shows this term.
         if len(self.picture.columns) > COLUMNS:
             tag, text = "", str(cell.term)
+        heading = tr("term {term}", term=cell.term)
+        if high and tag and not lost and cells(heading) <= width:
+            tag = ""  # People take a number without the word "term" for the entry's index.
+        else:
+            heading = ""
+        if len(tag) + 1 + cells(text) > width and not cell.starts_term and cell.index != self.columns[0]:
+            tag = ""  # The text needs the room, and an entry to the left already shows this term.
         start = len(tag) + 1 if tag else int(not filled)
         while cells(text) > width - start and text in SHORTER and not cell.command:
             text = SHORTER[text]
         lines = _wrapped(text, width - start, self._lines_at(y))
-        rim = palette.muted if lost else palette.lines[term]
+        rim = palette.lines[term]
         if filled:
             canvas.block(x, y, width, palette.fills[term], high=high, lines=len(lines))
             canvas.block(x, y, len(tag), palette.ends[term], high=high, lines=len(lines))
@@ -141,6 +174,12 @@ class Painting:
             needs_gap = (cell.text in SHORTER or not text.isascii()) and cells(text) == width - start
             canvas.frame(x, y, width + needs_gap, rim, high=high, dashed=True, lines=len(lines))
         canvas.text(x, y, tag, palette.on_ends[term] if filled else rim, style=_style(cell.term))
+        if heading and filled:
+            canvas.fill(x, y - 1, width, 1, palette.ends[term])
+        heading_x = x + (width - cells(heading)) // 2
+        canvas.text(
+            heading_x, y - 1, heading, palette.on_ends[term] if filled else rim, style=_style(cell.term) & ~BOLD
+        )
         ink = palette.on_fills[term] if filled else palette.muted if lost else palette.ink
         for down, line in enumerate(lines):
             canvas.text(x + max(start, (width - max(map(cells, lines)) + 1) // 2), y + down, line, ink)

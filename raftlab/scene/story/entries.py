@@ -33,12 +33,12 @@ if TYPE_CHECKING:
 
 _OF_NODES: Final = (
     tr("{needs} nodes are a majority."),
-    tr("{copies} nodes have confirmed this new entry, so it is safe."),
+    tr("{copies} nodes have confirmed entry {index}, so it is safe."),
     tr("{needs} nodes are enough to commit {what}."),
 )
 _OF_VOTERS: Final = (
     tr("{needs} voters are a majority."),
-    tr("{copies} voters have confirmed this new entry, so it is safe."),
+    tr("{copies} voters have confirmed entry {index}, so it is safe."),
     tr("{needs} voters are enough to commit {what}."),
 )
 """Learners don't count for a majority. So if a cluster has learners, the sentences say "voters" instead of "nodes"."""

@@ -1,0 +1,51 @@
+"""Add the details that a lesson about logs needs: the check in an AppendEntries, and each node's commit index."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from msgspec.structs import replace
+
+from raftlab.core import messages as m
+from raftlab.core.events import MessageReceived
+from raftlab.scene.acts import Act
+from raftlab.scene.picture import Check
+
+if TYPE_CHECKING:
+    from raftlab.scene.picture import Picture
+    from raftlab.scene.story import Beat
+    from raftlab.trace import Timeline
+
+
+def check_in(message: m.Message | None, node: str) -> Check | None:
+    """Return the check that a message asks `node` to make, or None if the message has no check."""
+    if isinstance(message, m.AppendEntries) and message.prev_log_index:
+        return Check(node, message.prev_log_index, message.prev_log_term)
+    return None
+
+
+def with_check(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Return the animation with the check of the beat's AppendEntries. The result appears when the message arrives."""
+    if beat.kind not in ("message", "log.drop", "log.catchup"):
+        return act
+    position = timeline.step_start(beat.position)
+    event = timeline.event(position)
+    if not isinstance(event, MessageReceived) or not (asked := check_in(event.message, str(event.node))):
+        return act
+    log = timeline.state(position).nodes[asked.node].log
+    done = replace(asked, matches=asked.index < log.snapshot_index or log.term_at(asked.index) == asked.term)
+    lit = act.end.lit if beat.kind == "log.drop" else asked.index  # A deletion is about the conflicting entry.
+    flights = tuple(replace(it, stays=False) for it in act.flights)  # The check shows what the message has said.
+    return Act(replace(act.start, check=asked, lit=lit), replace(act.end, check=done, lit=lit), flights)
+
+
+def with_commit_indices(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Return the animation with the commit index of each node."""
+
+    def marked(picture: Picture) -> Picture:
+        nodes = timeline.state(picture.position).nodes
+        return replace(
+            picture, rows=tuple(replace(it, commit_index=nodes[it.name].commit_index) for it in picture.rows)
+        )
+
+    return replace(act, start=marked(act.start), end=marked(act.end))
