@@ -17,7 +17,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE
 from raftlab.language import tr, tr_as
 from raftlab.scene.evidence import evidence
-from raftlab.scene.picture import JOINT, LONGEST, Bar, Client, Picture, Row, shortened, snapshot_text
+from raftlab.scene.picture import ASK, JOINT, LONGEST, NO, Bar, Client, Picture, Row, shortened, snapshot_text
 from raftlab.scene.reach import config_of, enough, groups, reached, runs, share_of
 from raftlab.scene.story.lines import WRITTEN
 from raftlab.scene.story.words import is_person
@@ -31,7 +31,6 @@ if TYPE_CHECKING:
     from raftlab.scene.picture import Stage
     from raftlab.scene.story import Beat
 
-NO: Final = tr_as("flight", "no")
 HEARTBEAT: Final = tr("heartbeat")
 APART_MS: Final = 450
 """Answers leave one after another, with this time between them."""
@@ -269,7 +268,8 @@ class Director:
             if runs(cluster, name) and (soon[name].current_term or 0) >= term and soon[name].voted_for != name
         ]
         end = start if beat.kind.startswith("pre.") else _in_term(start, heard, term)
-        return Act(start, end, tuple(Flight("ask", node, name, "?", term) for name in others))
+        flights = tuple(Flight("ask", node, name, ASK, term) for name in others)
+        return Act(start, _asked(end, flights), flights)
 
     def votes(self, beat: Beat) -> Act:
         """Show how the votes reach the candidate and fill its majority bar, one by one."""
@@ -336,12 +336,12 @@ class Director:
         if beat.kind == "elect.two":
             others = [name for name in voters_of(config_of(cluster, next(iter(counted)))) if name not in counted]
             flights = [
-                Flight("ask", node, name, "?", term)
+                Flight("ask", node, name, ASK, term)
                 for node in counted
                 for name in others
                 if not cluster.is_cut(node, name)
             ]
-            return Act(start, start, tuple(flights))
+            return Act(start, _asked(start, flights), tuple(flights))
         end = replace(start, bars=full)
         if beat.kind == "elect.split":
             return Act(end, end)
@@ -735,8 +735,15 @@ def _bars(
         have = tuple(name for name in counted if name in group)
         kind = f"{what}-{title}" if title and what == "reaches" else title or what
         label = share_of(len(have), len(group), kind, node=node, term=term)
-        found.append(Bar(node, group, have, term, label, sum(name in group for name in coming)))
+        on_the_way = sum(name in group for name in coming)
+        found.append(Bar(node, group, have, term, label, on_the_way, has_votes=what == "votes"))
     return tuple(found)
+
+
+def _asked(picture: Picture, requests: Collection[Flight]) -> Picture:
+    """Return the picture with an arrow for each vote request."""
+    bars = (replace(bar, asked=tuple(it.target for it in requests if it.source == bar.node)) for bar in picture.bars)
+    return replace(picture, bars=tuple(bars))
 
 
 def _undimmed(picture: Picture) -> Picture:

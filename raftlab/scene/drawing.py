@@ -10,11 +10,10 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.language import tr
-from raftlab.scene.acts import NO
 from raftlab.scene.colours import contrast, mix, term_colour, term_line, text_on_term
 from raftlab.scene.measure import size_to_fit, two_lines, width_of
-from raftlab.scene.picture import COLUMNS, EMPTY_LOG, JOINT, UNTOLD, short_name, snapshot_text
-from raftlab.scene.places import PILL, Places, wide
+from raftlab.scene.picture import ASK, COLUMNS, EMPTY_LOG, JOINT, NO, UNTOLD, YES, short_name, snapshot_text
+from raftlab.scene.places import GAP, PILL, Places, wide
 from raftlab.scene.reach import share_of
 from raftlab.scene.shapes import DASHED, DOTTED, SOLID, Box, Circle, Path, Shape, Text, between, faded, moved
 from raftlab.scene.story.beat import LETTERS
@@ -24,13 +23,14 @@ if TYPE_CHECKING:
 
     from raftlab.scene.acts import Flight
     from raftlab.scene.colours import Theme
-    from raftlab.scene.picture import Bar, Cell, Check, Client, Picture, Row
+    from raftlab.scene.picture import Arrow, Bar, Cell, Check, Client, Picture, Row
     from raftlab.scene.scene import Flying, Scene
     from raftlab.scene.story import Question
 
 DIM: Final = 0.42
 FAINT: Final = 0.6
 _CROWN: Final = (-30, 0, -36, -34, -16, -18, 0, -42, 16, -18, 36, -34, 30, 0, -30, 0)
+_TAGS: Final = {ASK: "request", YES: "vote", NO: "refusal"}
 OPTION: Final = 660
 """The options of a question have this width, so a flying entry doesn't touch them."""
 _WIDE_OPTION: Final = 880
@@ -217,7 +217,9 @@ class Drawing:
         if kind == "term":
             number = _label(f"{key} text", 0, 13, text, 36, theme.ink)
             return [Circle(key, 1, 0, 0, 40, theme.ground, colour, 5), number]
-        width = 84.0 if kind in ("ask", "no") else max(124, width_of(text, 34, mono=True) + 32)
+        if kind in ("ask", "no"):
+            return _tag(key, theme, 0, 0, 76, text, colour)
+        width = max(124, width_of(text, 34, mono=True) + 32)
         if kind == "snapshot":
             block = Box(key, 1, -width / 2, -38, width, 76, 12, term_colour(term))
             name = _label(f"{key} text", 10, 12, text, 34, text_on_term(term))
@@ -254,7 +256,8 @@ class Painting:
             if self.picture.is_asked and not self.places.bars_on_top:
                 left += OPTION + 24
             elif self.picture.rows[place].role != "follower":
-                left = self.places.forward_x + 74
+                is_beside = self._neighbours(self.picture.rows[place], above=True)  # So is the crown.
+                left = self.places.forward_x + (-64 if is_beside else 100)
             elif not self.places.bars_on_top and any(abs(self._bar_y(bar) - y) < 120 for bar in self.picture.bars):
                 left += self.places.bar_width + 24
             right = float(self.places.right)
@@ -262,6 +265,7 @@ class Painting:
                 found.append(Text("cut words", 1, right, y + 13, tr("no connection"), 36, self.theme.bad, "end"))
                 right -= width_of(tr("no connection"), 36) + 20
             found.append(Path(f"cut {place}", 1, (left, y, right, y), self.theme.bad, 5, DASHED))
+        found += self._arrows()
         for row in self.picture.rows:
             found += self._row(row)
         if self.picture.check is not None and self.picture.check.index in self.columns:
@@ -321,7 +325,10 @@ class Painting:
 
     def _neighbours(self, row: Row, *, above: bool = False) -> bool:
         """Return whether another leader or candidate is close to this node. With `above`, look only upwards."""
-        away = [self.y[row.name] - self.y[it.name] for it in self.picture.rows if it.role != "follower"]
+        # A partition makes two rows no less close, because its line needs the room between them.
+        rows, cuts = self.picture.rows, self.picture.cuts
+        y = {it.name: self.y[it.name] - GAP * sum(cut <= place for cut in cuts) for place, it in enumerate(rows)}
+        away = [y[row.name] - y[it.name] for it in rows if it.role != "follower"]
         return any(0 < it < 150 or (not above and -150 < it < 0) for it in away)
 
     def _row(self, row: Row) -> list[Shape]:
@@ -346,18 +353,62 @@ class Painting:
             found.append(Text(f"{row.name} last", 1, x, y + 13, words, size, self.theme.muted))
             if row.is_role_unknown and self.row_height >= 100:
                 found.append(Text(f"{row.name} role", 1, x, y - 29, tr("role not known"), size, self.theme.muted))
-        if row.role != "follower":
+        if row.role != "follower" and not any(it.candidate == row.name for it in self.picture.arrows()):
             start = self.places.forward_x + self.size(row) + 26
             line = (start, y, self.places.line_x + self.radius, y)
             found.append(Path(f"{row.name} way", 1, line, self.theme.faint, 4, DOTTED))
         if self.picture.is_cut(row):
             end = self.places.line_x - self.radius - 20
             found.append(Path(f"{row.name} cut", 1, (end - 90, y, end, y), self.theme.bad, 5, DASHED))
-        if row.name in self.picture.refused:
+        if row.name in self.picture.refused and all(it.voter != row.name for it in self.picture.arrows()):
             found += self._refusal(row, y)
         found += self._deleted(row, y) + self._commit_index(row, y)
         found += self._node(row, self.x(row), y, self.size(row))
-        return found if opacity == 1 else self._faded(found, opacity)
+        found = found if opacity == 1 else self._faded(found, opacity)
+        return found + self._time_left(row, y)
+
+    def _arrows(self) -> list[Shape]:
+        """Draw the vote requests and their answers. Each voter gets a label, if there is room for it."""
+        lines, labels, theme = list[Shape](), dict[str, list[Shape]](), self.theme
+        for arrow in self.picture.arrows():
+            voter, y = self.rows[arrow.voter], self.y[arrow.voter]
+            left = self.places.forward_x + self._reach(self.rows[arrow.candidate]) + 20
+            right = self.places.line_x - self._reach(voter) - 20
+            colour = theme.muted if arrow.text == NO else term_line(arrow.term, theme)
+            width = _tag_width(arrow.text)
+            if arrow.text == NO or right - left - width >= 90:
+                key, height = f"{voter.name} {_TAGS[arrow.text]}", min(60, self.cell_height)  # not for people
+                labels[voter.name] = _tag(key, theme, right - width / 2, y, height, arrow.text, colour)
+                right -= width + 4
+            if right - left >= 50:
+                lines += self._arrow(arrow, left, right, colour)
+        return lines + [shape for label in labels.values() for shape in label]
+
+    def _arrow(self, arrow: Arrow, left: float, right: float, colour: str) -> list[Shape]:
+        """Draw a curve between a candidate and a voter. Its head points to the receiver of the message."""
+        one, other = self.y[arrow.candidate], self.y[arrow.voter]
+        x, y, back = (right - 4, other, -20) if arrow.text == ASK else (left, one, 20)
+        left, right = (left, x + back) if arrow.text == ASK else (x + back, right)
+        way = (left, one, left + (right - left) * 0.7, one, left + (right - left) * 0.3, other, right, other)
+        key = f"arrow {arrow.candidate} {arrow.voter} {arrow.text}"  # not for people
+        return [
+            Path(key, 1, tuple(it for step in range(25) for it in _point(way, step / 24)), colour, 5),
+            Path(f"{key} head", 1, (x, y, x + back, y - 12, x + back, y + 12, x, y), colour, 3, fill=colour),
+        ]
+
+    def _reach(self, row: Row) -> float:
+        """Return half the width of a node."""
+        return PILL[0] / 2 if self.row_height < 100 else self.size(row)
+
+    def _time_left(self, row: Row, y: float) -> list[Shape]:
+        """Write the time on a node's election timer into its row, after the longest log."""
+        if not row.time_left:
+            return []
+        used = max(sum(cell.index in self.columns for cell in it.log) for it in self.picture.rows)
+        x, is_first = self.places.log_x + used * self.places.column + 8, row.runs_out_next
+        text, colour = tr("timer: {time}", time=row.time_left), self.theme.ink if is_first else self.theme.muted
+        size = size_to_fit(text, 40, self.places.right - x, bold=is_first)
+        return [Text(f"{row.name} time left", 1, x, y + size * 0.35, text, size, colour, bold=is_first)]
 
     def _mark(self, row: Row, cell: Cell, y: float) -> list[Shape]:
         """Draw a red frame around an entry. A thin gap keeps the frame visible beside an orange entry."""
@@ -369,10 +420,9 @@ class Painting:
 
     def _refusal(self, row: Row, y: float) -> list[Shape]:
         """Draw the answer "no" beside a node, on the side where its messages leave."""
-        x = self.x(row) + self._door(row)[1] * (max(self.size(row), PILL[0] / 2) + 60)
-        key, theme, height = f"{row.name} refusal", self.theme, min(76, self.cell_height)  # not for people
-        box = Box(key, 1, x - 42, y - height / 2, 84, height, 11, theme.ground, theme.muted, 4)
-        return [box, _label(f"{key} text", x, y + 12, NO, 36, theme.ink)]
+        x = self.x(row) + self._door(row)[1] * (self._reach(row) + 62)
+        key = f"{row.name} refusal"  # not for people
+        return _tag(key, self.theme, x, y, min(60, self.cell_height), NO, self.theme.muted)
 
     def _entry_x(self, index: int) -> float:
         return self.places.log_x + (index - self.columns[0]) * self.places.column
@@ -570,7 +620,7 @@ class Painting:
         degrees = max(4, round(row.timer * 330))  # A closed ring would look like a candidate's ring.
         angles = map(radians, range(0, degrees, 3))
         points = tuple(it for angle in angles for it in (x - radius * sin(angle), y - radius * cos(angle)))
-        return Path(f"{row.name} timer", 1, points, self.theme.ink if row.runs_out_next else self.theme.slot, 8)
+        return Path(f"{row.name} timer", 1, points, self.theme.ink if row.runs_out_next else self.theme.muted, 11)
 
     def _crown_on(self, row: Row, x: float, y: float, radius: float, gap: float) -> Path:
         """Draw a crown above a node. If a leader or candidate is directly above, draw it beside the node."""
@@ -803,6 +853,17 @@ class Painting:
 def _label(key: str, x: float, y: float, text: str, size: float, colour: str) -> Text:
     """Return a bold text whose middle is at x."""
     return Text(key, 1, x, y, text, size, colour, "middle", bold=True)
+
+
+def _tag_width(text: str) -> float:
+    return max(84, width_of(text, 36, bold=True) + 26)
+
+
+def _tag(key: str, theme: Theme, x: float, y: float, height: float, text: str, colour: str) -> list[Shape]:
+    """Draw a vote request or an answer as a box with a word. Its middle is at (x, y)."""
+    width = _tag_width(text)
+    box = Box(key, 1, x - width / 2, y - height / 2, width, height, 11, theme.ground, colour, 4)
+    return [box, _label(f"{key} text", x, y + 12, text, 36, theme.ink)]
 
 
 def _inside(x: float, y: float, width: float, height: float, edge: float) -> tuple[float, float, float, float]:

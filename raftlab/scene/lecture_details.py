@@ -26,6 +26,8 @@ def with_details(picture: Picture, cluster: Cluster, timed: Collection[str], fir
         replace(row, timer=_time_left(cluster, row.name), runs_out_next=row.name in first) if row.name in timed else row
         for row in map(_with_all_terms, picture.rows)
     )
+    if not any(row.log or row.last for row in rows):  # The room for the logs is free, so the times can go there.
+        rows = tuple(replace(it, time_left=_in_ms(cluster, it.name)) if it.timer else it for it in rows)
     return replace(picture, rows=rows, waiting=_waiting(picture, cluster))
 
 
@@ -49,6 +51,11 @@ def _time_left(cluster: Cluster, name: str) -> float:
     if timer is None or not runs(cluster, name):
         return 0
     return min(1, max(0, timer.due_us - cluster.now_us) / cluster.parameters.election_timeout_max_us)
+
+
+def _in_ms(cluster: Cluster, name: str) -> str:
+    """Return the time on a node's running election timer, such as "40 ms"."""
+    return f"{round((cluster.nodes[name].timers['election'].due_us - cluster.now_us) / 1000)} ms"
 
 
 def _with_all_terms(row: Row) -> Row:

@@ -16,9 +16,9 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, LEADER, PRE_CANDIDATE, REMOVED, UP
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr
-from raftlab.scene.acts import NO, Flight
+from raftlab.scene.acts import Flight
 from raftlab.scene.evidence import evidence, first_proven
-from raftlab.scene.picture import UNTOLD, Bar, Picture, Row, Stage, side_by_side
+from raftlab.scene.picture import NO, UNTOLD, Bar, Picture, Row, Stage, side_by_side
 from raftlab.scene.reach import config_of, groups, share_of, sides
 from raftlab.scene.scene import Flying, Scene
 from raftlab.view.quorum import committed_index, voters_of

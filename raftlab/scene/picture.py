@@ -41,6 +41,10 @@ JOINT: Final = tr_as("entry", "old+new")
 EMPTY_LOG: Final = tr("empty log")
 UNTOLD: Final = tr("last entry: ?")
 """A picture shows this text if the log files say nothing about a node's Raft log."""
+ASK: Final = tr_as("flight", "vote?")
+YES: Final = tr_as("flight", "yes")
+NO: Final = tr_as("flight", "no")
+"""These texts label a vote request and its two possible answers."""
 
 
 class Cell(Struct, frozen=True):
@@ -72,6 +76,7 @@ class Row(Struct, frozen=True):
         is_pre_candidate: If true, this "candidate" asks only for pre-votes.
         timer: The election timer has this part of the longest timeout left. With 0, the picture shows no timer.
         runs_out_next: If true, the timer is bright, because it will run out before all other election timers.
+        time_left: This text beside the log says when the election timer runs out, such as "40 ms".
         commit_index: If this isn't 0, the picture shows that the node knows of the commits up to this index.
     """
 
@@ -93,6 +98,7 @@ class Row(Struct, frozen=True):
     is_pre_candidate: bool = False
     timer: float = 0
     runs_out_next: bool = False
+    time_left: str = ""
     commit_index: int = 0
 
 
@@ -123,6 +129,8 @@ class Bar(Struct, frozen=True):
         title: This text appears above the line that marks the majority.
         is_open: If true, the bar belongs to a question, so it doesn't show whether the answers are enough.
         twice: This voter has also voted for another candidate, so it is marked red.
+        has_votes: If true, the bar counts the votes of an election.
+        asked: The candidate has just asked these nodes for their votes.
     """
 
     node: str
@@ -135,6 +143,17 @@ class Bar(Struct, frozen=True):
     title: str = tr("majority")
     is_open: bool = False
     twice: str = ""
+    has_votes: bool = False
+    asked: tuple[str, ...] = ()
+
+
+class Arrow(Struct, frozen=True):
+    """A message of an election that stays in the picture. Its `text` is `ASK`, `YES` or `NO`."""
+
+    candidate: str
+    voter: str
+    text: str
+    term: int
 
 
 class Client(Struct, frozen=True):
@@ -193,6 +212,27 @@ class Picture(Struct, frozen=True):
     def is_cut(self, row: Row) -> bool:
         """Return whether to mark a node as cut off. We do this only if there is exactly one leader or candidate."""
         return row.is_cut and sum(other.role != "follower" for other in self.rows) == 1
+
+    def arrows(self) -> list[Arrow]:
+        """Return who has asked whom for a vote, and who has answered. No arrow crosses a partition line."""
+        side = {row.name: sum(cut <= place for cut in self.cuts) for place, row in enumerate(self.rows)}
+        followers = {row.name for row in self.rows if row.role == "follower"}
+        found = {
+            (bar.node, name): Arrow(bar.node, name, text, bar.term)
+            for bar in self.bars
+            if bar.has_votes and bar.node not in followers
+            for text, names in ((ASK, bar.asked), (NO, self.refused), (YES, bar.counted))
+            for name in names
+            if name in followers and side[name] == side.get(bar.node)
+        }
+        return list(found.values())
+
+    def in_one_term(self) -> Picture:
+        """Return the picture without term numbers, and with the colour of term 1 everywhere."""
+        rows = tuple(replace(row, term=1, log=tuple(replace(it, term=1) for it in row.log)) for row in self.rows)
+        bars = tuple(replace(bar, term=1, blocked=min(1, bar.blocked)) for bar in self.bars)
+        deleted = tuple((name, replace(cell, term=1)) for name, cell in self.deleted)
+        return replace(self, rows=rows, bars=bars, deleted=deleted, without_terms=True)
 
     def without_pale_nodes(self) -> Picture:
         """Return the picture with all nodes in their full colours."""

@@ -107,7 +107,7 @@ def fitted(
         gap = 126 if is_still or only_terms else 250
         places = replace(places, top=310) if is_tall else places
     else:
-        gap, height = 290, 170 * max(3, len(picture.rows)) + GAP
+        gap, height = 290 if columns > 3 or is_still else 400, 170 * max(3, len(picture.rows)) + GAP
         places = replace(places, bottom=min(places.bottom, places.top + height))
         if is_still:
             places = replace(places, forward_x=160)

@@ -20,6 +20,7 @@ from raftlab.scene.picture import Picture, Stage
 from raftlab.scene.reach import reached
 from raftlab.scene.story import recite, tell
 from raftlab.scene.story.beat import LETTERS, Beat, Question
+from raftlab.scene.story.words import WITHOUT_TERM
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
@@ -85,6 +86,7 @@ class Show:
     waiting: tuple[Flying, ...] = ()  # These messages are in every scene, and don't move.
     is_lecture = False  # A lecture's pictures have more details.
     _detail: Callable[[Act, Beat, Timeline], Act] | None = None
+    _hides_terms = False
 
     def __init__(
         self,
@@ -132,6 +134,17 @@ class Show:
     def add_detail(self, detail: Callable[[Act, Beat, Timeline], Act]) -> None:
         """Let `detail` change the animation of each beat. See the module `log_details`."""
         self._detail, self._acts, self._landings = detail, {}, {}
+
+    def hide_terms(self) -> None:
+        """Show no terms in the pictures and sentences, for people who don't know elections yet."""
+        self._hides_terms = True
+        self._acts.clear()
+        self._landings.clear()
+        for beat in self.beats:
+            if beat.kind in WITHOUT_TERM:
+                beat.sentence = WITHOUT_TERM[beat.kind].format(**beat.facts)
+            if tr("term") in beat.reason:
+                beat.reason = ""
 
     def explain_filled_copies(self) -> None:
         """If a commit fills an entry on a node that has taken no part in it, say why."""
@@ -185,6 +198,13 @@ class Show:
             act = self._whole_act(number)
             if self.hidden:
                 act = Act(act.start.without(self.hidden), act.end.without(self.hidden), act.flights)
+            if self._hides_terms:
+                flights = (
+                    replace(it, term=1, replaces=tuple((index, 1) for index, _ in it.replaces))
+                    for it in act.flights
+                    if it.kind != "term"
+                )
+                act = Act(act.start.in_one_term(), act.end.in_one_term(), tuple(flights))
             if self._cuts:
                 act = self._with_cuts(act, number)
             self._acts[number] = act
@@ -215,7 +235,7 @@ class Show:
             return act
         if number and self._start_us(number) - self.beats[number - 1].at_us < SOON_US:
             # The previous beat may have shown a slightly later state. The picture must not jump back in time.
-            before = (self._whole_act if self.hidden else self.act)(number - 1).end
+            before = (self._whole_act if self.hidden or self._hides_terms else self.act)(number - 1).end
             act = Act(_not_before(act.start, before, act.end), _not_before(act.end, before, act.end), act.flights)
         return act
 
@@ -305,7 +325,7 @@ class Show:
         if not beat.is_about(*_COMMITS) or beat.question or not self.act(number).flights:
             return ""
         leader, index = self.timeline.state(beat.position).nodes[beat.facts["node"]], beat.facts["index"]
-        if leader.log.entry(index) and leader.log.term_at(index) != leader.current_term:
+        if leader.log.entry(index) and leader.log.term_at(index) != leader.current_term and not self._hides_terms:
             return tr("{node} waits until a majority has an entry of its own term.", node=leader.name)
         return tr("{node} waits until a majority has confirmed entry {index}.", node=leader.name, index=index)
 
@@ -390,8 +410,9 @@ class Show:
                 if lit is None
                 else tr("Hands up for {letter}!", letter=LETTERS[lit])
             )
+        terms = (1,) * len(self.terms) if self._hides_terms else self.terms
         return Scene(
-            sentence, reason, *pictures, change, flying + self.waiting, self.terms, number,
+            sentence, reason, *pictures, change, flying + self.waiting, terms, number,
             self.clock_us(number) - self._first_us, question, lit, bool(is_revealed),
         )  # fmt: skip
 

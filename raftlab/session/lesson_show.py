@@ -6,6 +6,7 @@ command happens at the time of the current beat. So while the learner can act, t
 
 from __future__ import annotations
 
+from functools import lru_cache
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from msgspec.structs import replace
@@ -34,7 +35,8 @@ if TYPE_CHECKING:
     from raftlab.core.commands import AnyCommand
     from raftlab.core.model import Cluster
     from raftlab.scene.acts import Act
-    from raftlab.scene.picture import Check
+    from raftlab.scene.picture import Check, Picture
+    from raftlab.scene.scene import Scene
     from raftlab.scene.sheet import Rows
     from raftlab.session.lesson_play import LessonPlay
     from raftlab.trace import Timeline
@@ -149,6 +151,19 @@ class LessonShow:
             self._tables[cluster] = wanted, rows
         return self._tables[cluster][1]
 
+    def scene_with_timers(self, cluster: int) -> Scene:
+        """Return a cluster's scene. If the step has a table of timers, each node shows its timer from this table."""
+        scene = self.players[cluster].scene()
+        if not self.has_only_timers:
+            return scene
+        rows = self.tables_of(cluster, headings=True)
+        return replace(scene, before=_with_timers(scene.before, rows), after=_with_timers(scene.after, rows))
+
+    @property
+    def has_only_timers(self) -> bool:
+        """Return whether the step's only table has election timers."""
+        return [it.kind for it in self.play.step.tables] == ["timers"]
+
     # -- what the learner does ------------------------------------------------------------------------------------
 
     def rest(self) -> None:
@@ -179,7 +194,8 @@ class LessonShow:
     def _still(self, lane: Lane, reason: str = "") -> Player:
         timeline = lane.timeline
         at_us = timeline.time_of(max(0, lane.position)) - timeline.time_of(0)
-        line = StoryLine(at_us=at_us, say=_two_leaders(lane.state()) or status(lane.state()), why=reason)
+        two = "" if self.play.lesson.hides_terms else _two_leaders(lane.state())
+        line = StoryLine(at_us=at_us, say=two or status(lane.state()), why=reason)
         show = Show(timeline, lines=(line,), only_lines=True)
         if self.play.allowed and lane.state().leader() is not None and show.act(0).end.bars:
             # With the kind `stays`, the majority bar counts the nodes that the leader reaches, and not votes.
@@ -195,6 +211,8 @@ class LessonShow:
         return player
 
     def _add_detail(self, show: Show) -> None:
+        if self.play.lesson.hides_terms:
+            show.hide_terms()
         if any(it.kind == "commits" for it in self.play.step.tables):
             show.add_detail(with_commit_indices)
         elif self.play.lesson.shows_checks:
@@ -430,9 +448,12 @@ class LessonShow:
         for number, lane in enumerate(self.play.session.lanes):
             player, nodes = self.players[number], lane.state().nodes
             rows = player.show.act(player.beat).end.rows
+            if self.play.lesson.hides_terms:
+                shown = player.state().nodes
+                rows = tuple(replace(row, term=shown[row.name].current_term) for row in rows)
             if any(row.term is not None and row.term < nodes[row.name].current_term for row in rows):
                 reason = tr("Some time has passed.")
-                if any(it.role is CANDIDATE for it in nodes.values()):
+                if not self.play.lesson.hides_terms and any(it.role is CANDIDATE for it in nodes.values()):
                     reason = sentences(
                         reason, tr("Each election starts a higher term. A node's small number is its term.")
                     )
@@ -479,6 +500,21 @@ class LessonShow:
         while self._now is not None:
             self.players[self.front].go(self._now.beat)
             self._next()
+
+
+@lru_cache(maxsize=16)  # A painter reuses its shapes only for the same picture object.
+def _with_timers(picture: Picture, table: Rows) -> Picture:
+    """Return the picture with the timers of a table."""
+    bars = {row[0].text: row[1] for row in table if len(row) == 2 and row[1].look == "bar"}
+    has_leader = any(row.role == "leader" and row.status == "up" for row in picture.rows)
+    least = None if has_leader else min((it.part for it in bars.values()), default=0)  # Heartbeats restart the timers.
+    rows = (
+        replace(row, timer=bar.part, time_left=bar.text, runs_out_next=bar.part == least)
+        if (bar := bars.get(row.name)) and row.role != "leader" and row.status == "up"
+        else row
+        for row in picture.rows
+    )
+    return replace(picture, rows=tuple(rows))
 
 
 def _first_timeout(timeline: Timeline, position: int) -> int:

@@ -101,6 +101,7 @@ class Lesson(Struct, frozen=True):
     skips_lost_elections: bool = False
     has_simple_commits: bool = False
     shows_checks: bool = False
+    hides_terms: bool = False
 
     @property
     def exam(self) -> tuple[Step, ...]:

@@ -35,6 +35,7 @@ if TYPE_CHECKING:
 
 NAME = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
 _COMMON = ("show", "focus", "do", "tables", "beats", "on-the-way", "real-etcd")
+_SWITCHES = ("skip-lost-elections", "simple-commits", "log-checks", "hide-terms")  # `Lesson` has the same order.
 _DEFAULT_WITHIN_US = 30_000_000
 _NOTHING = Query("False")  # This replaces a wrong query, so that the check of the file can continue.
 
@@ -46,28 +47,14 @@ def read_lesson(text: str, name: str, file: str, folder: Path | None = None) -> 
         LessonError: the file has mistakes. The message has file:line:column and advice for each one.
     """
     document = Document(text, file, LessonError)
-    fields = document.reader().fields(
-        ("minutes", "clusters", "steps"), ("boards", "skip-lost-elections", "simple-commits", "log-checks")
-    )
+    fields = document.reader().fields(("minutes", "clusters", "steps"), ("boards", *_SWITCHES))
     minutes = fields["minutes"].integer(1, 120) if "minutes" in fields else 1
     clusters = _clusters(fields["clusters"]) if "clusters" in fields else {}
     boards = _boards(fields["boards"], clusters, folder or Path()) if "boards" in fields else {}
     steps = _steps(fields["steps"], clusters, boards) if "steps" in fields and clusters else ()
-    skips = "skip-lost-elections" in fields and fields["skip-lost-elections"].boolean()
-    is_simple = "simple-commits" in fields and fields["simple-commits"].boolean()
+    switches = [name in fields and fields[name].boolean() for name in _SWITCHES]
     document.finish()
-    return Lesson(
-        name,
-        minutes,
-        clusters,
-        steps,
-        file,
-        boards,
-        folder,
-        skips_lost_elections=skips,
-        has_simple_commits=is_simple,
-        shows_checks="log-checks" in fields and fields["log-checks"].boolean(),
-    )
+    return Lesson(name, minutes, clusters, steps, file, boards, folder, *switches)
 
 
 def _check_name(reader: Reader, name: str, problem: str) -> None:

@@ -25,14 +25,14 @@ _FIRST: Final = Cell(1, 1, "x=1", "committed")
 _SECOND: Final = Cell(2, 1, "y=2", "committed", starts_term=False)
 
 
-def legend(browser: Browser) -> Element:
+def legend(browser: Browser, *, without_terms: bool = False) -> Element:
     """Return a button and the legend that it opens. The browser opens and closes the legend without calling Python."""
     signs: dict[str, tuple[Row | Cell | Bar, ...]] = {
         tr("A **circle** is a node. A leader has a crown. A dashed circle without a crown isn't a voter."): (
             Row("n1", "leader", term=1),
             Row("n2", term=1, is_learner=True),
         ),
-        tr("An **empty crown** marks an old leader. This node doesn't know yet that a higher term has begun."): (
+        tr("An **empty crown** marks an old leader. This node doesn't know yet about a newer election."): (
             Row("n1", "old", term=1),
         ),
         tr(
@@ -57,6 +57,10 @@ def legend(browser: Browser) -> Element:
         tr("A node with a **ring** but no crown is a candidate. It asks the other nodes for their votes."): (
             Row("n2", "candidate", term=2),
         ),
+        tr("An **arc** around a node is its election timer. A shorter arc has less time left."): (
+            Row("n1", term=1, timer=0.8),
+            Row("n2", term=1, timer=0.3, runs_out_next=True),
+        ),
         tr(
             "A **pale** node isn't important at this moment. A crashed node has a red cross. "
             "A red dashed line marks a broken connection."
@@ -74,18 +78,19 @@ def legend(browser: Browser) -> Element:
     close = tag("button.button", tr("Close"), popovertarget="legend")
     area = (0, 0, _PLACES.width, 180)
     rows = (
-        tag("div", picture(partial(_sign, browser.theme, parts), area, ""), tag("p", inline(words)))
+        tag("div", picture(partial(_sign, browser.theme, parts, without_terms), area, ""), tag("p", inline(words)))
         for words, parts in signs.items()
+        if not (without_terms and tr("term") in words)
     )
     return tag(
         "div",
         tag("button", tr("Legend"), popovertarget="legend", data_keys="?"),
-        tag("aside", title, rows, close, id="legend", popover="auto"),
+        tag("aside", tag("section", title, close), rows, id="legend", popover="auto"),
     )
 
 
 @cache
-def _sign(theme: Theme, parts: tuple[Row | Cell | Bar, ...]) -> Frame:
+def _sign(theme: Theme, parts: tuple[Row | Cell | Bar, ...], without_terms: bool) -> Frame:
     """Return the shapes of some nodes, entries or bars, side by side."""
     shapes = []
     for place, part in enumerate(parts):
@@ -97,5 +102,6 @@ def _sign(theme: Theme, parts: tuple[Row | Cell | Bar, ...]) -> Frame:
             shown = Picture((Row("", log=(part,)),), columns=(1, 2)[: len(parts)])
         else:
             shown = Picture(bars=(part,))
+        shown = shown.in_one_term() if without_terms else shown
         shapes += Painting(theme, shown, shown, places).shapes()
     return Frame([it for it in shapes if not it.key.endswith(" way")], [])

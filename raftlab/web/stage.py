@@ -204,6 +204,8 @@ def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
         yield tr("{name} was removed from the cluster.", name=row.name)
     if row.term is not None and not shown.without_terms:
         yield tr("Its term is {term}.", term=row.term)
+    if row.time_left:
+        yield tr("Its election timer runs out in {time}.", time=row.time_left)
     if shown.is_cut(row):
         yield tr("At least one of its links is cut.")
     if row.snapshot:

@@ -9,7 +9,7 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.core import messages as m
-from raftlab.core.commands import Crash, Propose, Restart
+from raftlab.core.commands import Crash, Partition, Propose, Restart
 from raftlab.core.log import Log
 from raftlab.scene.acts import look_of
 from raftlab.scene.cells import CellDrawing
@@ -47,7 +47,7 @@ def pictures(name: str, step: int) -> list[str]:
 @pytest.mark.parametrize(
     ("name", "step", "expected"),
     [
-        ("why-logs", 4, "1 tea="),
+        ("why-logs", 4, "tea="),
         ("uses", 4, "missing"),
         ("snapshots", 1, "1–4 5 6 7 8"),
         ("final-exam", 5, "+n4 +n5"),
@@ -316,11 +316,55 @@ def test_a_caption_that_two_clusters_share_gives_the_time_of_each() -> None:
     assert all("20 ms" in it.reason and "160 ms" in it.reason for it in last_scenes("odd-node-sizing", 5))
 
 
-def test_the_caption_of_the_map_stays_true_while_paris_fails() -> None:
-    show = at("odd-node-sizing", 6)
-    show.solve()
+def test_the_last_picture_of_the_race_shows_the_winner() -> None:
+    three, four = (
+        {cell.state for row in it.after.rows for cell in row.log} for it in last_scenes("odd-node-sizing", 5)
+    )
+    assert (three, four) == ({"committed"}, {"waiting"})
 
-    assert show.board.sheet.sentence == "With n5 in Rome, the nodes are in three cities."
+
+@pytest.mark.parametrize(
+    ("name", "step", "command"),
+    [
+        ("why-logs", 4, Crash("n1")),
+        ("quorum-math", 4, Partition((("n1", "n2"), ("n3", "n4", "n5")))),
+        ("odd-node-sizing", 3, Partition((("n1", "n2"), ("n3", "n4")))),
+    ],
+)
+def test_the_lessons_before_the_elections_show_no_term(name: str, step: int, command: Crash | Partition) -> None:
+    show = at(name, step)
+    show.do(command)
+    scenes = []
+    while show.telling:
+        scenes.append(show.players[0].scene())
+        show.skip()
+    scenes.append(show.players[0].scene())
+
+    assert any(row.role == "candidate" for it in scenes for row in it.after.rows)
+    for scene in scenes:
+        assert "term" not in scene.sentence + scene.reason
+        assert {row.term for row in scene.after.rows} == {1}
+        assert not [it for it in Drawing(DARK).nodes(scene).still if it.key.endswith(" term")]
+        assert not re.search(r"n\d +1\b", "\n".join(CellDrawing(98, 38, DARK).draw(scene).lines()[3:]))
+
+
+def test_the_still_picture_shows_who_has_asked_whom_and_who_has_voted_for_whom() -> None:
+    show = at("elections", 2)
+    show.solve()
+    story = show.players[0].show
+    asked, *_, won = (story.scene(beat, story.result_ms(beat)) for beat in range(len(story.beats)))
+
+    def arrows(scene: Scene) -> set[str]:
+        return {it.key[6:-5] for it in Drawing(DARK).nodes(scene).still if it.key.endswith(" head")}
+
+    assert arrows(asked) >= {"n1 n2 vote?", "n1 n3 vote?", "n1 n4 vote?"}
+    assert arrows(won) == {"n1 n2 yes", "n1 n3 yes", "n5 n4 yes"}
+    assert "".join(CellDrawing(80, 20, DARK).draw(won).lines()).count("─ yes") == 3
+
+
+def test_each_node_shows_its_timer_in_its_own_row() -> None:
+    rows = at("elections", 1).scene_with_timers(0).after.rows
+    assert [(it.time_left, it.runs_out_next) for it in rows[:2]] == [("40 ms", True), ("441 ms", False)]
 
 
 def test_the_table_shows_a_request_as_soon_as_the_leader_stores_it() -> None:

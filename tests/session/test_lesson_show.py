@@ -374,7 +374,8 @@ def test_a_question_about_a_task_shows_the_newest_solution() -> None:
 
 
 def test_when_time_stands_still_the_picture_shows_the_real_terms() -> None:
-    show = course_step("quorum-math", "stop-it")
+    lesson, words = open_lesson("quorum-math")
+    show = LessonShow(LessonPlay(replace(lesson, hides_terms=False), words, Progress(), "stop-it"))
     show.do(Partition((("n1", "n2", "n3"), ("n4", "n5"))))
     told(show)
 
@@ -434,7 +435,7 @@ def test_a_cluster_that_commits_after_the_crash_and_the_cut_gets_a_reason() -> N
     show.do(Crash("n5"))
     show.finish()
     show.do(Partition((("n1",), ("n2", "n3", "n4", "n5"))))
-    assert told(show)[-2:] == ["n3 asks the others for their votes.", "n3 becomes the leader of term 3."]
+    assert told(show)[-2:] == ["n3 asks the others for their votes.", "n3 becomes the leader."]
     show.do(Propose("x=2"))
 
     assert told(show)[-1] == "n3 commits `x=2`."

@@ -98,8 +98,8 @@ def test_a_key_with_two_actions_keeps_both() -> None:
     assert actions == ["ask_for('timer')", "report"]
 
 
-async def test_a_small_screen_says_that_n5_moves_before_paris_fails() -> None:
+async def test_a_small_screen_shows_the_cities() -> None:
     async with showing(lambda: screen_at("odd-node-sizing", 6), (80, 24)) as (app, pilot):
         await pilot.press("1", "enter")
 
-        assert "Suppose that n5 moves to Rome." in words_on(app)
+        assert "Berlin" in words_on(app)

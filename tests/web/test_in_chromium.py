@@ -424,6 +424,7 @@ def test_on_a_low_screen_a_lesson_keeps_its_steps_in_view_and_the_legend_covers_
     page.get_by_text("step 3 of").wait_for()
     page.get_by_text("Legend").click()
     legend, text = (page.locator(it).bounding_box() for it in ("#legend", ".lesson .text"))
+    assert page.get_by_text("Close").bounding_box()["y"] < 200
     assert legend["x"] + legend["width"] >= text["x"] + text["width"]
     page.wait_for_function("() => document.querySelector('#legend canvas').width < 200")  # An unpainted one has 300.
 
@@ -467,7 +468,7 @@ def test_on_a_phone_the_caption_stays_in_view_above_the_timers_and_the_explanati
 def test_on_a_phone_the_buttons_do_not_cover_the_timers(visit):
     page = visit("#/learn/elections", 390, 700)
 
-    timers = page.locator(".tables").bounding_box()
+    timers = page.locator(".room").bounding_box()
     assert timers["y"] + timers["height"] <= page.locator(".steering").bounding_box()["y"]
 
 

@@ -167,10 +167,10 @@ def test_the_timers_agree_with_the_text_of_the_task():
 
 
 def test_a_lesson_has_a_legend_for_its_picture():
-    legend = next(it for it in Learner("why-logs").host.page.view().walk() if it.attributes.get("id") == "legend")
+    legend = next(it for it in Learner("elections").host.page.view().walk() if it.attributes.get("id") == "legend")
     signs = {
         row.text: {shape.key for it in row.walk() if it.tag == "canvas" for shape in it.attributes["draw"]().still}
-        for row in legend.children[1:-1]
+        for row in legend.children[1:]
     }
 
     assert "An entry shows the term" in legend.text
@@ -289,7 +289,7 @@ def test_a_phone_shows_the_votes_of_every_candidate(step, candidates):
 
 def test_each_of_two_clusters_has_its_own_timers():
     figures = [it for it in at("split-votes", "narrow-or-wide").view.walk() if it.tag == "figure"]
-    first, second = ([row.text for row in it.walk() if row.tag == "tr" and " ms" in row.text] for it in figures)
+    first, second = ([row.text for row in it.walk() if row.tag == "li" and " ms" in row.text] for it in figures)
     assert len(first) == len(second) == 3
     assert first != second
 

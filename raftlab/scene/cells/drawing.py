@@ -10,7 +10,7 @@ from raftlab.scene.cells.canvas import BOLD, Canvas, between
 from raftlab.scene.cells.painting import Painting
 from raftlab.scene.cells.palette import hue, palette
 from raftlab.scene.cells.places import MARGIN, places
-from raftlab.scene.cells.ways import paint_flights
+from raftlab.scene.cells.ways import paint_arrows, paint_flights
 
 if TYPE_CHECKING:
     from collections.abc import Collection
@@ -46,6 +46,8 @@ class CellDrawing:
             painting.paint()
         else:
             painting = self._on_the_way(before, after, part)
+        if not scene.flying and (part in (0, 1) or not _walking(before, after)):  # Flying messages use the same cells.
+            paint_arrows(painting)
         paint_flights(painting, scene.flying)
         if scene.question is not None:
             painting.question(scene.question, scene.lit, is_revealed=scene.is_revealed)

@@ -152,6 +152,8 @@ class Painting:
         canvas, term, high, width = self.canvas, hue(cell.term), self.places.high, self.places.column - 1
         text, filled, lost = cell.command or cell.text, cell.state == "committed", cell.state == "lost"
         tag = str(cell.term)[-2:]
+        if self.picture.without_terms:
+            tag = ""
         if len(self.picture.columns) > COLUMNS:
             tag, text = "", str(cell.term)
         heading = tr("term {term}", term=cell.term)
@@ -228,7 +230,8 @@ class Painting:
         width = places.forward_width if forward else places.line_width
         end = x + width - 3
         name, number = short_name(row.name), ("?" if row.term is None else str(row.term))[-3:].center(3)
-        name_x = x + (width - 3 - len(name) + 1) // 2
+        number = "" if self.picture.without_terms else number
+        name_x = x + (width - len(number) - len(name) + 1) // 2
         if row.status == "crashed" or row.is_learner:
             line = palette.muted if row.status == "crashed" else palette.lines[term]
             if high:
@@ -240,10 +243,10 @@ class Painting:
         else:
             if forward and high and row.role != "former":
                 canvas.fill(x, y - 1, width, 3, palette.fills[term])
-                canvas.fill(end, y - 1, 3, 3, palette.ends[term])
+                canvas.fill(end, y - 1, len(number), 3, palette.ends[term])
             else:
                 canvas.block(x, y, width, palette.fills[term], high=high)
-                canvas.block(end, y, 3, palette.ends[term], high=high)
+                canvas.block(end, y, len(number), palette.ends[term], high=high)
             canvas.text(name_x, y, name, palette.on_fills[term], style=BOLD)
             canvas.text(end, y, number, palette.on_ends[term], style=_style(row.term))
         if forward and row.role != "former":

@@ -6,16 +6,16 @@ from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.widths import cells
+from raftlab.scene.acts import Flight
 from raftlab.scene.cells.bars import ballot
 from raftlab.scene.cells.canvas import BOLD
 from raftlab.scene.cells.painting import client_end
 from raftlab.scene.cells.palette import hue
-from raftlab.scene.picture import short_name
+from raftlab.scene.picture import ASK, NO, short_name
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from raftlab.scene.acts import Flight
     from raftlab.scene.cells.painting import Painting
     from raftlab.scene.scene import Flying
 
@@ -42,6 +42,11 @@ def way(painting: Painting, flight: Flight) -> list[Point]:
     start = first if flight.source in forward else last
     end = first if flight.target in forward else last
     turn = last - TURN if flight.back else first + TURN
+    return _bent(start, source, turn, end, target)
+
+
+def _bent(start: int, source: int, turn: int, end: int, target: int) -> list[Point]:
+    """Return the cells from (start, source) to (end, target). The path goes up or down in the column `turn`."""
     return [
         *((x, source) for x in _steps(start, turn)),
         *((turn, y) for y in _steps(source, target)),
@@ -84,11 +89,8 @@ def paint_flights(painting: Painting, flying: Sequence[Flying]) -> None:
         points = way(painting, flight)
         place = place_on(points, it.progress)
         ink = palette.muted if flight.kind in ("no", "value") else palette.lines[hue(flight.term)]
-        for one, other in pairwise(points[: place + 1]):
-            here, there = _sides(one, other)
-            lines[one] = lines.get(one, 0) | here
-            lines[other] = lines.get(other, 0) | there
-            inks[one] = inks[other] = ink
+        _add_trail(lines, points[: place + 1])
+        inks |= dict.fromkeys(points[: place + 1], ink)
         xs = [x for x, _ in points] if flight.source == flight.target else painting.places.fan
         heads.append((flight, points[place], min(xs), max(xs)))
     for (x, y), sides in lines.items():
@@ -101,6 +103,33 @@ def paint_flights(painting: Painting, flying: Sequence[Flying]) -> None:
         if all(abs(y - other_y) >= apart or abs(left - other_x) > width for other_x, other_y in taken):
             taken.append((left, y))
             _paint(painting, flight, left, y, width)
+
+
+def paint_arrows(painting: Painting) -> None:
+    """Draw the vote requests and answers that stay in the picture. Each candidate's lines turn in their own column."""
+    canvas, palette, (first, last) = painting.canvas, painting.palette, painting.places.fan
+    arrows, lines, inks = painting.picture.arrows(), dict[Point, int](), dict[Point, str]()
+    candidates = list(dict.fromkeys(it.candidate for it in arrows))
+    for arrow in arrows:
+        turn = first + 2 + candidates.index(arrow.candidate)
+        points = _bent(first, painting.y[arrow.candidate], turn, last, painting.y[arrow.voter])
+        _add_trail(lines, points)
+        inks |= dict.fromkeys(points, palette.muted if arrow.text == NO else palette.lines[hue(arrow.term)])
+    for (x, y), sides in lines.items():
+        canvas.text(x, y, _CORNERS[sides], inks[x, y])
+    for y in {painting.y[it.candidate] for it in arrows if it.text != ASK}:
+        canvas.text(first, y, "<", inks[first, y], style=BOLD)
+    for voter, text in {it.voter: it.text for it in arrows}.items():
+        label = f"> {text}" if text == ASK else f" {text}"
+        canvas.text(last + 1 - cells(label), painting.y[voter], label, palette.ink, style=BOLD)
+
+
+def _add_trail(lines: dict[Point, int], points: Sequence[Point]) -> None:
+    """Add a path to `lines`, which has the directions in which lines leave each cell."""
+    for one, other in pairwise(points):
+        here, there = _sides(one, other)
+        lines[one] = lines.get(one, 0) | here
+        lines[other] = lines.get(other, 0) | there
 
 
 def _sides(one: Point, other: Point) -> tuple[int, int]:

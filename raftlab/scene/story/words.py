@@ -230,6 +230,14 @@ ABOUT: Final = {  # not for people
 }
 """This lists the kinds of beats that are important for each topic of a scenario."""
 
+WITHOUT_TERM: Final = {
+    "elect.win": tr("{node} becomes the leader."),
+    "elect.two": tr("Several nodes ask for votes."),
+    "down.term": tr("{node} hears of a new election. It no longer leads."),
+    "down.follow": tr("{node} now follows {leader}."),
+}
+"""These sentences are for people who don't know terms yet."""
+
 
 def list_or_count(names: Sequence[str], most: int = 3) -> str:
     """Return "n1, n2 and n3", or "4 nodes" if there are more than `most`."""

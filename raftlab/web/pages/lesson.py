@@ -109,7 +109,8 @@ class LessonPage(Page):
         )
         self._has_moved |= self._show.telling
         card = tag(
-            "section.card" if self._has_moved or self._show.board else "section.card.still",
+            ("section.card" if self._has_moved or self._show.board else "section.card.still")
+            + (".timed" if self._show.has_only_timers else ""),
             tag("p.label", play.label),
             tag("div.figures" if self._lacks_room else "div.figures.wide", self._figures()),
             len(play.step.show) == 1 and self._tables(0),
@@ -146,7 +147,7 @@ class LessonPage(Page):
         hall = tag("a", tr("Present"), href=f"#/present/lesson/{play.lesson.name}?scene={play.index + 1}")
         links = tag(
             "nav.muted",
-            legend(self._browser),
+            legend(self._browser, without_terms=play.lesson.hides_terms),
             not self._browser.is_phone and hall,
             tag("a", tr("All lessons"), href="#/learn"),
         )
@@ -295,7 +296,9 @@ class LessonPage(Page):
                 words.attributes["data-shared"] = "hidden" if number else "across"
             yield figure(name, is_told, words, room, len(step.show) > 1 and self._tables(number))
 
-    def _tables(self, cluster: int) -> Element:
+    def _tables(self, cluster: int) -> Child:
+        if self._show.has_only_timers:  # The picture shows them.
+            return False
         tables = groupby(self._show.tables_of(cluster, headings=True), bool)  # An empty row separates two tables.
         return tag("div.tables", (table(Sheet(rows=(*rows,)), self._browser) for _, rows in tables))
 
@@ -305,7 +308,7 @@ class LessonPage(Page):
         return stage
 
     def _scene(self, number: int) -> Scene:
-        return self._show.players[number].scene()
+        return self._show.scene_with_timers(number)
 
     def _board(self, board: BoardShow) -> Iterator[Child]:
         yield caption(board.sheet)

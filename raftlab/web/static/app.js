@@ -11,7 +11,7 @@ const now = { keys: [] };
 const early = []; // These keys wait until Python has answered the previous key.
 const AHEAD = 6, ready = []; // Python works some frames ahead, so one slow frame doesn't stop the motion
 let worker, waiting, frame, lastTick, isQuick;
-let explainedAt = -Infinity, pauseTimer; // see `pauseAtExplanation`
+let pauseEnd = 0, pauseTimer; // see `pauseAtExplanation`
 let recording, held; // `held` collects Python's answers until Python reaches the end of the played recording.
 
 // -- Python ---------------------------------------------------------------------------------------------------------
@@ -125,7 +125,7 @@ function fail(text, reason = "bug") {
 
 function show(answer) {
   Object.assign(now, answer);
-  if ($("#go-on")) explainedAt = performance.now();
+  if ($("#go-on")) pauseEnd = Math.max(pauseEnd, performance.now() + 200);
   if (answer.view) patch($("#page"), [answer.view]), pauseAtExplanation();
   if (answer.went && answer.went !== location.hash) history.pushState(SEEN, "", answer.went);
   if (answer.went) scrollTo(0, 0);
@@ -209,9 +209,9 @@ function copy(text) {
 }
 
 // In a lesson, "Go on" turns into "Next step" when the explanation appears. This new button works only after a short
-// pause, or quick presses would skip the explanation.
+// pause, or quick presses would skip the explanation. If nobody has just pressed "Go on", the pause is too short to notice.
 function pauseAtExplanation() {
-  const button = $("[data-leaves-reply]"), leftMs = explainedAt + 700 - performance.now();
+  const button = $("[data-leaves-reply]"), leftMs = pauseEnd - performance.now();
   clearTimeout(pauseTimer);
   $(".button[aria-disabled]")?.removeAttribute("aria-disabled");
   if (!button || leftMs <= 0) return;
@@ -222,6 +222,7 @@ function pauseAtExplanation() {
 addEventListener("click", ({ target, clientX, clientY, detail }) => {
   const [clicked, pointed, copied] = ["on-click", "on-point", "data-copy"].map((name) => target.closest(`[${name}]`));
   if (clicked?.hasAttribute("aria-disabled")) return;
+  if (clicked?.id === "go-on") pauseEnd = performance.now() + 700;
   if (detail > 1 && target.matches(".home .node")) return; // A double click would restart the crashed node at once.
   if (target.matches("button.language")) return changeLanguage(target.lang);
   if (target.closest("[data-restart]")) return start();
