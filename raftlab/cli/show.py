@@ -81,6 +81,7 @@ def command(
                 say("", f"{number + 1}. {found[number].title}", *found[number].notes.splitlines())
 
         presenter = Presenter(found, parts.other_parts())
+        presenter.show_title()
         if what is None:
             presenter.press("escape")
         Window(presenter, THEMES[theme], pixels, full=fullscreen, told=tell).run()

@@ -29,6 +29,8 @@ _SENDING: Final = (
     "read.log", "read.noop", "read.index", "read.proof", "snap.send", "conf.learn", "conf.joint",
 )  # fmt: skip
 """These kinds of beats are about the moment at which a node sends messages. The messages arrive later."""
+ANSWERS: Final = ("elect.votes", "entry.yes")
+"""These kinds of beats show the answers that complete a majority."""
 
 
 class Stop(Struct, frozen=True):
@@ -46,9 +48,14 @@ class Stop(Struct, frozen=True):
 
 
 class Course:
-    """Finds the `Stop` of each beat."""
+    """Finds the `Stop` of each beat.
 
-    def __init__(self, director: Director, beats: Sequence[Beat], start: int) -> None:
+    With `is_exact`, a beat that shows the last vote or confirmation stops before the receiver counts this answer.
+    So a command can come between the answer and the win or the commit.
+    """
+
+    def __init__(self, director: Director, beats: Sequence[Beat], start: int, *, is_exact: bool = False) -> None:
+        self._is_exact = is_exact
         self._director, self._beats = director, beats
         self._stage, self._timeline = director.stage, director.stage.timeline
         self._start = start
@@ -70,7 +77,7 @@ class Course:
         earlier = self._stops[-1] if self._stops else Stop(act, self._start - 1, self._start - 1)
         following = next((it for it in map(_origin, self._beats[number + 1 :]) if it is not beat), None)
         start = self._moved(act.start, earlier.shown) if act.start.position < earlier.shown else act.start
-        if number == 0 and beat.kind == "entry.commit":
+        if (number == 0 and beat.kind == "entry.commit") or (self._is_exact and "resumed" in beat.facts):
             act = _without_arrived(act, start)
         last = max(earlier.last, director.after(max(beat.position, beat.facts.get("last", 0))))
         if beat.kind == "down.term" and following and following.kind == "log.drop" and following.facts["start"] <= last:
@@ -85,6 +92,8 @@ class Course:
             shown = max(earlier.shown, min(act.end.position, director.before(beat.position)))
             end = self._moved(act.end, shown) if act.end.position < shown else act.end
             if self._moved(end, last).rows != end.rows:
+                if self._is_exact and beat.is_about(*ANSWERS):
+                    last = shown
                 return Stop(Act(start, end, act.flights), last, shown)
         end = self._moved(act.end, last)
         if act.start == act.end and not act.flights:

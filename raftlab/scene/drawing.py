@@ -17,6 +17,7 @@ from raftlab.scene.places import GAP, PILL, Places, wide
 from raftlab.scene.reach import share_of
 from raftlab.scene.shapes import DASHED, DOTTED, SOLID, Box, Circle, Path, Shape, Text, between, faded, moved
 from raftlab.scene.story.beat import LETTERS
+from raftlab.scene.tickets import draw_tickets
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -77,6 +78,8 @@ class Drawing:
         nodes, words = self.nodes(scene), [*self._header(scene), *self._foot(scene)]
         if question is not None:
             words += self._question(scene, question, lowest)
+        if not lowest:  # Options below the picture take the place of the tickets.
+            words += draw_tickets(scene.after if scene.change >= 0.5 else scene.before, self.theme)
         return Frame(nodes.still, [*words, *nodes.moving])
 
     def nodes(self, scene: Scene) -> Frame:

@@ -1,4 +1,4 @@
-"""Draw the screens of a lecture: a scene with hints for keys, the list of scenes, and the summary at the end."""
+"""Draw the screens of a lecture: title slides, a scene with hints for keys, the list of scenes, and the summary."""
 
 from __future__ import annotations
 
@@ -27,9 +27,10 @@ Key = tuple[str, str]
 
 
 class View(Struct, frozen=True):
-    """The content of the lecture window: a black screen, a `scene`, a list of scenes, or the summary.
+    """The content of the lecture window: a black screen, a title slide, a `scene`, a list of scenes, or the summary.
 
     Attributes:
+        slide: A title slide has these two lines: a title, and a smaller line above it.
         heading: This title of the scene appears above the sentence.
         titles: These scenes are on the current page of the list. `pictures` has their previews.
         first: This is the number of the first scene on the page, from 0.
@@ -40,6 +41,7 @@ class View(Struct, frozen=True):
     """
 
     scene: Scene | None = None
+    slide: tuple[str, str] | None = None
     heading: str = ""
     black: bool = False
     titles: tuple[str, ...] = ()
@@ -72,6 +74,8 @@ class Hall:
         """Return the shapes of a view. A black view has no shapes, because the window fills itself with black."""
         if view.black:
             return Frame([], [])
+        if view.slide:
+            return Frame([], [*self._title_slide(*view.slide), *self._keys(view)])
         if view.rules:
             return Frame([], [*self._rules(view.rules), *self._keys(view)])
         if view.scene is None:
@@ -179,6 +183,13 @@ class Hall:
             ("a–z", tr("search more scenarios")),
         )
         return [*found, *self._keys(View(keys=(*keys, ("esc", tr("back")))))]
+
+    def _title_slide(self, title: str, above: str) -> list[Shape]:
+        theme = self.theme
+        return [
+            Text("reason", 1, 72, 440, above, size_to_fit(above, 60, 1776), theme.gold),
+            Text("sentence", 1, 72, 590, title, size_to_fit(title, 128, 1776, bold=True), theme.ink, bold=True),
+        ]
 
     def _rules(self, rules: tuple[str, ...]) -> list[Shape]:
         """Draw the summary at the end of a lecture: a numbered list of all its rules."""

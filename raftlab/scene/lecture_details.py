@@ -1,4 +1,4 @@
-"""Add the details that only a lecture's pictures have: election timers, waiting people, and the term of each sale."""
+"""Add the details that only a lecture's pictures have: election timers, buyers, and the term of each sale."""
 
 from __future__ import annotations
 
@@ -7,16 +7,18 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from raftlab.core.events import TimerFired
-from raftlab.language import tr_as
+from raftlab.language import tr, tr_as
 from raftlab.scene.picture import Client
 from raftlab.scene.reach import reached, runs
+from raftlab.scene.story.after_action import YOU
 from raftlab.scene.story.words import is_person
 
 if TYPE_CHECKING:
-    from collections.abc import Collection
+    from collections.abc import Collection, Sequence
 
-    from raftlab.core.model import Cluster
+    from raftlab.core.model import Cluster, Node
     from raftlab.scene.picture import Picture, Row
+    from raftlab.scene.tickets import Sale
     from raftlab.trace import Timeline
 
 
@@ -28,7 +30,7 @@ def with_details(picture: Picture, cluster: Cluster, timed: Collection[str], fir
     )
     if not any(row.log or row.last for row in rows):  # The room for the logs is free, so the times can go there.
         rows = tuple(replace(it, time_left=_in_ms(cluster, it.name)) if it.timer else it for it in rows)
-    return replace(picture, rows=rows, waiting=_waiting(picture, cluster))
+    return replace(picture, rows=rows)
 
 
 def next_to_time_out(timeline: Timeline, position: int) -> set[str]:
@@ -63,11 +65,46 @@ def _with_all_terms(row: Row) -> Row:
     return replace(row, log=tuple(replace(it, starts_term=True) if it.command else it for it in row.log))
 
 
-def _waiting(picture: Picture, cluster: Cluster) -> tuple[Client, ...]:
-    """Return, for each leader, the first person who waits for a commit. The beat's own client comes first."""
-    own, found = picture.client, list[Client]()
+def with_buyers(picture: Picture, cluster: Cluster, sold: Sequence[Sale], untold: Sequence[Sale]) -> Picture:
+    """Return the picture with the `sold` tickets, and with one buyer beside each leader.
+
+    A later picture shows the answers of the sales in `untold`. So their buyers still wait.
+    """
+    own, others = picture.client, list[Client]()
     for row in picture.rows:
-        if row.role in ("leader", "old") and not (own and own.node == row.name):
-            people = [name for name, _ in cluster.nodes[row.name].waiting.values() if is_person(name)]
-            found += [Client(name, tr_as("client", "waits"), row.name) for name in people[:1]]
-    return tuple(found)
+        if row.role not in ("leader", "old"):
+            continue
+        index, buyer = _buyer(cluster.nodes[row.name], picture.lit, sold, untold)
+        if buyer is None:
+            continue
+        if (
+            own is None
+            and index == picture.lit
+            and not picture.is_asked
+            and [it.node for it in picture.bars] == [row.name]
+        ):
+            own = buyer  # The bar counts this buyer's entry, so the bar makes room for the buyer.
+        elif own is None or own.node != row.name:
+            others.append(buyer)
+        elif own.name == buyer.name and own.words == tr("has the answer") and index:
+            own = buyer
+    tickets = tuple(dict.fromkeys(it.command for it in sold))
+    return replace(picture, client=own, waiting=tuple(others), tickets=tickets)
+
+
+def _buyer(leader: Node, lit: int, sold: Sequence[Sale], untold: Sequence[Sale]) -> tuple[int, Client | None]:
+    """Return one buyer of a leader, and the index of this buyer's entry.
+
+    Prefer the buyer of the entry `lit`, then the first person who waits, and then the last buyer.
+    """
+    waits, has_ticket = tr_as("client", "waits"), tr_as("client", "has a ticket")
+    found = [(it.index, it.client, it.command, waits) for it in untold if it.node == leader.name]
+    found += [
+        (it.index, leader.waiting[it.index][0], it.text, waits) for it in leader.log if it.index in leader.waiting
+    ]
+    found += [(it.index, it.client, it.command, has_ticket) for it in sold[::-1] if it.node == leader.name]
+    for index, client, command, words in sorted(found, key=lambda it: it[0] != lit):
+        # An automatic client sends only the name of each buyer.
+        if name := next((it for it in (client, command) if is_person(it) and it != YOU), ""):
+            return index, Client(name, words, leader.name)
+    return 0, None

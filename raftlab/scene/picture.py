@@ -180,7 +180,8 @@ class Picture(Struct, frozen=True):
         marked: The entries with these commands get a red frame.
         deleted: Each pair is a node and an entry that this node has just deleted.
         check: This check appears at the entry that the follower compares.
-        waiting: These clients still wait for an answer, although the beat isn't about them.
+        waiting: These clients wait for an answer or have got it, although the beat isn't about them.
+        tickets: In a lecture, the cluster has confirmed these commands to their buyers.
         position: The director has drawn the cluster after the event at this position.
     """
 
@@ -203,6 +204,7 @@ class Picture(Struct, frozen=True):
     deleted: tuple[tuple[str, Cell], ...] = ()
     check: Check | None = None
     waiting: tuple[Client, ...] = ()
+    tickets: tuple[str, ...] = ()
     position: int = 0
 
     def row(self, name: str) -> Row | None:
@@ -275,10 +277,16 @@ class Knowledge(Protocol):
 
 
 class Stage:
-    """Keeps what all pictures of one run share: the order of the rows, the number of columns, and the commits."""
+    """Keeps what all pictures of one run share: the order of the rows, the number of columns, and the commits.
 
-    def __init__(self, timeline: Timeline, commits: Knowledge, order: Sequence[str] = ()) -> None:
+    With `is_steady`, the logs move sideways only if the picture can't show the important entry otherwise.
+    """
+
+    def __init__(
+        self, timeline: Timeline, commits: Knowledge, order: Sequence[str] = (), *, is_steady: bool = False
+    ) -> None:
         self.timeline = timeline
+        self._is_steady = is_steady
         self.commits = commits
         # People compare the picture with the lines of the recording.
         # So we dim no node, and use each node's own commit index.
@@ -352,7 +360,7 @@ class Stage:
     def columns(self, cluster: Cluster, lit: int = 0) -> tuple[int, ...]:
         """Return the indices of the entries to show: the last entries, or the entries around the index `lit`."""
         last = _last_index(cluster)
-        last = max(self.width, min(last, lit + 1) if lit else last)
+        last = max(self.width, min(last, lit + (self.width - 1 if self._is_steady else 1)) if lit else last)
         return tuple(range(max(1, last - self.width + 1), last + 1))
 
     def cuts(self, cluster: Cluster) -> tuple[int, ...]:

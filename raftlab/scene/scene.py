@@ -15,12 +15,13 @@ from raftlab.core.widths import words_to_read
 from raftlab.language import listed, tr
 from raftlab.scene.acts import SOON_US, Act, Director, Flight, landed
 from raftlab.scene.course import ARRIVED_US, Course
-from raftlab.scene.lecture_details import next_to_time_out, with_details, without_leader
+from raftlab.scene.lecture_details import next_to_time_out, with_buyers, with_details, without_leader
 from raftlab.scene.picture import Picture, Stage
 from raftlab.scene.reach import reached
 from raftlab.scene.story import recite, tell
 from raftlab.scene.story.beat import LETTERS, Beat, Question
-from raftlab.scene.story.words import WITHOUT_TERM
+from raftlab.scene.story.words import WITHOUT_TERM, entry_name
+from raftlab.scene.tickets import sales_in
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
@@ -113,9 +114,10 @@ class Show:
         self._cuts = cuts
         self.is_lecture, self._follows_action = is_lecture, start > 0
         self.beats = list(beats) or story.beats
-        self._director = Director(Stage(timeline, story.commits))
+        self._director = Director(Stage(timeline, story.commits, is_steady=is_lecture))
+        self._sales = sales_in(timeline) if is_lecture else []
         if timeline.header.is_simulation:
-            self._course = Course(self._director, self.beats, start)
+            self._course = Course(self._director, self.beats, start, is_exact=is_lecture)
         self._acts: dict[int, Act] = {}
         self._landings: dict[int, list[tuple[int, Picture]]] = {}
         self.terms = tuple(self._term(beat) for beat in self.beats)
@@ -123,11 +125,17 @@ class Show:
     def simplify_commits(self) -> None:
         """Explain entries of older terms without the word "term", for people who don't know the commit rule yet."""
         for beat in self.beats:
+            beat.facts["is_simple"] = True
             if beat.kind == "entry.old":
-                beat.facts["is_simple"] = True
                 text = tr("{node} can't commit entry {index} yet.")
                 reason = tr("A new leader commits older entries only together with a new entry. Lesson 7 shows why.")
                 beat.sentence, beat.reason = text.format(**beat.facts), reason
+                entry = self.timeline.state(beat.position).nodes[beat.facts["node"]].log.entry(beat.facts["index"])
+                if self.is_lecture and entry:
+                    beat.sentence = tr(
+                        "{node} can't commit {what} yet.", node=beat.facts["node"], what=entry_name(entry)
+                    )
+                    beat.reason = tr("A new leader commits older entries only together with a new entry.")
             elif beat.kind == "entry.commit" and beat.facts.get("with_older"):
                 beat.reason = tr("A majority has a new entry. So the new entry and all entries before it are safe.")
 
@@ -222,7 +230,9 @@ class Show:
         """Return the pictures and messages of a beat, before `act` removes the hidden details."""
         act = self._director.act(self.beats[number]) if self._course is None else self._course.stop(number).act
         if self.is_lecture and self._course is not None:
-            act = Act(self._detailed(act.start, number), self._detailed(act.end, number), act.flights)
+            act = Act(
+                self._detailed(act.start, number, number), self._detailed(act.end, number, number + 1), act.flights
+            )
         if self._detail is not None:
             act = self._detail(act, self.beats[number], self.timeline)
             if number and self.beats[number].is_about("entry.yes", "stays", *_COMMITS):
@@ -239,9 +249,16 @@ class Show:
             act = Act(_not_before(act.start, before, act.end), _not_before(act.end, before, act.end), act.flights)
         return act
 
-    def _detailed(self, picture: Picture, number: int) -> Picture:
-        """Return a lecture's picture. A script can change timers, so only its author knows when to show them."""
+    def _detailed(self, picture: Picture, number: int, ended: int) -> Picture:
+        """Return a lecture's picture of the beat `number`. Before this picture, `ended` beats have shown their result.
+
+        A script can change timers, so only its author knows when to show them.
+        """
         cluster = self.timeline.state(picture.position)
+        later = {it.position for it in self.beats[ended:] if it.kind == "client.told"}
+        sales = [it for it in self._sales if it.position <= picture.position]
+        untold = [it for it in sales if it.position in later]
+        picture = with_buyers(picture, cluster, [it for it in sales if it not in untold], untold)
         if self.beats[number].has_timers:
             return with_details(picture, cluster, cluster.nodes, next_to_time_out(self.timeline, picture.position))
         return with_details(picture, cluster, without_leader(cluster) if self._follows_action else (), ())
@@ -326,6 +343,8 @@ class Show:
             return ""
         leader, index = self.timeline.state(beat.position).nodes[beat.facts["node"]], beat.facts["index"]
         if leader.log.entry(index) and leader.log.term_at(index) != leader.current_term and not self._hides_terms:
+            if beat.facts.get("is_simple"):
+                return tr("{node} waits until a majority has a new entry.", node=leader.name)
             return tr("{node} waits until a majority has an entry of its own term.", node=leader.name)
         return tr("{node} waits until a majority has confirmed entry {index}.", node=leader.name, index=index)
 

@@ -135,7 +135,8 @@ def lecture_parts(path: Path, *, short: bool = False) -> list[Part]:
         ScenarioError: the lecture's file has mistakes.
     """
     lecture = read_lecture(read_text_file(path, ScenarioError), path.name)
-    return [_scene(scene, path.parent) for scene in lecture.scenes if not (short and scene.only_long)]
+    parts = [_scene(scene, path.parent) for scene in lecture.scenes if not (short and scene.only_long)]
+    return [replace(it, lecture=(lecture.title, lecture.about)) for it in parts]
 
 
 def _scene(scene: LectureScene, folder: Path) -> Part:

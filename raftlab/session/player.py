@@ -9,14 +9,22 @@ from __future__ import annotations
 from threading import Thread
 from typing import TYPE_CHECKING, Final
 
-from raftlab.core.commands import Crash, Propose
+from raftlab.core.commands import Crash, Partition, Propose
 from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED
 from raftlab.core.scenario import StoryLine
 from raftlab.language import tr
+from raftlab.scene.course import ANSWERS
 from raftlab.scene.reach import members, reached, runs
 from raftlab.scene.scene import Show
-from raftlab.scene.story.after_action import name_buyers, name_other_client, name_own_entry, nothing_missing
+from raftlab.scene.story.after_action import (
+    end_of_story,
+    lost_answer,
+    name_buyers,
+    name_other_client,
+    name_own_entry,
+    nothing_missing,
+)
 from raftlab.scene.story.gaps import explain_gaps
 
 if TYPE_CHECKING:
@@ -52,8 +60,8 @@ class Player:
     play automatically. Otherwise the player stops at the result of each beat.
 
     With `is_live`, the user's own actions can bring up each question of the lecture once. A question needs as many
-    crashed nodes as its original picture has. All other nodes must be running and connected. If the user crashes one
-    node too many, the question appears just after that crash.
+    crashed nodes as its original picture has. All other nodes must be running and connected. The question appears
+    directly after the action, before its results.
     """
 
     def __init__(self, lane: Lane, show: Show, *, is_live: bool = False) -> None:
@@ -294,15 +302,21 @@ class Player:
         if most_events:
             lane.run_limited(until_us, most_events)
         lane.move_to(until_us)
+        is_lecture, is_counting = self.show.is_lecture, self.show.beats[self.beat].is_about(*ANSWERS)
         self._before.append((self.lane, self.show, self.beat, command))
         self.lane = lane
-        self.show = Show(lane.timeline, start=position + 1, is_lecture=self.show.is_lecture)
+        stop = end_of_story(lane.timeline, position) if is_lecture else None
+        self.show = Show(lane.timeline, start=position + 1, stop=stop, is_lecture=is_lecture)
+        if is_lecture:
+            self.show.simplify_commits()
         if any(client.workload for client in lane.state().clients.values()):
             own = [it.text for _, it in self.actions if isinstance(it, Propose)]
             name_other_client(lane.timeline, self.show.beats, own, self._seen())
         if isinstance(command, Propose) and command.client == "you" and lane.state().clients:
             name_own_entry(self.show.beats, command.text)
-        if self.show.is_lecture:
+        if is_lecture:
+            if is_counting and isinstance(command, Partition):
+                self.show.beats[0].reason = lost_answer(timeline, position, lane.state()) or self.show.beats[0].reason
             self.show.explain_filled_copies()
             explain_gaps(lane.timeline, self.show.beats, position)
             name_buyers(self.show.beats)
@@ -311,10 +325,9 @@ class Player:
             columns = self.show.act(len(self.show.beats) - 1).end.columns
             last.reason = nothing_missing(columns[0] - 1)
         for beat, down in self._open_questions():
-            if down == _down(self.show, self.show.beats[-1]):
-                self.show.ask_after(len(self.show.beats) - 1, beat)
-            elif isinstance(command, Crash) and down + 1 == _down(self.show, self.show.beats[0]):
-                self.show.beats[0].reason = ""  # This reason would reveal the answer.
+            if down == _down(self.show, self.show.beats[0]):
+                if isinstance(command, Crash):
+                    self.show.beats[0].reason = ""  # This reason would reveal the answer.
                 self.show.ask_after(0, beat)
         self._begin(0, by_key=True)
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from itertools import permutations
 from string import ascii_letters, ascii_lowercase
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, Literal
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -55,7 +55,8 @@ class Part(Struct):
     """A part is one scene of a lecture. Students should remember its `rule`. Only the teacher sees its `notes`.
 
     After the teacher's own actions, the lecture returns to the scene's prepared beats, unless `is_live` is true.
-    `without` is the same scene with a rule switched off.
+    `without` is the same scene with a rule switched off. `lecture` has the title and the subtitle of the lecture.
+    Only the scenes of a lecture have title slides.
     """
 
     name: str
@@ -66,6 +67,7 @@ class Part(Struct):
     without: Part | None = None
     player: Player | None = None
     is_live: bool = False
+    lecture: tuple[str, str] | None = None
 
     def begin(self) -> Player:
         """Return the part's player. Create the player at the first call."""
@@ -100,6 +102,8 @@ class Presenter:
         self._node: str | None = None
         self._cut: int | None = None
         self.shows_rules = False
+        self.slide: Literal["", "lecture", "scene"] = ""  # This title slide hides the scene.
+        self._is_back = False  # The scene has just returned from the teacher's actions.
         self._message = ""
         self._skipped = ""  # This is the sentence of a beat that the choice of a node or a cut has jumped to.
         self._helping = self._leaving = False
@@ -135,7 +139,7 @@ class Presenter:
     @property
     def moving(self) -> bool:
         """Return whether the picture changes with time."""
-        return not self._black and not self._listing and self.player.moving
+        return not self._black and not self._listing and not self.slide and self.player.moving
 
     def tick(self, elapsed_ms: float) -> None:
         """Move the animation forward by `elapsed_ms` of real time."""
@@ -149,7 +153,7 @@ class Presenter:
         if self._helping and key in ("escape", "?", "h"):
             self._helping = False
             return
-        self._message, self._helping = "", False
+        self._message, self._helping, self._is_back = "", False, False
         self._leaving = self._leaving and key in NEXT
         if self._black:
             self._black = False  # Any key brings the picture back.
@@ -157,12 +161,30 @@ class Presenter:
             self._choose(key)
         elif key in BLACK:
             self._black = True
+        elif self.slide and key not in ("escape", "s", "?", "h", "end"):
+            self._leave_slide(key)
         elif self._cut is not None:
             self._move_cut(key)
         elif self._node is not None:
             self._act_on(self._node, key)
         else:
             self._play(key)
+
+    def show_title(self) -> None:
+        """Show the title slide of the lecture. Do nothing if the scenes don't belong to a lecture."""
+        self.slide = "lecture" if self.part.lecture else ""
+
+    def _leave_slide(self, key: str) -> None:
+        if key in NEXT and self.slide == "lecture":
+            self.slide = "scene"
+        elif key in NEXT:
+            self.slide = ""
+            self.player.start()
+        elif key in BACK and self.at:
+            self.slide = ""
+            self._previous_scene()
+        elif key in BACK:
+            self.show_title()
 
     def _play(self, key: str) -> None:
         player, self._skipped = self.player, ""
@@ -215,24 +237,33 @@ class Presenter:
                     count=count,
                 )
         elif not self.part.is_live and self.player.leave_actions():
-            self._leaving = False
-            self._message = tr("raftlab has undone your changes. The scene continues here.")
+            self._leaving, self._is_back = False, True
         elif self.at + 1 < len(self.parts):
             self.go(self.at + 1)
-            self.player.start()
+            if self.part.lecture:
+                self.slide = "scene"
+            else:
+                self.player.start()
         else:
             self.show_rules()
 
     def _back(self) -> None:
         if self.shows_rules:
             self.shows_rules = False
-        elif not self.player.back() and not self.player.undo() and self.at:
-            self.at -= 1  # The teacher's actions in that scene stay.
-            self.player.go(len(self.player.show.beats) - 1)
+        elif self.player.back() or self.player.undo():
+            return
+        elif self.part.lecture:
+            self.slide = "scene"
+        elif self.at:
+            self._previous_scene()
+
+    def _previous_scene(self) -> None:
+        self.at -= 1  # The teacher's actions in that scene stay.
+        self.player.go(len(self.player.show.beats) - 1)
 
     def go(self, number: int) -> None:
         """Show a scene from its beginning."""
-        self.at = number
+        self.at, self.slide = number, ""
         self.shows_rules = self._listing = self._leaving = False
         self._node = self._cut = None
         self.player.leave_actions()
@@ -240,7 +271,8 @@ class Presenter:
 
     def show_rules(self) -> None:
         """Show the last picture, which lists all rules. Do nothing if no scene has a rule."""
-        self.shows_rules = bool(self._rules)
+        if self._rules:
+            self.shows_rules, self.slide = True, ""
 
     # -- the list of scenes ---------------------------------------------------------------------------------------
 
@@ -287,7 +319,7 @@ class Presenter:
 
     def _open(self, found: list[Part], number: int) -> None:
         self._listing, self._typed = False, ""
-        if number < len(found) and (found[number] is not self.part or self.shows_rules):
+        if number < len(found) and (found[number] is not self.part or self.shows_rules or self.slide):
             if found[number] not in self.parts:
                 self.parts.insert(self.at + 1, found[number])
             self.go(self.parts.index(found[number]))
@@ -450,11 +482,12 @@ class Presenter:
 
     # -- what the students see ------------------------------------------------------------------------------------
 
-    def _heading(self) -> str:
-        if self.part not in self._planned:
-            return self.part.title
+    def _title_slide(self) -> View:
+        keys = _WATCHING_KEYS if self._helping else ()
+        if self.slide == "lecture":
+            return View(slide=self.part.lecture, keys=keys or (_WATCHING_KEYS[0], ("?", tr_as("keyboard", "Keys"))))
         number, count = self._planned.index(self.part) + 1, len(self._planned)
-        return tr("Scene {number} of {count}: {title}", number=number, count=count, title=self.part.title)
+        return View(slide=(self.part.title, tr("Scene {number} of {count}", number=number, count=count)), keys=keys)
 
     def _node_hint(self) -> Key:
         numbers = [it for it in "123456789" if self._node_for(it)] or ["1"]
@@ -464,7 +497,14 @@ class Presenter:
         """If the teacher's action ends with an older term's entry that isn't committed, say how to commit it."""
         player = self.player
         is_last = player.has_acted and player.beat == len(player.show.beats) - 1
-        if is_last and player.show.is_lecture and not scene.reason and waits_for_new_entry(player.state()):
+        is_dashed = any(it.state == "waiting" for row in scene.after.rows for it in row.log)
+        if (
+            is_last
+            and is_dashed
+            and player.show.is_lecture
+            and not scene.reason
+            and waits_for_new_entry(player.state())
+        ):
             return replace(scene, reason=tr("Press w: the leader will commit a new entry, and all entries before it."))
         return scene
 
@@ -481,6 +521,8 @@ class Presenter:
             return View(
                 titles=titles, pictures=pictures, first=first, total=len(found), chosen=self._chosen, typed=self._typed
             )
+        if self.slide:
+            return self._title_slide()
         if self.shows_rules:
             return View(rules=self._rules, scene=self.player.scene(), keys=_LAST_KEYS if self._helping else ())
         scene = replace(self._with_write_hint(self.player.scene()), earlier_terms=self.player.earlier_terms)
@@ -498,10 +540,14 @@ class Presenter:
             if not self.player.can_act:
                 return View(scene, keys=(*_WATCHING_KEYS, *rule), message=_ONLY_WATCH)
             return View(scene, keys=(self._node_hint(), *keys, *rule), message=_NODE_FIRST)
+        if self._is_back:
+            sentence = tr("We return to the moment before your change.")
+            scene = replace(scene, sentence=sentence, reason=scene.sentence)
         if self._leaving and self.part.is_live and self.part.rule and not self.player.question_waits_for:
             # Show the rule now, because the students have just seen its effect.
             scene = replace(scene, sentence=self.part.rule, question=None)
         if self._rules and not self.player.beat and not self.player.has_acted:  # A scene of a lecture begins.
             keys = (self._node_hint(), ("c", tr("crash"))) if self.part.is_live else ()
-            return View(scene, heading=self._heading(), keys=keys, message=self._message)
+            heading = "" if self.part.lecture else self.part.title  # A title slide has shown the title.
+            return View(scene, heading=heading, keys=keys, message=self._message)
         return View(scene, message=self._message)

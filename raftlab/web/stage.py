@@ -185,6 +185,8 @@ def description(shown: Picture) -> Element:
         lines.append(tr("Client at {node}: {words}", node=client.node, words=client.words))
     elif client:
         lines.append(tr("Client {name}, at {node}: {words}", name=client.name, node=client.node, words=client.words))
+    if shown.tickets:
+        lines.append(f"{tr('Sold tickets:')} {', '.join(shown.tickets)}")
     return tag("ul.unseen", (tag("li", line) for line in lines))
 
 

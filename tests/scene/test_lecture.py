@@ -100,7 +100,9 @@ def test_each_of_the_two_owners_gets_the_seat_from_a_majority_that_the_hall_can_
     assert [bar.counted for (bar,) in bars] == [("n1", "n2"), ("n3", "n4")]
 
 
-@pytest.mark.parametrize(("number", "names"), [(1, ["Ann", "Bob"]), (3, ["Ann", "Ann"]), (6, ["Bob", "Bob", "Eva"])])
+@pytest.mark.parametrize(
+    ("number", "names"), [(1, ["Ann", "Bob"]), (3, ["Ann"] * 5), (6, ["Bob", "Bob", "Eva", "Eva"])]
+)
 def test_the_hall_sees_the_buyers(number: int, names: list[str]) -> None:
     clients = [scene(number).act(step).end.client for step in range(len(scene(number).beats))]
     assert [it.name for it in clients if it] == names
@@ -126,9 +128,21 @@ def test_bob_stays_in_the_picture_until_his_leader_steps_down() -> None:
     )
 
 
+def test_both_owners_stand_beside_their_nodes_with_their_tickets() -> None:
+    end = scene(1).act(len(scene(1).beats) - 1).end
+    assert [(it.name, it.words) for it in end.waiting] == [("Ann", "has a ticket"), ("Bob", "has a ticket")]
+    assert end.tickets == ("w=Tom", "x=Ann", "x=Bob")
+
+
+def test_a_ticket_appears_with_the_answer_and_stays_after_the_leaders_crash() -> None:
+    show = scene(4)
+    (told,) = steps(show, "client.told")
+    assert [step for step in range(len(show.beats)) if show.act(step).end.tickets] == list(range(told, len(show.beats)))
+
+
 def test_bob_does_not_come_back_while_his_entry_is_deleted() -> None:
     (step,) = steps(scene(6), "log.drop")
-    assert not scene(6).act(step).start.waiting
+    assert [it.name for it in scene(6).act(step).start.waiting] == ["Eva"]
 
 
 def test_a_timer_is_bright_only_if_it_really_runs_out_next() -> None:
@@ -203,7 +217,7 @@ def test_the_heartbeats_stay_in_the_still_picture() -> None:
 
 
 def test_the_hall_sees_a_sale_while_2_nodes_are_down() -> None:
-    end = scene(5).act(steps(scene(5), "ask")[0] - 1).end
+    end = scene(5).act(steps(scene(5), "entry.can")[0]).end
     assert [row.name for row in end.rows if row.status == "crashed"] == ["n1", "n4"]
     assert [(it.term, it.state) for it in end.row("n5").log[-1:]] == [(2, "committed")]
 

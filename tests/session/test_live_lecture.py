@@ -160,9 +160,9 @@ def test_a_repaired_network_has_no_bar_that_says_the_opposite() -> None:
 
 
 def test_a_key_in_the_middle_of_a_step_acts_and_quotes_the_rest_of_this_step() -> None:
-    it = at_first("ann-buys", "entry.yes")
+    it = at_first("ann-buys", "client.ask")
     press(it, "w")
-    assert "commits" in it.view().message
+    assert "n1 adds" in it.view().message
     assert given(it)
 
 
@@ -274,17 +274,53 @@ def test_a_second_o_returns_to_the_step_with_the_rule() -> None:
     assert (it.parts, it.player.beat) == ([parts()["7-two-leaders"]], 2)
 
 
-def test_the_question_follows_the_second_crash_as_the_notes_say() -> None:
-    it = at_first("crash-any-node", "own")
-    press(it, *"2c3c")
+def test_a_crash_can_come_between_the_last_confirmation_and_the_commit() -> None:
+    it = at_first("ann-buys", "entry.yes")
+    press(it, *"1c")
 
-    assert it.player.show.beats[-1].question
+    assert (scene_of(it).sentence, it.view().message) == ("Leader n1 crashes.", "")
+    assert {cell.state for row in scene_of(it).after.rows for cell in row.log} == {"waiting"}
+    assert not scene_of(it).after.tickets
+
+
+def test_an_entry_that_has_arrived_does_not_fly_again_after_an_action() -> None:
+    it = at_first("ann-buys", "entry.send")
+    press(it, *"5c")
+
+    assert it.player.show.beats[1].kind == "entry.commit"
+    assert {flight.kind for flight in it.player.show.act(1).flights} == {"vote"}
+
+
+def test_the_caption_says_if_a_cut_stops_an_answer_that_the_bar_has_shown() -> None:
+    it = at_first("ann-buys", "entry.yes")
+    press(it, *"1/")
+    assert scene_of(it).reason == "n1 hasn't counted the answer of n3 yet. Now this answer gets lost."
+
+
+def test_after_an_action_no_picture_needs_the_rule_about_older_terms() -> None:
+    it = at_first("ann-buys", "entry.send")
+    press(it, *"1c")
+    it.player.go([beat.kind for beat in it.player.show.beats].index("entry.old"))
+
+    assert (scene_of(it).sentence, scene_of(it).after.bars) == ("n3 can't commit `x=Ann` yet.", ())
+    assert "term" not in scene_of(it).reason
+
+
+def test_the_logs_of_the_live_scene_never_move_back_and_never_jump() -> None:
+    it, firsts = at_first("crash-any-node", "own"), []
+    for keys in ("1c", "2c", "3c", "1r", "2r"):
+        press(it, *keys)
+        show = it.player.show
+        firsts += [show.act(number).end.columns[0] for number in range(len(show.beats))]
+        it.player.go(99)
+
+    assert {after - before for before, after in pairwise(firsts)} == {0, 1}
 
 
 def test_a_crash_in_the_middle_of_a_step_names_the_rest_of_this_step() -> None:
-    it = at_first("ann-buys", "entry.yes")
+    it = at_first("two-leaders", "down.term")
     press(it, *"1c")
-    assert (scene_of(it).sentence, it.view().message) == ("Leader n1 crashes.", "Just before that: n1 commits x=Ann.")
+    assert (scene_of(it).sentence, it.view().message) == ("n1 crashes.", "Just before that: n1 and n2 delete y=Bob.")
 
     press(it, *"2c")
     assert not it.view().message
@@ -315,8 +351,9 @@ def test_w_writes_to_the_chosen_node_if_it_leads_and_otherwise_to_the_leader(key
 
 def test_the_end_of_the_bet_names_the_entries_that_have_left_the_picture() -> None:
     it = at_first("crash-any-node", "own")
-    for keys, count in (("1c", 2), ("2c", 2), ("3c", 9), ("1r", 4)):
-        press(it, *keys, *["pagedown"] * count)
+    for keys in ("1c", "2c", "3c", "1r"):
+        press(it, *keys)
+        it.player.go(99)
 
     assert scene_of(it).reason == "No committed entry is missing. Entry 1 is off screen."
 

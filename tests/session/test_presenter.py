@@ -386,7 +386,7 @@ def test_after_an_action_the_prepared_story_goes_on_where_it_was() -> None:
     press(it, "pagedown")
 
     assert (it.part.name, it.player.beat, given(it)) == ("one", 1, [])
-    assert "has undone your changes" in it.view().message
+    assert it.view().scene.sentence == "We return to the moment before your change."
 
 
 def test_after_the_end_of_a_scenario_the_teacher_can_still_act() -> None:
@@ -514,23 +514,24 @@ def test_after_too_few_crashes_the_teacher_is_asked_once_for_another_one() -> No
     it.player.go(len(it.player.show.beats) - 1)
     press(it, "pagedown")
 
-    assert "when 2 nodes are down" in it.view().message
+    assert "when 3 nodes are down" in it.view().message
     assert it.view().scene.sentence != it.part.rule
     press(it, "pagedown")
     assert it.at == 5
 
 
 @pytest.mark.parametrize(
-    ("keys", "is_asked"), [("2c3c", True), ("2c3z4z5c", False), ("2c3/5c", False), ("2c3/5cx", True)]
+    ("keys", "is_asked"),
+    [("2c3c", False), ("2c3c4c", True), ("2c3c4z5c", False), ("2c3/4c5c", False), ("2c3/4c5cx", True)],
 )
 def test_the_live_question_comes_only_if_all_other_nodes_run_and_reach_each_other(keys: str, is_asked: bool) -> None:
     it = part_of_lecture("crash-any-node")
     press(it, *keys)
 
-    assert bool(it.player.show.beats[-1].question) == is_asked
+    assert any(beat.question for beat in it.player.show.beats) == is_asked
 
 
-def test_a_question_after_one_crash_too_many_keeps_the_picture_of_that_crash() -> None:
+def test_the_live_question_keeps_the_picture_of_the_third_crash() -> None:
     it = part_of_lecture("crash-any-node")
     press(it, *"2c3c1c")
     show = it.player.show
@@ -549,12 +550,12 @@ def test_the_live_question_is_not_promised_while_a_node_is_paused() -> None:
 @pytest.mark.parametrize("was_seen", [True, False])
 def test_the_hall_sees_the_live_question_once(was_seen: bool) -> None:
     it = part_of_lecture("crash-any-node")
-    press(it, *"2c3c")
+    press(it, *"2c3c4c")
     if was_seen:
         it.player.go(len(it.player.show.beats) - 1)
     it.player.act(None)
 
-    assert bool(it.player.show.beats[-1].question) != was_seen
+    assert any(beat.question for beat in it.player.show.beats) != was_seen
 
 
 def test_an_old_leader_stays_bright_when_another_node_wins() -> None:
@@ -637,7 +638,7 @@ def at_step(scene: int, step: int) -> Presenter:
 
 
 def test_live_a_digit_chooses_a_node_during_a_question() -> None:
-    it = at_step(5, 6)
+    it = at_step(5, 7)
     assert it.player.show.beats[it.player.beat].question
     press(it, "3", "c")
     assert given(it) == [Crash("n3")]
@@ -759,9 +760,27 @@ def test_a_clicker_moves_both_ways_in_the_list_of_scenes(key: str, scene: str) -
     assert (it.part.name, it.player.beat, it.view().black) == (scene, 0, False)
 
 
-def test_the_first_step_of_a_lectures_scene_shows_the_title() -> None:
+def test_a_lecture_and_each_of_its_scenes_begin_with_a_title_slide() -> None:
+    it = Presenter(lecture_parts(data_path("lessons", "lecture", "lecture.yaml"), short=True))
+    it.show_title()
+    slides = [it.view().slide]
+    for key in ("3", "pagedown", "pagedown", "pageup", "pageup"):
+        press(it, key)
+        slides.append(it.view().slide)
+    title, first = ("The last seat", "An introduction to Raft"), ("One seat, two owners", "Scene 1 of 6")
+    assert slides == [title, title, first, None, first, title]
+
+    it.go(0)
+    it.player.go(99)
+    press(it, "pagedown")
+    assert it.view().slide == ("Which node leads?", "Scene 2 of 6")
+    press(it, "pageup")
+    assert it.view().scene.sentence == it.parts[0].rule
+
+
+def test_a_scene_without_a_title_slide_shows_its_title_in_its_first_step() -> None:
     it = lecture()
-    assert Hall(DARK).frame(it.view()).moving[0].text == "Scene 1 of 2: One"
+    assert Hall(DARK).frame(it.view()).moving[0].text == "One"
 
     press(it, "pagedown", "pagedown")
     assert not it.view().heading

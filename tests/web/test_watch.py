@@ -257,7 +257,7 @@ def test_the_hall_says_that_a_rule_is_off_without_its_internal_name():
 
 
 def test_the_hall_tells_a_screen_reader_no_role_while_crowns_are_hidden():
-    assert "n1 runs." in Reader("#/present/lecture").view.text
+    assert "n1 runs." in Reader("#/present/lecture?scene=1").view.text
 
 
 def test_the_link_of_the_hall_keeps_a_rule_turned_off():
@@ -280,15 +280,15 @@ def test_the_link_of_the_hall_keeps_the_answer_to_a_question():
 
 def test_a_live_scene_asks_its_question_and_is_still_there_after_the_next_scene():
     hall = Reader("#/present/lecture?scene=5")
-    press(hall, "1 c 2 c")
+    press(hall, "1 c 2 c 3 c")
     seen = []
     while "scene=5" in hall.now["address"]:
         live = hall.now["address"].removesuffix("&answer=1")
         seen.append(hall.view.text)
         press(hall, "pagedown")
-    assert "The right answer is C." in seen[-2]
+    assert any("The right answer is C." in it for it in seen)
     assert "Without one, it waits." in seen[-1]
-    assert "a new cluster" in hall.view.text
+    assert "Scene 6 of 12" in hall.view.text
     press(hall, "pageup")
     assert hall.now["address"] == live
     assert follow(live).view.text == hall.view.text
@@ -343,7 +343,7 @@ def test_a_menu_names_no_leader_that_the_picture_does_not_show_yet():
 
 
 def test_the_final_list_of_rules_has_its_own_address():
-    hall = Reader("#/present/lecture")
+    hall = Reader("#/present/lecture?scene=1")
     first = hall.now["address"]
     press(hall, "end")
     again = follow(hall.now["address"])

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from raftlab.core.events import ClientAsked
+from raftlab.core.events import ClientAsked, MessageReceived
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, reached, runs
 from raftlab.scene.story.words import is_person, tight
@@ -18,6 +18,8 @@ if TYPE_CHECKING:
 
 YOU: Final = "You"
 """In a lecture, this is the buyer's name in the teacher's entries."""
+_QUIET_US: Final = 500_000
+"""We assume that all nodes get a new entry or a vote request within this time."""
 
 
 def waits_for_new_entry(cluster: Cluster) -> bool:
@@ -31,6 +33,36 @@ def waits_for_new_entry(cluster: Cluster) -> bool:
         and all(it.commit_index < leader.log.last_index for it in cluster.nodes.values())
         and all(cluster.nodes[name].current_term <= leader.current_term for name in near)
         and is_quorum(config_of(cluster, leader.name), near)
+    )
+
+
+def end_of_story(timeline: Timeline, action: int) -> int | None:
+    """Return the position before which the story of an action ends, or None if it needs the whole run.
+
+    An automatic client never stops. The story ends after the newest leader's first entry, before the next request.
+    Otherwise the last picture would have entries that nobody has seen arrive.
+    """
+    settled = max([action, *timeline.postings("BecameLeader")])
+    stored = next((at for at in timeline.postings("EntryAppended") if at > settled), None)
+    repeats = any(it.workload and it.workload.retry_us for it in timeline.state(action).clients.values())
+    if stored is None or repeats:  # A repeated request can come much later, and it belongs to the story.
+        return None
+    quiet_us = timeline.time_of(stored) + _QUIET_US
+    asked = next((at for at in timeline.postings("ClientAsked") if timeline.time_of(at) > quiet_us), None)
+    if asked is None:
+        return None
+    # A node that the action has cut off needs time to start an election.
+    timeout_us = timeline.time_of(action) + timeline.state(action).parameters.election_timeout_max_us
+    return min(timeline.step_start(asked), timeline.index_at(max(quiet_us, timeout_us + _QUIET_US)) + 1)
+
+
+def lost_answer(old: Timeline, position: int, cluster: Cluster) -> str:
+    """If the message after `position` in the run `old` can't arrive in `cluster`, say so. Otherwise return ""."""
+    it = old.event(position + 1)
+    if not isinstance(it, MessageReceived) or not cluster.is_cut(it.sender, str(it.node)):
+        return ""
+    return tr(
+        "{node} hasn't counted the answer of {sender} yet. Now this answer gets lost.", node=it.node, sender=it.sender
     )
 
 

@@ -59,6 +59,8 @@ class Lecture(Page):
             self._presenter.press("o")
         if "scene" in address.options:
             self._presenter.player.finish()
+        elif not {"step", "do", "without"} & set(address.options):
+            self._presenter.show_title()
         if "rules" in address.options:
             self._presenter.show_rules()
         self._replay = Replay(self._presenter.player, address.options)
@@ -75,7 +77,9 @@ class Lecture(Page):
         place["without"] = int(part is not self._parts[number - 1])
         place["rules"], place["answer"] = int(self._presenter.shows_rules), int(player.scene().is_revealed)
         options = {name: it for name, it in (self._address.options | place | moment_options(player)).items() if it}
-        return f"#/present/{self._address.name}?{urlencode(options)}"
+        if self._presenter.slide == "lecture":
+            options = {name: it for name, it in options.items() if name in ("light", "embed")}
+        return f"#/present/{self._address.name}?{urlencode(options)}".rstrip("?")
 
     def is_moving(self) -> bool:
         return bool(self._replay.waiting) or self._presenter.moving
@@ -175,10 +179,10 @@ class Lecture(Page):
         if view.rules:
             return "pagedown"
         if not view.scene:
-            return None
+            return "pageup" if self._presenter.slide == "lecture" else None
         presenter = self._presenter
         is_last = presenter.part is presenter.parts[-1] and not any(it.rule for it in self._parts)
-        return leaving_keys(presenter.player, is_first=not presenter.at, is_last=is_last)
+        return leaving_keys(presenter.player, is_first=not presenter.at and not presenter.part.lecture, is_last=is_last)
 
     def _words(self, view: View) -> Element:
         """Return the texts of the picture for a screen reader. The nodes are described separately."""

@@ -1,0 +1,81 @@
+"""Find and draw the tickets in a lecture's story. A command such as `x=Ann` or `Ann` buys a ticket for Ann."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from msgspec import Struct
+
+from raftlab.core.events import ClientAnswered, ClientAsked
+from raftlab.language import tr
+from raftlab.scene.measure import width_of
+from raftlab.scene.places import WIDE
+from raftlab.scene.shapes import Box, Shape, Text
+from raftlab.scene.story.words import is_person
+
+if TYPE_CHECKING:
+    from raftlab.scene.colours import Theme
+    from raftlab.scene.picture import Picture
+    from raftlab.trace import Timeline
+
+_LEFT: Final = 560
+"""The tickets begin at this x, so that they don't touch the label of the lowest bar."""
+_TOP: Final = 946
+_SIZE: Final = 34
+
+
+class Sale(Struct, frozen=True):
+    """At `position`, `node` has told `client` that `command` is committed as the entry `index`."""
+
+    position: int
+    node: str
+    client: str
+    command: str
+    index: int
+
+
+def buyer_of(command: str) -> str:
+    """Return the person for whom a command buys a ticket, or "" if it is another kind of command."""
+    name = command.rpartition("=")[2].rstrip("0123456789")
+    return name if is_person(name) else ""
+
+
+def sales_in(timeline: Timeline) -> list[Sale]:
+    """Return all sales of a run, in their order."""
+    requests = map(timeline.event, timeline.postings("ClientAsked"))
+    commands = {(it.client, it.sequence): it.text for it in requests if isinstance(it, ClientAsked) and not it.reads}
+    found = []
+    for position in timeline.postings("ClientAnswered"):
+        it = timeline.event(position)
+        assert isinstance(it, ClientAnswered)
+        command = commands.get((it.client, it.sequence), "")
+        if it.outcome == "ok" and buyer_of(command):
+            found.append(Sale(position, str(it.node), it.client, command, it.index))
+    return found
+
+
+def draw_tickets(picture: Picture, theme: Theme) -> list[Shape]:
+    """Draw the sold tickets in a line below the logs. If they don't all fit, count the oldest ones."""
+    if not picture.tickets:
+        return []
+    title, tickets = tr("Sold tickets:"), list(picture.tickets)
+    widths = {it: width_of(_label(it), _SIZE, bold=True) + 36 for it in tickets}
+    while tickets and _LEFT + width_of(title, _SIZE) + sum(widths[it] + 12 for it in tickets) > WIDE.right:
+        del tickets[0]
+        title = tr("Sold tickets: {count} +", count=len(picture.tickets) - len(tickets))
+    found: list[Shape] = [Text("tickets", 1, _LEFT, _TOP + 34, title, _SIZE, theme.muted)]
+    x = _LEFT + width_of(title, _SIZE) + 12
+    for it in tickets:
+        key, width = f"ticket {it}", widths[it]  # not for people
+        line, line_width = (theme.bad, 6) if it in picture.marked else (theme.ink, 2)
+        found += [
+            Box(key, 1, x, _TOP, width, 44, 22, theme.lit, line, line_width),
+            Text(f"{key} text", 1, x + width / 2, _TOP + 34, _label(it), _SIZE, theme.ink, "middle", bold=True),
+        ]
+        x += width + 12
+    return found
+
+
+def _label(command: str) -> str:
+    seat, _, name = command.rpartition("=")
+    return tr("{person}, seat {seat}", person=name, seat=seat) if seat else name
