@@ -18,8 +18,8 @@ if TYPE_CHECKING:
     from raftlab.scene.picture import Picture
     from raftlab.trace import Timeline
 
-_LEFT: Final = 560
-"""The tickets begin at this x, so that they don't touch the label of the lowest bar."""
+_LEFT: Final = 720
+"""The tickets begin at this x, so that they don't touch a bar or a leader in the lowest row."""
 _TOP: Final = 946
 _SIZE: Final = 34
 

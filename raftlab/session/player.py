@@ -328,7 +328,9 @@ class Player:
             if down == _down(self.show, self.show.beats[0]):
                 if isinstance(command, Crash):
                     self.show.beats[0].reason = ""  # This reason would reveal the answer.
-                self.show.ask_after(0, beat)
+                # Confirmations that are on their way can still commit an entry. This would contradict the answer.
+                commits = [at for at, it in enumerate(self.show.beats[:2]) if it.kind == "entry.commit"]
+                self.show.ask_after(max(commits, default=0), beat)
         self._begin(0, by_key=True)
 
     def undo(self) -> bool:

@@ -291,6 +291,12 @@ def test_an_entry_that_has_arrived_does_not_fly_again_after_an_action() -> None:
     assert {flight.kind for flight in it.player.show.act(1).flights} == {"vote"}
 
 
+def test_the_live_question_waits_for_a_commit_that_the_third_crash_cannot_stop() -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, *"2c3c", "pagedown", *"4c")
+    assert [beat.kind for beat in it.player.show.beats[:3]] == ["fault", "entry.commit", "ask"]
+
+
 def test_the_caption_says_if_a_cut_stops_an_answer_that_the_bar_has_shown() -> None:
     it = at_first("ann-buys", "entry.yes")
     press(it, *"1/")
