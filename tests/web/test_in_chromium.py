@@ -445,14 +445,14 @@ def test_on_a_phone_the_picture_stays_in_view_above_the_explanation_of_an_answer
     page.wait_for_selector("#go-on")
     page.keyboard.press("n")
 
-    page.get_by_text("n3 counts how many nodes").click()
+    page.get_by_text("leaves a gap in its log").click()
     page.click("#enter")
     page.wait_for_selector(".verdict")
 
     assert page.locator(".room").bounding_box()["y"] >= 0
     assert page.locator(".option:visible").count() == 2
     tops = [
-        page.locator(it).bounding_box()["y"] for it in (".room", "#goal", ".option.wrong", ".option.right", ".verdict")
+        page.locator(it).bounding_box()["y"] for it in (".room", "#goal", ".option.right", ".option.wrong", ".verdict")
     ]
     assert tops == sorted(tops)
 
