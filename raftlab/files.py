@@ -141,9 +141,10 @@ def refuse_input(output: Path | str | None, inputs: Iterable[Path | str | None])
     """
     if output == "":
         raise RaftlabError(tr("the name of the output file is empty. Name a file to write to"))
-    if output is None or str(output) in STANDARD_OUTPUT:
+    if output is None:
         return
-    target = Path(os.path.realpath(output))
+    is_standard = str(output) in STANDARD_OUTPUT  # With `>> FILE`, the standard output can be an input file, too.
+    target = Path(os.path.realpath("/dev/stdout" if is_standard else output))
     for name in inputs:
         if name is None:
             continue
@@ -158,7 +159,7 @@ def refuse_input(output: Path | str | None, inputs: Iterable[Path | str | None])
                         output=output,
                     )
                 )
-            if source.is_dir() and source.resolve() in target.resolve().parents:
+            if not is_standard and source.is_dir() and source.resolve() in target.resolve().parents:
                 raise RaftlabError(
                     tr(
                         "{output}: all files in {name} are input files, so raftlab doesn't replace them. "

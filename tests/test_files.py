@@ -226,3 +226,13 @@ def test_the_temporary_file_of_a_private_file_is_private(tmp_path: Path) -> None
 
     with whole_file(path):
         assert [it.stat().st_mode & 0o777 for it in tmp_path.iterdir()] == [0o600, 0o600]
+
+
+def test_standard_output_is_not_appended_to_an_input_file(tmp_path: Path) -> None:
+    (path := tmp_path / "run.trace").write_text("mine")
+    program = f"from raftlab.files import refuse_input; refuse_input('-', [{str(path)!r}])"
+
+    with path.open("ab") as output:
+        ended = subprocess.run([sys.executable, "-c", program], stdout=output, stderr=subprocess.PIPE, check=False)
+
+    assert b"this is an input file" in ended.stderr
