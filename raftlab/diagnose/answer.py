@@ -27,6 +27,8 @@ from raftlab.diagnose.chains import find_cases
 from raftlab.diagnose.changes import Change, changes_before, has_returned, is_added_again, is_correction
 from raftlab.diagnose.ending import (
     LAST_LEADER,
+    LEADS,
+    OUTSIDE,
     SAME_TERM,
     SENTENCES,
     has_left,
@@ -83,6 +85,7 @@ _TLS_FLAG: Final = re.compile("cert-|ca-file|key-file")
 """It is safe to undo a change of such a flag. Another flag, such as `--force-new-cluster`, can destroy data."""
 _CLEANUP_FLAGS: Final = ("snapshot-count", "auto-compaction-retention", "auto-compaction-mode")
 """A valid value of such a flag can fill the memory or the disk, but it explains no other fatal error."""
+_ALARMS: Final = ("no-space", "corrupt-alarm")
 _RIGHT_AFTER: Final = 60 * SECOND
 _COMMAND_SIGNS: Final = ("voters", "removed", "address-updated")
 _VALUE: Final = re.compile(r"\{(\??)([a-z_.]+)\}")
@@ -123,8 +126,8 @@ class Finding(Struct, frozen=True):
 class Diagnosis(Struct, frozen=True):
     """A diagnosis has all findings, the most important one first. `healthy` is None if the files show too little.
 
-    `remarks` has sentences about the state at the end, missing files and wrong clocks. If there are no findings,
-    `headline` is the whole answer.
+    `ending` describes the cluster at the end of the files. `remarks` has other facts, such as missing files and wrong
+    clocks. If there are no findings, `headline` is the whole answer.
     """
 
     healthy: bool | None
@@ -133,6 +136,9 @@ class Diagnosis(Struct, frozen=True):
     remarks: str = ""
     missing: tuple[str, ...] = ()
     """These voters have no lines in the files."""
+    ending: str = ""
+    cannot_write: bool = False
+    """The files show that nobody can write at the end."""
 
     @property
     def is_broken(self) -> bool:
@@ -183,9 +189,12 @@ def diagnose(
     findings = _with_name_notes(findings, writer)
     if findings:
         findings = (writer.with_leader_check(findings[0]), *findings[1:])
-        remarks = writer.last_state(findings), writer.remarks(), writer.owners(), writer.zone(findings)
+        remarks = writer.side_facts(findings), writer.remarks(), writer.owners(), writer.zone(findings)
         cut = tr("The files are incomplete or damaged.") if timeline.cut_short else ""
-        return Diagnosis(False, findings[0].headline, findings, sentences(*remarks, cut), writer.surely_missing())
+        return Diagnosis(
+            False, findings[0].headline, findings, sentences(*remarks, cut), writer.surely_missing(),
+            ending=writer.last_state(findings), cannot_write=writer.ending["too_few"] or writer.has_alarm(),
+        )  # fmt: skip
     return writer.without_findings()
 
 
@@ -667,8 +676,38 @@ class _Writer:
             said.append(tr("A shutdown begins at {time}.", time=self._time(history.shutdown.at_us)))
         return Diagnosis(healthy, sentences(*said, self.remarks()), missing=self.surely_missing())
 
+    def has_alarm(self) -> bool:
+        """Return whether an alarm of etcd stops all writes at the end of the files."""
+        lasts = {it.kind: it for it in self.outcomes if it.kind in _ALARMS}
+        return any("back" not in it.marks and not self.outcomes[it].works_again for it in lasts.values())
+
+    def _seems_over(self) -> bool:
+        """Return whether all voters follow one leader at the end, and the files show the end of each trouble."""
+        lasts = {(it.kind, *it.nodes): it for it in self.outcomes}.values()
+        # The cluster can have a leader again and still have such trouble.
+        can_last = any(kinds()[it.kind].until == "unknown" or it.kind == "many-elections" for it in lasts)
+        ended = ("back" in it.marks or it.kind == "paused" or self.outcomes[it].works_again for it in lasts)
+        return self.ending["all_follow"] and not can_last and all(ended)
+
     def last_state(self, findings: Sequence[Finding]) -> str:
-        """Return sentences about the cluster at the end: its leader, and the nodes that are down or were removed."""
+        """Return sentences about the end of the files: the leader, the nodes that are down, and whether writes work."""
+        if self.history.simulated or findings[0].kind == "many-groups":  # Many groups have no single leader.
+            return ""
+        ending, writes = self.ending, ""
+        if ending["enough"] and self.has_alarm():
+            writes = tr("Nobody can write, because an alarm is on.")
+        elif ending["has_majority"] and self._seems_over():
+            writes = tr("The trouble seems to be over.")
+        elif ending["enough"] and not ending["shutdown"] and any(ending[it] for it in ("leader", "down")):
+            writes = tr("raftlab can't tell whether writes succeed.")
+        if ending["has_majority"] and not ending["replaced"]:
+            return sentences(fill(LEADS, ending), *(fill(it, ending) for it in OUTSIDE), writes)
+        state = fill(SENTENCES, ending)
+        changes = leader_changes_in_shutdown(self.history)
+        return sentences(state, fill(LAST_LEADER, ending | {"is_first": not state, "changes": changes}), writes)
+
+    def side_facts(self, findings: Sequence[Finding]) -> str:
+        """Return sentences about events that are no finding, such as a leadership transfer or a removed node."""
         history = self.history
         if history.simulated:
             return ""
@@ -679,12 +718,7 @@ class _Writer:
         broke = history.last("connection-broke", start_us=history.end_us - SECOND // 2)
         loss = self._lost_connections(broke) if broke and broke.peer not in named else ""
         same_term = fill(SAME_TERM, leaders_of_one_term(history))
-        ending = dict(self.ending)
-        if findings[0].kind == "many-groups":  # Such a cluster has no single leader.
-            ending |= {"no_leader": False, "leader": ""}
-        state = fill(SENTENCES, ending)
-        leader = fill(LAST_LEADER, ending | {"is_first": not state, "changes": leader_changes_in_shutdown(history)})
-        return sentences(same_term, self._last_transfer(), state, leader, self._last_stop(), loss, removal)
+        return sentences(same_term, self._last_transfer(), self._last_stop(), loss, removal)
 
     def _lost_connections(self, last: Sign) -> str:
         """Return a sentence that names all nodes which lose their connection to one node at the end."""
@@ -783,6 +817,9 @@ class _Writer:
         values["no_other_way"] = not (too_few and values["several"])
         values["region"] = values["group"] if "raft-rs" in self.timeline.header.source else ""
         values["no_group"] = not values["group"]
+        values["sender"] = address = values.get("address", "")
+        if owner := history.node_at(address):  # The sender can also be a client on the node's machine.
+            values["sender"] = tr("{node}'s address {address}", node=owner, address=address)
         values["one_try"] = case.values.get("tries") == 1
         values["one_moment"] = values["time"] == values["end"]
         for key in [key for key in values if key.endswith("_us")]:

@@ -11,6 +11,7 @@ if TYPE_CHECKING:
     from raftlab.diagnose.history import History
 
 _NO_LONGER_LEADS: Final = ("down", "search", "follower", "removed", "removed-still-running")
+_CONNECTION_NEWS: Final = ("connected", "connection-broke", "unreachable")
 SENTENCES: Final = (
     tr(
         "{?too_few}{?shutdown}The files end with a shutdown. "
@@ -30,13 +31,18 @@ SENTENCES: Final = (
     tr("At the end of these files, a node of another cluster answers at {replaced}'s address."),
     tr("{?shutdown}The files end with a shutdown. Just before the shutdown, {down} <down:is|are> down."),
     tr("At the end of these files, {down} <down:is|are> down."),
+    tr("{?is_split}At the end of these files, there seem to be separate clusters, each with its own leader."),
     tr("{?no_leader}raftlab can't tell whether the cluster has a leader at the end."),
+    tr("{?shutdown}The files end with a shutdown."),
 )
 LAST_LEADER: Final = (
     tr("{?enough}{?changes}Before the shutdown, the last known leader is {leader}."),
     tr("{?enough}{?is_first}At the end of these files, the last known leader is {leader}."),
     tr("{?enough}The last known leader is {leader}."),
 )
+LEADS: Final = tr("At the end of these files, {leader} seems to be the leader and to have a majority.")
+OUTSIDE: Final = tr("{down} <down:is|are> down."), tr("{searching} <searching:knows|know> no leader.")
+"""These sentences follow `LEADS`. They name the nodes that don't belong to the majority."""
 SAME_TERM: Final = (
     tr("{?many}{leaders} all led term {term}. Term numbers restart in a new cluster, and after a restore."),
     tr("{?restored}{first} and {second} both led term {term}, because term numbers restart after a restore."),
@@ -148,6 +154,28 @@ def stopped_copy(history: History) -> list[str]:
     return [] if any(it.peer == wrong.peer for it in history.all("connected", "", panic.at_us)) else [wrong.peer]
 
 
+def _is_cut(history: History, follows: Sign) -> bool:
+    """Return whether the last news about the connection between this follower and its leader is a failure."""
+    signs = (it for name in _CONNECTION_NEWS for it in history.all(name, "", follows.at_us))
+    own = (it for it in signs if {it.node, it.peer} == {follows.node, follows.peer})
+    last = max(own, key=lambda it: it.position, default=None)
+    return last is not None and last.name != "connected"
+
+
+def _supporters(history: History, leader: Sign) -> set[str]:
+    """Return the leader and the nodes that follow it in its term, unless they later started or looked for a leader."""
+    found = set()
+    for node in history.files:
+        sign = history.last("leads" if node == leader.node else "follows", node)
+        if sign and sign.peer == leader.node and sign.values.get("term") == leader.values.get("term"):
+            later = (
+                history.last(it, node) for it in ("started", "restarted", "election", "lost-leader", "lost-majority")
+            )
+            if all(not it or it.position < sign.position for it in later) and not _is_cut(history, sign):
+                found.add(node)
+    return found if leader.node in found else set()
+
+
 def state_at_the_end(history: History) -> dict[str, Any]:
     """Return the values for `SENTENCES` and `LAST_LEADER`. `too_few` says that the healthy voters are no majority."""
     leader = history.last("new-leader")
@@ -170,7 +198,11 @@ def state_at_the_end(history: History) -> dict[str, Any]:
     is_split = len(history.lone_leaders()) > 1 or (leader is not None and _has_rival(history, leader.node))
     too_few = bool(voters) and 2 * len(voters.difference(down, searching)) <= len(voters)
     name = leader.node if leader and (leader.node in history.files or not searching) else ""
+    supporters = voters & _supporters(history, leader) - {*down, *searching} if leader and not is_split else set()
     return {
+        "has_majority": len(supporters) > 1 and 2 * len(supporters) > len(voters) and not history.shutdown,
+        "all_follow": supporters == voters and not (down or searching),
+        "is_split": is_split,
         "shutdown": bool(history.shutdown),
         "too_few": too_few,
         "enough": not too_few,

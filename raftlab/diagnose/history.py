@@ -181,6 +181,12 @@ class History:
         rest = (self.last("line", it, one.at_us) for it in self.files if it != one.node)
         return file(one) == file(other) != "" and file(one) not in map(file, rest)
 
+    def node_at(self, address: str) -> str:
+        """Return the only node whose peer URL has this IP address, or "". Every machine has the loopback addresses."""
+        signs = self.all("flags") + self.all("place") if address and not address.startswith(("127.", "[::1]")) else []
+        nodes = {it.node for it in signs if f"//{address}:" in it.values.get("url", "")}
+        return nodes.pop() if len(nodes) == 1 else ""
+
     def never_has_a_leader(self) -> bool:
         """Return whether no node ever leads. Only a simulation can show this, because log files can miss a leader."""
         return self.simulated and not self.first("new-leader")

@@ -2,14 +2,35 @@
 
 from __future__ import annotations
 
+import re
+from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING
 
 from raftlab.language import tr
 
 if TYPE_CHECKING:
-    from raftlab.trace import TraceHeader
+    from raftlab.trace import Timeline, TraceHeader
 
 _UNITS = ((86_400_000_000, "d"), (3_600_000_000, "h"), (60_000_000, "min"), (1_000_000, "s"), (1_000, "ms"))
+_SAMPLES = 20
+_HAS_YEAR = re.compile(r"\d{4}[-/]|\d{9}")
+_HAS_ZONE = re.compile(r"(Z|[+-]\d\d:?\d\d|^\d{9}[\d.]*)$")
+
+
+def date_and_zone(timeline: Timeline) -> str:
+    """Return when the log files begin and end, with the time zone. Leave out the date if the files have no year."""
+    last = len(timeline) - 1
+    origins = (timeline.origin(last * it // _SAMPLES) for it in range(_SAMPLES + 1))
+    stamps = [it.stamp for it in origins if it and it.stamp] if timeline.header.unit == "clock" else []
+    if not stamps:
+        return ""
+    start = datetime(1970, 1, 1, tzinfo=UTC)
+    first, end = (start + timedelta(microseconds=max(0, it)) for it in (timeline.time_of(0), timeline.end_us))
+    date = "%Y-%m-%d " if all(map(_HAS_YEAR.match, stamps)) else ""
+    times = {"first": f"{first:{date}%H:%M:%S}", "last": f"{end:{date * (end.date() != first.date())}%H:%M:%S}"}
+    if all(map(_HAS_ZONE.search, stamps)):
+        return tr("{first} to {last} UTC", **times)
+    return tr("{first} to {last} (time zone unknown)", **times)
 
 
 def clock_sentences(header: TraceHeader) -> list[str]:

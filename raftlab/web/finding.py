@@ -21,15 +21,17 @@ class Findings:
     """Shows one finding of a diagnosis in full, and the headlines of the others.
 
     `place` returns the file and the line of a step. A click on a step calls `go` with the step's event. If `go` is
-    None, the steps can't be clicked. If the remarks contain the sentence `urgent`, this sentence is highlighted.
+    None, the steps can't be clicked.
     """
 
-    def __init__(
-        self, diagnosis: Diagnosis, place: Callable[[Step], str], go: Callable[[int], None] | None, urgent: str = ""
-    ) -> None:
-        self._urgent = urgent
+    def __init__(self, diagnosis: Diagnosis, place: Callable[[Step], str], go: Callable[[int], None] | None) -> None:
         self.diagnosis, self._place, self._go = diagnosis, place, go
         self.chosen = next(iter(diagnosis.findings), None)
+
+    def ending(self) -> Child:
+        """Return the state of the cluster at the end of the files. It is the same for all findings."""
+        look = "p.ending.urgent" if self.diagnosis.cannot_write else "p.ending"
+        return bool(self.diagnosis.ending) and tag(look, _words(self.diagnosis.ending))
 
     def view(self, position: int = -1) -> Element:
         """Return the chosen finding. Highlight the step whose event is at `position`."""
@@ -47,12 +49,10 @@ class Findings:
             hidden = others[_MOST_OTHERS:]
             more = tag("details", tag("summary", tr("and {more} more", more=len(hidden))), tag("ul", hidden))
             others = [*others[:_MOST_OTHERS], tag("li", more)]
-        remarks = diagnosis.remarks
-        before, urgent, after = remarks.partition(self._urgent) if self._urgent else (remarks, "", "")
         story = (
             headline(finding.headline),
             tag("p.effect", _words(finding.effect)),
-            tag("p.remarks", _words(before), bool(urgent) and tag("b.urgent", _words(urgent)), _words(after)),
+            tag("p.remarks", _words(diagnosis.remarks)),
             tag("ol", steps),
             bool(others) and tag("div.also", tag("b", tr("Also found")), tag("ul", others)),
         )
@@ -103,12 +103,12 @@ def _advice(first: Action, *later: Action) -> Element:
             return tag("p", words), how(action)
         return tag("p", words, " ", tag("span.muted", _words(action.reason)))
 
-    title = tag("p.muted", bool(later) and "1. ", tr("Do this first"), data_centre=first.text)
-    # The box can scroll, so a step can be visible without its risk.
+    title = tag("p.muted", bool(later) and "1. ", tr("Do this first"))
+    # A step can be on the screen while its risk is still below the screen.
     has_risk = any(it.around_command()[0] for it in later)
     warning = has_risk and tag("p", tag("b", tr("A step below has a risk. Read each step to its end first.")))
     actions = tag("h2", _words(first.text)), how(first), warning, (then(*it) for it in enumerate(later, 2))
-    return tag("aside", tag("div.scrolls", title, actions, tabindex=0))
+    return tag("aside", title, actions)
 
 
 def _words(text: str) -> Child:

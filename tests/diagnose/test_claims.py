@@ -182,7 +182,7 @@ COPY = "healthy; 20 c stops; 21 b is-taken-for c; 22 b lacks-entries 3"
             "(?s)first: Start b with its old data.*you lose all changes that a doesn't have",
             "Repair b",
         ),
-        (f"{COPY}; 30 a is-refused c", "abc", "(?s)files, c is down.*The process at c's address stops", "stop c"),
+        (f"{COPY}; 30 a is-refused c", "abc", "(?s)majority. c is down.*The process at c's address stops", "stop c"),
         (f"{COPY}; 30 a connects c", "abc", "stop c", "c is down"),
     ],
 )

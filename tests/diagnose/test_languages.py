@@ -48,3 +48,16 @@ def test_headlines_that_join_findings_stay_different_in_chinese() -> None:
 
 if __name__ == "__main__":
     print(json.dumps([facts_and_words(Path(it)) for it in sys.argv[1:]]))
+
+
+def test_a_translated_ending_keeps_its_conditions() -> None:
+    """`ending.py` translates its sentences before `fill` chooses one. So `fill` sees only the translated conditions."""
+    source, catalog = (
+        Path(__file__).parents[2].joinpath(*it).read_text("utf-8")
+        for it in (("raftlab", "diagnose", "ending.py"), ("assets", "languages", "zh.po"))
+    )
+    pairs = re.findall(r'msgid "((?:\{\?\w+\})+)(.*)"\nmsgstr "(.*)"', catalog)
+
+    assert [
+        text for conditions, text, zh in pairs if conditions + text in source and not zh.startswith(conditions)
+    ] == []

@@ -128,7 +128,7 @@ def test_the_advice_for_a_refused_candidate_names_the_node_that_nobody_reaches(t
 
     assert found.headline == "The node in n1.log could not reach c:1, and b:1's log was behind."
     assert found.findings[0].do_first[0].text.startswith("Check that c:1 is running")
-    assert "raftlab can't tell whether the cluster has a leader at the end." in found.remarks
+    assert "raftlab can't tell whether the cluster has a leader at the end." in found.ending
     assert "this address refuses connections" in found.findings[0].steps[0].text
     assert len(found.findings) == 1
 

@@ -213,8 +213,28 @@ def test_another_data_directory_is_no_loss_of_data(tmp_path: Path) -> None:
     ("name", "words"),
     [
         ("cid-35", "n2 and n3 both led term 2, but in different clusters."),
-        ("disk-35", "At the end of these files, the last known leader is n1."),
     ],
 )
 def test_the_remarks_explain_a_surprising_leader(name: str, words: str) -> None:
     assert words in diagnosed(OUTAGES / name).remarks
+
+
+@pytest.mark.parametrize(
+    ("name", "words", "cannot_write"),
+    [
+        ("switch-35", "seems to be the leader and to have a majority. The trouble seems to be over.", False),
+        ("slowfollowers-35", "seems to be the leader and to have a majority. raftlab can't tell whether writes", False),
+        ("latency-35", "a majority. raftlab can't tell whether writes succeed.", False),
+        ("dead-35", "a majority. n3 is down. raftlab can't tell whether writes succeed.", False),
+        ("full-35", "Nobody can write, because an alarm is on.", True),
+        ("fullfixed-35", "The trouble seems to be over.", False),
+        ("torn-35", "nobody can write: n1 and n2 are down.", True),
+        ("cid-35", "separate clusters, each with its own leader.", False),
+        ("tls-35", "The last known leader is n1.", False),  # n1's connections break in the last lines.
+    ],
+)
+def test_the_ending_says_only_what_the_files_show(name: str, words: str, cannot_write: bool) -> None:
+    found = diagnosed(OUTAGES / name)
+
+    assert words in found.ending
+    assert found.cannot_write == cannot_write

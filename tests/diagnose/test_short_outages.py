@@ -23,6 +23,7 @@ from raftlab.diagnose.periods import Period, periods
 from raftlab.diagnose.playbook import system_of
 from raftlab.diagnose.signs import read_signs
 from raftlab.importers.etcd.names import DEFAULT_ID
+from raftlab.language import sentences
 from raftlab.session import open_traces
 from raftlab.trace import Timeline
 from raftlab.trace.why import explain
@@ -109,7 +110,11 @@ def answer(timeline: Timeline, broken: Sequence[Broken] = ()) -> list[str]:
         advice = (" ".join(action.text.split()[:4]) for action in it.do_first)
         rows += [f"{it.kind} {'+'.join(it.nodes)} {span(it)}: {it.headline} {it.effect}"]
         rows += [f"  {' '.join(steps)} | {' | '.join(advice)}"]
-    rows.append(" ".join([found.remarks, *found.missing, "(a rule is broken)" * found.is_broken]).strip())
+    rows.append(
+        " ".join(
+            [sentences(found.ending, found.remarks), *found.missing, "(a rule is broken)" * found.is_broken]
+        ).strip()
+    )
     times = periods(history, found.findings, timeline.end_us)
     rows.append(", ".join(f"{it.node} {it.kind}{it.term or ''} {span(it)}".strip() for it in times))
     return [row for row in rows if row]

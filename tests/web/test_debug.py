@@ -751,7 +751,7 @@ def test_the_picture_shows_each_removed_node_that_a_line_names():
     reader.use("Find a text or a time", "enter", "from removed member")
     reader.wait()
 
-    assert "n2" in texts(reader, "sentence")[0]
+    assert "n2" in texts(reader, "blockquote")[0]
     assert "n2 was removed from the cluster." in "".join(texts(reader, "unseen"))
 
 
@@ -809,7 +809,7 @@ def test_if_the_text_does_not_know_the_last_leader_the_legend_does_not_know_it_e
     assert set(texts(reader, "is-gap")) == {"no known leader"}
 
 
-@pytest.mark.parametrize(("terms", "places"), [((7, 8, 9), (0, 2, 90)), ((98, 99, 100), (0, 40, 90))])
+@pytest.mark.parametrize(("terms", "places"), [((7, 8, 9), (0, 3, 90)), ((98, 99, 100), (0, 40, 90))])
 def test_all_lost_elections_look_alike_if_one_has_no_room_for_its_number(terms, places):
     timeline = open_traces([str(LOGS[0])]).timeline
     times = [timeline.end_us - (timeline.end_us - timeline.time_of(0)) * it // 200 for it in places]
@@ -1144,3 +1144,26 @@ def test_the_table_of_nodes_says_that_an_id_comes_from_the_member_list():
     reader.use("Nodes")
 
     assert "ID in the member list" in reader.view.text
+
+
+def test_a_line_of_a_log_file_is_a_quotation_under_a_plain_title():
+    reader = dropped(*sorted((OUTAGES / "copykill-34").glob("*.gz")))
+
+    assert texts(reader, "sentence")[0].startswith("The process has the ID of")
+    assert "ID mismatch" in texts(reader, "blockquote")[0]
+    reader.use("All events")
+    assert any("logs a warning. ignored streaming request" in it for it in texts(reader, "event"))
+
+
+@pytest.mark.parametrize(
+    ("first", "last", "words"),
+    [
+        ("2024-05-01T01:59:00+02:00", "2024-05-01T02:01:00+02:00", "2024-04-30 23:59:00 to 2024-05-01 00:01:00 UTC"),
+        ("2024-05-01T10:00:00", "2024-05-01T10:00:09", "2024-05-01 10:00:00 to 10:00:09 (time zone unknown)"),
+    ],
+)
+def test_the_header_has_the_date_and_the_time_zone(tmp_path, first, last, words):
+    line = '{"level":"info","ts":"%s","msg":"a1 became leader at term %d"}\n'
+    (tmp_path / "a.log").write_text(line % (first, 2) + line % (last, 3))
+
+    assert words in texts(dropped(tmp_path / "a.log"), "header")[0]

@@ -289,7 +289,7 @@ def test_the_next_event_comes_into_view_with_its_picture(visit, width, height):
     page.keyboard.press("ArrowRight")
     page.wait_for_selector("body[data-state=still]")
 
-    card = page.locator(".stepper .card").bounding_box()
+    card = page.locator(".stepper div.card").bounding_box()
     assert -1 <= card["y"] <= height + 1 - card["height"]
 
 
@@ -298,8 +298,8 @@ def test_the_debug_page_has_room_for_events_and_their_log_line_and_shows_code_in
     page.click("text=All events")
     page.wait_for_selector("#panel-events")
 
-    line = page.locator(".raw").bounding_box()
-    assert line["y"] + line["height"] <= 850
+    page.locator(".raw").scroll_into_view_if_needed()
+    assert page.locator(".stepper .picture").bounding_box()["y"] >= 0
     assert page.locator("#panel-events .scrolls").bounding_box()["height"] > 280
 
     page.click(".panel-names >> text=Breakpoints")
@@ -308,12 +308,23 @@ def test_the_debug_page_has_room_for_events_and_their_log_line_and_shows_code_in
     assert page.inner_text("#error code") == "no leader"
 
 
-def test_long_advice_leaves_room_for_the_time_scale(visit):
+def test_long_advice_hides_no_step_and_leaves_room_for_the_picture(visit):
     page = visit("#/debug")
     page.set_input_files("input[type=file]", sorted(Path(__file__).parents[1].glob("data/outages/emptymajority-35/*")))
 
-    scale = page.locator(".time-scale").bounding_box()
-    assert scale["y"] + scale["height"] <= 900
+    picture = page.locator(".stepper .picture").bounding_box()
+    assert page.locator(".ending").bounding_box()["y"] < page.locator("h1").bounding_box()["y"]
+    assert picture["y"] + picture["height"] <= 900
+    assert page.locator("aside, aside > *").evaluate_all(
+        "all => all.every(it => it.scrollHeight < it.clientHeight + 9)"
+    )
+
+
+def test_the_page_for_your_own_raft_has_room_for_events(visit):
+    page = visit("#/check")
+    page.set_input_files("input[type=file]", data_path("assets", "recorders", "double-vote.jsonl"))
+
+    assert page.locator("#panel-why").bounding_box()["height"] > 200
 
 
 def test_a_click_on_a_node_counts_even_if_the_node_moves_away(visit):

@@ -342,7 +342,7 @@ key-usage:
   about: cluster
   each: address
   when: [find_certificate_owner]
-  headline: ["{owner}'s certificate didn't allow client authentication.", "The certificate from {address} didn't allow client authentication."]
+  headline: ["{owner}'s certificate didn't allow client authentication.", "The certificate from {sender} didn't allow client authentication."]
   effect: *refuse
   steps:
     first: "{first} refuses the certificate: `incompatible key usage`."
@@ -1184,19 +1184,19 @@ client-expired:  # A port scan doesn't cause this error, so one log line is enou
   when: [find_refusing_client]
   headline:
     - "{?refusal}A certificate expired on {date}. It is probably in {first}'s own `--cert-file`."
-    - "The client certificate from {address} expired on {date}."
+    - "The client certificate from {sender} expired on {date}."
   effect: *refuse
   steps: {first: "{first} refuses the certificate: `certificate has expired`.", refusal: "A client refuses {refusal}'s certificate.", last: "The nodes have logged this problem at least {times}."}
 connection-rejected:
   symptom: true
   when: [is_rejected_often, adds_a_reason]
   unless: *tls-causes
-  headline: "TLS connections from {address} to {node} failed: `{error}`."
+  headline: "TLS connections from {sender} to {node} failed: `{error}`."
   steps: *error-steps
 connections-rejected:  # chains.py makes this kind from several cases of `connection-rejected`.
   symptom: true
   each: address
-  headline: "TLS connections from {address} to {nodes} failed: `{error}`."
+  headline: "TLS connections from {sender} to {nodes} failed: `{error}`."
   steps:
     first: "{first} gets the error `{error}`."
     second: "{second} gets the same error."

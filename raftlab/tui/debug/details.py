@@ -59,7 +59,7 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
         return _muted(tr("There is no diagnosis for this run."))
     lines: list[Line] = [(Said(found.headline, "ink", BOLD),)]
     for finding in found.findings[:1]:
-        lines += _muted(sentences(finding.effect, found.remarks))
+        lines += _muted(sentences(finding.effect, found.ending, found.remarks))
         for number, step in enumerate(finding.steps, 1):
             text = f"{number}  {step.when}  {step.text}  {step.file.rpartition('/')[2]}:{step.line}"
             lines.append((Said(text, "ink", BOLD if step.event == view.position else 0),))

@@ -140,7 +140,7 @@ tls-35:
 - n3 used plain HTTP, but n1 expected TLS.
 - 'n1 and n2 refused n3''s certificate: `certificate signed by unknown authority`.'
 - 'n1 and n2 refused n3''s certificate: `certificate is valid for 10.99.0.77, not 10.99.0.3`.'
-- The certificate from 10.99.0.3 didn't allow client authentication.
+- The certificate from n3's address 10.99.0.3 didn't allow client authentication.
 - 'n3 could not start because of a setting: `open /var/lib/etcd.crt: no such file or directory`.'
 toolarge-35:
 - raftlab found no trouble in these files. But some pauses and failed requests don't appear in such files. n2 leads term 2. Just before the files end, n2 and n3 lose their connections to n1.

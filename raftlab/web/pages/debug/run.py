@@ -13,8 +13,8 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import AnyCommand
 from raftlab.core.model import is_etcd_id, original_name
-from raftlab.diagnose.answer import Finding, Step, diagnose, fill, history_of
-from raftlab.diagnose.ending import SENTENCES, state_at_the_end
+from raftlab.diagnose.answer import Finding, Step, diagnose, history_of
+from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.history import UNNAMED, History
 from raftlab.diagnose.periods import down_ranges, hidden_losses, lifetimes, periods, shown_at
 from raftlab.language import listed, sentences, shown, tr, tr_count
@@ -24,7 +24,7 @@ from raftlab.session.clock import short_time
 from raftlab.session.debug_view import words_of
 from raftlab.session.what_if import compared, course, instead, without
 from raftlab.trace import Timeline
-from raftlab.view.clock_words import clock_note, span
+from raftlab.view.clock_words import clock_note, date_and_zone, span
 from raftlab.view.modified import modified_label, variants_of
 from raftlab.web.acting import Acting, switch
 from raftlab.web.elements import Child, abbreviated, button, marked, tag
@@ -54,13 +54,14 @@ class RunView:
         timeline = opened.timeline
         duration = span(timeline.end_us - timeline.time_of(0))
         length = tr("{duration} recorded", duration=duration) if timeline.header.unit != "step" else ""
+        when = date_and_zone(timeline)
         if timeline.header.has_unreliable_times:
-            length = ""
+            when = length = ""
         modified = modified_label(variants_of(timeline, timeline.state(0)))
         cut_short = shown(timeline.cut_short)
         for report in opened.files:
             cut_short = cut_short.replace(report.file, PurePath(report.file).name)
-        self.about = " · ".join(filter(None, (title, length, clock_note(timeline.header), modified, cut_short)))
+        self.about = " · ".join(filter(None, (title, when, length, clock_note(timeline.header), modified, cut_short)))
         self._diagnose()
         leaders = timeline.postings("BecameLeader")
         self._go(self._findings.chosen.main if self._findings.chosen else leaders[0] if leaders else 0, scrolls=False)
@@ -85,7 +86,7 @@ class RunView:
         self.stepper.proofs, self.stepper.missing = {}, missing
         found = replace(found, findings=tuple(self._as_shown(it, history) for it in found.findings))
         ending = state_at_the_end(history)
-        self._findings = Findings(found, self._proof, self._go, fill(SENTENCES, ending) if ending["too_few"] else "")
+        self._findings = Findings(found, self._proof, self._go)
         self.stepper.findings = lambda: sorted(found.findings, key=lambda it: it is not self._findings.chosen)
         self.stepper.down = down_ranges(history, timeline, found.findings)
         times = periods(history, found.findings, timeline.end_us)
@@ -134,10 +135,9 @@ class RunView:
         stepper, finding = self.stepper, self._findings.chosen
         is_acting = stepper.front == "what-if"
         scale = self._scale.view(finding.steps if finding else (), stepper.lane.position, stepper.seek)
-        views = tag("div.run-views", scale, stepper.view(self._acting.picture if is_acting else None))
-        return self._runs(), *(
-            abbreviated(it, self._short) for it in (self._findings.view(stepper.lane.position), views)
-        )
+        events = stepper.view(self._acting.picture if is_acting else None, scale)
+        views = tag("div.run-views", self._findings.ending(), self._findings.view(stepper.lane.position), events)
+        return self._runs(), abbreviated(views, self._short)
 
     # -- what if? -----------------------------------------------------------------------------------------------------
 

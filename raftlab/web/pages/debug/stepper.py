@@ -34,7 +34,7 @@ from raftlab.scene.scene import Scene
 from raftlab.session import Lane, Opened
 from raftlab.session.breakpoints import Breakpoint, Breakpoints
 from raftlab.session.clock import position_at, row_time, short_time
-from raftlab.session.debug_view import FILTERS, line_of, look, with_ends
+from raftlab.session.debug_view import FILTERS, View, line_of, look, with_ends
 from raftlab.session.hunt import Hunt
 from raftlab.session.scan import Scan
 from raftlab.session.search import Search
@@ -56,6 +56,11 @@ _WENT_ON: Final = {
 }
 _ENDS: Final = tr("This error stops {node}, so the picture shows that {node} is down.")
 _NOT_RUNNING: Final = tr("{node} is starting or stopping, so the picture shows that {node} is down.")
+_LEVELS: Final = {
+    "warning": tr("{node} logs a warning."),
+    "error": tr("{node} logs an error."),
+    "fatal": tr("{node} stops with an error."),
+}
 _TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")
 
 
@@ -70,6 +75,8 @@ class Stepper:
         self._has_lines = bool(opened.files)
         self._files = [it.file for it in opened.files]
         self._scene: Scene
+        self._now: View
+        self._quote = ""  # The current event repeats these words from a log file.
         self._reveals = 0  # When this number grows, the page scrolls to the picture.
         self._workbench = Workbench(lane.timeline, broken={it.position for it in opened.broken})
         self._search: Hunt | Search | None = None
@@ -125,10 +132,11 @@ class Stepper:
             event, proof = self.lane.timeline.event(position), self.lane.timeline.event(self.proofs[step])
             ended = {it.node for it, where in self.down if isinstance(it, NodeCrashed) and where.start == position}
             # This log line is only evidence that another node has stopped. The step's text says so.
-            if isinstance(event, SourceNoted) and ended - {event.node}:
+            # A step also explains a quoted line, unless the step has a quotation itself.
+            if isinstance(event, SourceNoted) and (ended - {event.node} or (self._quote and "`" not in step.text)):
                 self._scene = replace(self._scene, sentence=screen_text(step.text))
             if event.node != proof.node or event.at_us < proof.at_us:
-                self._is_named_by_step, self._marked = True, self.proofs[step]
+                self._is_named_by_step, self._marked, self._quote = True, self.proofs[step], ""
                 self._scene = replace(self._scene, sentence=screen_text(step.text), reason=step.when)
 
     def _visit(self, position: int) -> None:
@@ -145,7 +153,8 @@ class Stepper:
         self._now = replace(self._now, cluster=self._with_missing(self._with_whole_line(self._now.cluster)))
         when = short_time(self._now.now_us, timeline.header.unit)
         reason = tr("{when} · event {position:,} of {count:,}", when=when, position=position, count=len(timeline))
-        scene = self._moments.scene(position, screen_text(self._caption()), reason, self._now.cluster)
+        title, self._quote = self._quoted(position, reads_line=True) or (self._caption(), "")
+        scene = self._moments.scene(position, screen_text(title), reason, self._now.cluster)
         # No node is pale, because the sentence can be about any node. A pale node also looks crashed.
         picture = scene.after.without_pale_nodes()
         self._scene = replace(scene, before=picture, after=picture)
@@ -157,6 +166,22 @@ class Stepper:
             note = tr("The picture can't show this role, because raftlab found no log lines from this leader.")
             return sentences(self._now.sentence, note)
         return self._now.sentence
+
+    def _quoted(self, position: int, *, reads_line: bool = False) -> tuple[str, str] | None:
+        """Return a plain title and the node's own words, if the event only repeats a line of a log file.
+
+        A note without a level, such as "warning", can also be raftlab's own sentence. Only the line shows which it is.
+        """
+        event, origin = self.lane.timeline.event(position), self.lane.timeline.origin(position)
+        if not (isinstance(event, SourceNoted) and event.node and origin and self._has_lines):
+            return None
+        level, _, text = event.text.partition(": ")
+        if level in _LEVELS:
+            return _LEVELS[level].format(node=event.node), text
+        start = event.text[:10]
+        if reads_line and start[:1].isalpha() and start in line_of(origin.file, origin.line):
+            return tr("{node} logs a message.", node=event.node), event.text
+        return None
 
     def _with_whole_line(self, cluster: Cluster) -> Cluster:
         """Return the cluster, and add the last entry that the current log line names. A later event records it."""
@@ -277,8 +302,8 @@ class Stepper:
 
     # -- what the reader sees -----------------------------------------------------------------------------------------
 
-    def view(self, draw: Callable[[Stage, Callable[[], Scene]], Element] | None = None) -> Element:
-        """Return the picture and the panel. If `draw` is given, it makes the picture."""
+    def view(self, draw: Callable[[Stage, Callable[[], Scene]], Element] | None = None, above: Child = None) -> Element:
+        """Return the picture and the panel. If `draw` is given, it makes the picture. `above` comes before it."""
         steps = (
             button("‹", partial(self._step, -1), aria_label=tr("Previous event"), data_keys="left", title="←"),
             button("›", partial(self._step, 1), aria_label=tr("Next event"), data_keys="right", title="→"),
@@ -298,14 +323,19 @@ class Stepper:
             self._found_line or (self.front == "why" and self._proof()) or self._line(self._marked),
         )
         words = self._with_hits(caption(self._scene))
+        source = tag("cite", self.place(self.lane.position)), " ", tag("q", screen_text(self._quote))
+        quote = bool(self._quote) and self._with_hits(tag("blockquote", source, tabindex=0))
         content = (
             tag("div.moment", words, steps),
+            quote,
             _snapshot_note(self._scene.after),
             picture,
             _notes(self._scene.after),
         )
         moment = tag("div.card", content, data_reveal=self._reveals or None)
-        note = self._name_note(tag("div", words, panel))
+        if above:
+            moment = tag("div.pictures", above, moment)
+        note = self._name_note(tag("div", words, quote, panel))
         return tag("section.stepper", moment, tag("div.panels", panel, note), aria_label=tr("The events"))
 
     def _with_hits(self, element: Element) -> Element:
@@ -358,7 +388,9 @@ class Stepper:
         self, position: int, go: Callable[[int], None], note: str = "", *, step: str = "", **attributes: object
     ) -> Element:
         """Return an event's row. The text of a `step` of the diagnosis replaces the event's own sentence."""
-        words = marked(screen_text(step)) if step else screen_text(self._now.words_at(position))
+        words: Child = marked(screen_text(step)) if step else screen_text(self._now.words_at(position))
+        if not step and (quoted := self._quoted(position)):
+            words = screen_text(quoted[0]), " ", tag("q", screen_text(quoted[1]))
         timeline, is_here = self.lane.timeline, position == self._marked
         event, unit = timeline.event(position), timeline.header.unit
         looks = {

@@ -25,7 +25,7 @@ _CRASH: Final = 8
 _ZOOM: Final = 3
 _MOST_LANES: Final = 15
 _TWO_COLUMNS: Final = 1200
-"""From this width of the window on, debug.css puts the list of events beside the time scale."""
+"""From this width of the window on, debug.css puts the diagnosis beside the time scale."""
 _KINDS: Final = {
     "unknown": tr("perhaps not running"),
     "silent": tr("perhaps already down"),
@@ -100,7 +100,7 @@ class TimeScale:
     def _width(self) -> int:
         width = self._browser.width
         if width >= _TWO_COLUMNS:
-            return (width - 80) * 54 // 100 - 64
+            return (width - 104) // 2 - 40
         return max(260, width - (60 if self._browser.is_phone else 120))
 
     def _x(self, time_us: int) -> int:
@@ -149,7 +149,6 @@ class TimeScale:
         signs = (tag(f"span.is-{it}", words[it], style=fills.get(it)) for it in kinds)
         missing = not all(self._lanes.values()) and tag("span.is-missing", tr("no log file"))
         more = tr_count("{count} more node isn't shown", "{count} more nodes aren't shown", self._left_out)
-        legend = tag("div.legend", signs, missing, self._left_out > 0 and tag("span", more))
         zooms = (
             button(label, partial(self._zoom, now_us, length_us), data_keys=keys)
             for label, length_us, keys in (
@@ -158,7 +157,8 @@ class TimeScale:
                 (tr("Show all"), self._whole_us, "0"),
             )
         )
-        return tag("section.card.time-scale", drawing, tag("div.row", legend, zooms))
+        legend = tag("div.legend", signs, missing, self._left_out > 0 and tag("span", more), tag("div.row", zooms))
+        return tag("section.card.time-scale", drawing, legend)
 
     def _shown(self) -> list[Period]:
         """Return the visible periods. If several periods of one kind cover the same place, return only one of them."""
