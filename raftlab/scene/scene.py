@@ -186,9 +186,13 @@ class Show:
         return any(it.bars or it.client for act in acts for it in (act.start, act.end))
 
     def ask_after(self, number: int, asked: Beat) -> None:
-        """Add the question of `asked`, which is a beat of another show. It keeps the picture of the beat `number`."""
+        """Add the question of `asked`, which is a beat of another show. It keeps the nodes of the beat `number`.
+
+        The question is about the future, so its picture has no bar and no buyer from an earlier sale.
+        """
         beat = self.beats[number]
-        self.beats.insert(number + 1, replace(asked, position=beat.position, at_us=beat.at_us, facts={"of": beat}))
+        facts = {"of": beat, "only_nodes": True}
+        self.beats.insert(number + 1, replace(asked, position=beat.position, at_us=beat.at_us, facts=facts))
         self.terms = tuple(map(self._term, self.beats))
         # The later beats have new numbers now, so their stored pictures no longer fit.
         self._acts = {at: act for at, act in self._acts.items() if at <= number}
@@ -259,6 +263,8 @@ class Show:
         sales = [it for it in self._sales if it.position <= picture.position]
         untold = [it for it in sales if it.position in later]
         picture = with_buyers(picture, cluster, [it for it in sales if it not in untold], untold)
+        if self.beats[number].facts.get("only_nodes"):
+            picture = replace(picture, bars=(), lit=0, client=None, waiting=())
         if self.beats[number].has_timers:
             return with_details(picture, cluster, cluster.nodes, next_to_time_out(self.timeline, picture.position))
         return with_details(picture, cluster, without_leader(cluster) if self._follows_action else (), ())

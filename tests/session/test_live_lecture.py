@@ -297,6 +297,17 @@ def test_the_live_question_waits_for_a_commit_that_the_third_crash_cannot_stop()
     assert [beat.kind for beat in it.player.show.beats[:3]] == ["fault", "entry.commit", "ask"]
 
 
+@pytest.mark.parametrize("keys", ["1c..2c.3c", "2c3c.4c", "2c3c4c", "2c3c..4c", "2c3c.1c"])
+def test_the_live_question_shows_no_earlier_sale_and_no_ticket_follows_it(keys: str) -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, *("pagedown" if key == "." else key for key in keys))
+    show = it.player.show
+    asked = show.act([beat.kind for beat in show.beats].index("ask")).end
+
+    assert (asked.bars, asked.lit, asked.client, asked.waiting) == ((), 0, None, ())
+    assert asked.tickets == show.act(len(show.beats) - 1).end.tickets
+
+
 def test_the_caption_says_if_a_cut_stops_an_answer_that_the_bar_has_shown() -> None:
     it = at_first("ann-buys", "entry.yes")
     press(it, *"1/")
