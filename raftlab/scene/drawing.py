@@ -517,7 +517,7 @@ class Painting:
             return [box, _label(f"{key} text", x + width / 2, y + 12, str(term), 34, ink)]
         found: list[Shape] = [box]
         notch, inset = 0.0, 0 if cell.state == "committed" else 4
-        if not self.picture.without_terms and height >= 78 and cell.text != JOINT:
+        if not (self.picture.without_terms or self.picture.has_ballots) and height >= 78 and cell.text != JOINT:
             # People take a number without the word "term" for the entry's index.
             words = tr("term {term}", term=term)
             size, shade = size_to_fit(words, 30, width - 16), "#000000" if contrast(ink, "#000000") > 7 else "#FFFFFF"

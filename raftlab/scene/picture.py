@@ -173,6 +173,7 @@ class Picture(Struct, frozen=True):
         cuts: A red partition line runs above each of these rows.
         faint_logs: If true, the logs are pale, because the beat isn't about them.
         without_terms: If true, the terms are hidden, because the lesson hasn't explained them yet.
+        has_ballots: If true, the numbers are ballots of Paxos. So no entry shows the word "term".
         is_asked: If true, the options of a question need room at the left.
         longest: This is the length of the longest command among the last entries of the run.
         only_ends: If true, a row shows no entries. It only says where the log ends.
@@ -192,6 +193,7 @@ class Picture(Struct, frozen=True):
     cuts: tuple[int, ...] = ()
     faint_logs: bool = False
     without_terms: bool = False
+    has_ballots: bool = False
     is_asked: bool = False
     client: Client | None = None
     longest: int = 0

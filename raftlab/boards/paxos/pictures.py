@@ -35,7 +35,8 @@ def picture(paxos: Paxos) -> Picture:
             label = words.format(count=len(counted), total=len(names), ballot=own.ballot)
             bars.append(Bar(node.name, names, counted, own.ballot, label))
     cuts = (at for at in range(1, len(names)) if all(paxos.is_cut(*it) for it in product(names[:at], names[at:])))
-    return Picture(tuple(_row(paxos, node) for node in paxos.nodes), tuple(bars), (1,), cuts=tuple(cuts))
+    rows = tuple(_row(paxos, node) for node in paxos.nodes)
+    return Picture(rows, tuple(bars), (1,), cuts=tuple(cuts), has_ballots=True)
 
 
 def _row(paxos: Paxos, node: Node) -> Row:

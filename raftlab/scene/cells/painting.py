@@ -157,7 +157,7 @@ class Painting:
         if len(self.picture.columns) > COLUMNS:
             tag, text = "", str(cell.term)
         heading = tr("term {term}", term=cell.term)
-        if high and tag and not lost and cells(heading) <= width:
+        if high and tag and not (lost or self.picture.has_ballots) and cells(heading) <= width:
             tag = ""  # People take a number without the word "term" for the entry's index.
         else:
             heading = ""
