@@ -44,6 +44,8 @@ SMALLEST_BATCH = 600
 _TASKS_FOR_A_WORKER: Final = 4
 _BATCHES_IN_A_TASK: Final = 3
 _BATCHES_FOR_A_PROCESS: Final = 24
+_STATES_FOR_A_BATCH: Final = 100_000
+"""A large search can begin more batches in advance, so the workers have enough to do while its table grows."""
 
 
 class Answer(Struct, frozen=True):
@@ -112,9 +114,8 @@ class SharedSearch(Search):
                     next(it for it in self.workers if it.running).running[0].exception(timeout=0.01)
         if self.expanded not in self._finished:
             return 0
-        batch = self._begun.popleft()
-        self._add(batch, self._finished.pop(batch.start))
-        return len(batch)
+        self._add(self._begun[0], self._finished.pop(self.expanded), size)
+        return len(self._begun.popleft())
 
     def _expand_here(self, batch: range, size: int) -> Reached | None:
         if not self._stepper.takes(len(batch)):
@@ -128,15 +129,15 @@ class SharedSearch(Search):
             reached: Reached | None = end.value
             return reached
 
-    def _add(self, batch: range, reached: Reached | None) -> None:
+    def _add(self, batch: range, reached: Reached | None, size: int) -> None:
         known, table = self.distinct, self.table
         reached = reached or self._stepper.one_by_one(self._rows(batch))
-        table.add(reached.rows, reached.origins.astype(np.int64) + batch.start)
+        table.add(reached.rows, reached.origins.astype(np.int64) + batch.start, lambda: self._feed_workers(size))
         if reached.found:
             self.found = table.layout.state(reached.rows[-1])
         elif self._has_reached_goal(range(known, self.distinct)):
             table.keep_first(known)
-            self._add(batch, None)
+            self._add(batch, None, size)
             return
         self.generated += reached.generated
 
@@ -149,11 +150,17 @@ class SharedSearch(Search):
     def _rows(self, states: range) -> Rows:
         return self.table.rows[states.start : states.stop].copy()
 
+    def _feed_workers(self, size: int) -> None:
+        """Serve the workers while the table grows. If a worker has ended, the next `_serve_workers` reports that."""
+        with suppress(BrokenExecutor):
+            self._serve_workers(size)
+
     def _serve_workers(self, size: int) -> None:
         """Read the workers' answers, and give the workers new tasks."""
         for worker in self.workers:
             while worker.running and worker.running[0].done():
-                answer = worker.running.popleft().result()
+                answer = worker.running[0].result()
+                worker.running.popleft()
                 self._finished |= answer.finished
                 worker.memory_bytes = answer.memory_bytes
                 for index, keys in answer.needed.items():
@@ -180,7 +187,7 @@ class SharedSearch(Search):
 
     def _next_batch(self, size: int) -> range:
         """Return the indices of the next states to expand. The range is empty if we must first add some results."""
-        if len(self._begun) >= _BATCHES_FOR_A_PROCESS * (1 + len(self.workers)):
+        if len(self._begun) >= _BATCHES_FOR_A_PROCESS * (1 + len(self.workers)) + self.distinct // _STATES_FOR_A_BATCH:
             return range(0)
         first, level_end = self._begun[-1].stop if self._begun else self.expanded, sum(self.levels)
         # A batch stays in one level. We can begin the next level early, so no process waits at the end of a level.

@@ -14,7 +14,7 @@ import numpy as np
 from raftlab.explore.cluster import BITS, FIELD
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Callable, Sequence
 
     from numpy.typing import NDArray
 
@@ -79,7 +79,7 @@ class StateTable(Mapping[int, int | None]):
         self.origins = np.zeros(1, np.uint32)
         self._count, self._bits = 1, 0
         self._slots = np.zeros(0, np.uint32)
-        self._make_room(0)
+        self._make_room(0, lambda: None)
 
     def __len__(self) -> int:
         return self._count
@@ -108,9 +108,12 @@ class StateTable(Mapping[int, int | None]):
         is_nearly_full = 2 * (self._count + _SOON) > len(self._slots)
         return 3 * self._slots.nbytes * is_nearly_full + (self.rows.nbytes + self.origins.nbytes) // 8
 
-    def add(self, rows: Rows, origins: Integers) -> None:
-        """Add each row that is new, in the given order. `origins` has the index of each row's parent."""
-        self._make_room(len(rows))
+    def add(self, rows: Rows, origins: Integers, meanwhile: Callable[[], None] = lambda: None) -> None:
+        """Add each row that is new, in the given order. `origins` has the index of each row's parent.
+
+        The hash table can need seconds to grow. During this time, we often call `meanwhile`, which may read `rows`.
+        """
+        self._make_room(len(rows), meanwhile)
         first = self._count
         self.rows[first : first + len(rows)] = rows
         slots = self._take_slots(first, first + len(rows))
@@ -124,7 +127,7 @@ class StateTable(Mapping[int, int | None]):
         self._slots[self._slots >= count] = _FREE
         self._count = count
 
-    def _make_room(self, more: int) -> None:
+    def _make_room(self, more: int, meanwhile: Callable[[], None]) -> None:
         needed = self._count + more
         if needed > len(self.rows):
             self.rows.resize((needed + needed // 8, self.rows.shape[1]), refcheck=False)
@@ -135,6 +138,7 @@ class StateTable(Mapping[int, int | None]):
             self._slots = np.full(1 << self._bits, _FREE, np.uint32)
             for first in range(0, self._count, _AT_ONCE):
                 self._take_slots(first, min(first + _AT_ONCE, self._count), all_differ=True)
+                meanwhile()
 
     def _take_slots(self, first: int, end: int, *, all_differ: bool = False) -> Integers:
         """Give a slot to each of `rows[first:end]`, and return these slots. A row that is already known gets -1."""
