@@ -35,6 +35,7 @@ from raftlab.diagnose.ending import (
     leader_changes_in_shutdown,
     leaders_of_one_term,
     state_at_the_end,
+    stopped_by_removal,
 )
 from raftlab.diagnose.history import MOMENT, OLD_NEWS, UNNAMED, History
 from raftlab.diagnose.outcome import Outcome, State, outcome_of
@@ -73,6 +74,8 @@ _ABOUT_REMOVALS: Final = (
     "removal-unseen",
     "needed-voter-removed",
 )
+_FORCED_OUT: Final = ("forced-new-cluster", "majority-removed", "removal-unseen")
+"""After a planned removal, it is normal that a node is down. After these kinds of trouble, it is news."""
 _NO_FAILED_STARTS: Final = ("down", "started", "leads")
 """Trouble that begins with one of these events is about a stop or a restore. New flags are normal in both cases."""
 _NEED_NO_FLAG: Final = ("rolling-restart", "forced-new-cluster", "plain-http")
@@ -694,6 +697,8 @@ class _Writer:
         if self.history.simulated or findings[0].kind == "many-groups":  # Many groups have no single leader.
             return ""
         ending, writes = self.ending, ""
+        if ending["enough"] and any(it.kind in _FORCED_OUT for it in findings):
+            ending = ending | {"down": sorted({*ending["down"], *stopped_by_removal(self.history)})}
         if ending["enough"] and self.has_alarm():
             writes = tr("Nobody can write, because an alarm is on.")
         elif ending["has_majority"] and self._seems_over():

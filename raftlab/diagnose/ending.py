@@ -154,6 +154,12 @@ def stopped_copy(history: History) -> list[str]:
     return [] if any(it.peer == wrong.peer for it in history.all("connected", "", panic.at_us)) else [wrong.peer]
 
 
+def stopped_by_removal(history: History) -> list[str]:
+    """Return the nodes that stopped because another node told them that they were removed, and that stay down."""
+    told = (it for node in history.files if (it := history.last("removed-still-running", node)))
+    return [it.node for it in told if not history.first("started", history.heir(it.node), it.at_us)]
+
+
 def _is_cut(history: History, follows: Sign) -> bool:
     """Return whether the last news about the connection between this follower and its leader is a failure."""
     signs = (it for name in _CONNECTION_NEWS for it in history.all(name, "", follows.at_us))

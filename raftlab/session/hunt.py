@@ -39,7 +39,8 @@ class Hunt:
     that the search has ended. If the trace is still loading, the search waits.
 
     `place` makes a name such as "n2.log:100" from a file and a line number. With `place`, the search also looks at each
-    event's line in the log file. A line matches if it contains the text, or if the text is the line's name.
+    event's line in the log file. A line matches if it contains the text, or if the text is the line's name. The events
+    for which `is_hidden` is true don't count as events of a line.
     """
 
     def __init__(
@@ -51,11 +52,12 @@ class Hunt:
         *,
         query: Query | None = None,
         place: Callable[[str, int], str] | None = None,
+        is_hidden: Callable[[int], bool] = lambda _: False,
     ) -> None:
         self.what, self.query, self.way = what, query, way
         self.found: int | None = None
         self.over = False
-        self._timeline, self._place = timeline, place
+        self._timeline, self._place, self._is_hidden = timeline, place, is_hidden
         self._lines: dict[str, set[int]] = {}
         self._matcher: Matcher = (
             TextMatcher(what, timeline.sentences(describe)) if query is None else QueryMatcher(query, rising=True)
@@ -105,10 +107,11 @@ class Hunt:
 
     def _line_matches(self, position: int) -> bool:
         origin = self._timeline.origin(position)
-        if origin is None or origin.line not in self.lines_in(origin.file):
+        if origin is None or origin.line not in self.lines_in(origin.file) or self._is_hidden(position):
             return False
         # If one line gave several events in a row, only the first event counts as a match.
-        before = self._timeline.origin(position - 1) if position else None
+        earlier = (it for it in reversed(range(position)) if not self._is_hidden(it))
+        before = next(map(self._timeline.origin, earlier), None)
         return before is None or (before.file, before.line) != (origin.file, origin.line)
 
     def _go_on(self) -> Iterator[tuple[int, list[int]]]:

@@ -104,10 +104,7 @@ def _advice(first: Action, *later: Action) -> Element:
         return tag("p", words, " ", tag("span.muted", _words(action.reason)))
 
     title = tag("p.muted", bool(later) and "1. ", tr("Do this first"))
-    # A step can be on the screen while its risk is still below the screen.
-    has_risk = any(it.around_command()[0] for it in later)
-    warning = has_risk and tag("p", tag("b", tr("A step below has a risk. Read each step to its end first.")))
-    actions = tag("h2", _words(first.text)), how(first), warning, (then(*it) for it in enumerate(later, 2))
+    actions = tag("h2", _words(first.text)), how(first), (then(*it) for it in enumerate(later, 2))
     return tag("aside", title, actions)
 
 

@@ -9,6 +9,7 @@ import pytest
 
 from raftlab.core.model import Role, original_name
 from raftlab.diagnose import as_text, diagnose
+from raftlab.diagnose.playbook import system_of
 from raftlab.diagnose.signs import SECOND
 from raftlab.importers.etcd.names import Names
 from raftlab.session import open_traces
@@ -75,7 +76,7 @@ def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:
         ),
         ("token-35", "(?s)^n2 and n3 lost their data.*first: If n1 still runs, stop it", "empty directory"),
         ("addlate-35", "connection to 3d58d89fff6995b7 fails: .*127.0.0.1:28559", "replaced"),
-        ("portdown-35", r"Repair the problem that stopped n1.\s+n1 logs .*address already in use", "replaced"),
+        ("portdown-35", r"Remove the cause that this error names.\s+n1 logs .*address already in use", "replaced"),
         ("nofile-34", "^Leader n1 ran out of open files, and n3 replaced it", "^n1 ran"),
         ("dead-35", r"(?s)^Leader n3 was stopped.*transfer its leadership to n2.*n2 leads term 3", "n3 is down from"),
         ("dead-35/n3.log.gz", "Before the shutdown, the last known leader is n3", "these files, the last known"),
@@ -217,3 +218,28 @@ def test_a_slow_request_is_logged_after_the_election_but_began_before_it(tmp_pat
     steps = diagnosed(tmp_path / "logs").findings[0].steps
 
     assert any("a request took 2s. This request began before the election." in it.text for it in steps)
+
+
+@pytest.mark.parametrize("files", ["n2.*", "n[12].*"])
+def test_missing_entries_prove_no_loss_of_data_if_the_process_has_worked_for_a_while(files: str) -> None:
+    found = diagnosed(*(OUTAGES / "copyrun-34").glob(files))
+
+    assert found.headline == "n2 stopped: the leader expected entries that n2 didn't have."
+    assert "member remove" not in as_text(found, 500)
+
+
+def test_the_owner_of_a_copied_id_starts_before_the_copy_is_removed() -> None:
+    text = as_text(diagnosed(OUTAGES / "copyrun-34"), 500)
+
+    assert re.search(r"n2 stops: .*stop n3.*If n2 is down, start it.*remove n3", text, re.S)
+
+
+def test_the_ending_names_the_nodes_that_a_forced_cluster_has_stopped() -> None:
+    assert "n1 and n2 are down" in diagnosed(OUTAGES / "forcenew-35").ending
+
+
+@pytest.mark.parametrize("source", ["etcd", "hashicorp", "raft-rs", "kafka", "rabbitmq", "dragonboat"])
+def test_no_advice_only_says_to_repair_something(source: str) -> None:
+    texts = (it.text for actions in system_of(source).advice.values() for it in actions)
+
+    assert not [it for it in texts if re.search(r"(^|\}|so )[Rr]epair ", it)]

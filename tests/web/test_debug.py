@@ -1167,3 +1167,20 @@ def test_the_header_has_the_date_and_the_time_zone(tmp_path, first, last, words)
     (tmp_path / "a.log").write_text(line % (first, 2) + line % (last, 3))
 
     assert words in texts(dropped(tmp_path / "a.log"), "header")[0]
+
+
+def test_a_search_skips_a_hidden_note_that_has_the_same_line():
+    reader = dropped(*sorted((OUTAGES / "copyrun-34").iterdir()))
+    reader.use("All events")
+
+    reader.use("Find a text or a time", "enter", "panic")
+    reader.wait()
+
+    assert texts(reader, "sentence") == ["n2 stops with an error."]
+
+
+def test_the_page_explains_a_short_id_and_the_number_of_votes():
+    reader = dropped(OUTAGES / "addghost-34" / "n1.log.gz")
+
+    assert "98f means 98fe54c5cd3f474" in texts(reader, "remarks")[0]
+    assert "A candidate needs 3 of the 4 possible votes." in reader.view.text

@@ -308,6 +308,15 @@ def test_the_debug_page_has_room_for_events_and_their_log_line_and_shows_code_in
     assert page.inner_text("#error code") == "no leader"
 
 
+def test_the_tabs_of_the_debugger_are_in_view_and_a_click_shows_the_whole_panel(visit):
+    page = visit("#/debug/example", 1440, 600)
+    assert page.locator(".panel-names").bounding_box()["y"] < 570
+
+    page.click("text=All events")
+
+    page.wait_for_function("document.querySelector('#panel-events')?.getBoundingClientRect().bottom <= innerHeight")
+
+
 def test_long_advice_hides_no_step_and_leaves_room_for_the_picture(visit):
     page = visit("#/debug")
     page.set_input_files("input[type=file]", sorted(Path(__file__).parents[1].glob("data/outages/emptymajority-35/*")))

@@ -117,7 +117,11 @@ def has_another_id(case: Case) -> bool:
         later = history.all("line", writer, panic.at_us + SECOND)
         runs = later and not any(it.name == "signal" or it.values.get("fatal") for it in later)
         case.values["owner_can_be_down"] = not (runs and not history.is_one_process(panic, later[-1]))
-    case.values["copy_is_down" if case.node in stopped_copy(history) else "copy_can_run"] = True
+    elif writer != (owner := case.values["owner"]):
+        case.mark("owner_panic", history.first("entries-missing", owner, case.start_us, case.end_us + OLD_NEWS))
+        down = history.last("down", owner)
+        case.values["owner_can_be_down"] = owner not in history.files or bool(down and "back" not in down.marks)
+    case.values["copy_can_run"] = case.node not in stopped_copy(history)
     return case.values["owner"] != case.node and not history.first("removed", case.node, end_us=case.first.at_us)
 
 
@@ -182,6 +186,22 @@ def had_data(case: Case) -> bool:
     """Check that the node had data before: its own log lines show that it once led, or followed a leader."""
     # If the value is missing, the system itself has logged that the data is lost.
     return bool(case.values.get("had_data", True))
+
+
+def worked_since_its_start(case: Case) -> bool:
+    """Check that the same process has had a leader for a while before it finds that entries are missing.
+
+    A node that starts with too few entries fails at the first heartbeat. A later failure proves no loss of data.
+    """
+    history, node, at_us = case.history, case.node, case.first.at_us
+    starts = (history.last(it, node, end_us=at_us) for it in ("started", "restarted", "flags"))
+    since_us = max((it.at_us for it in starts if it), default=-EVER)
+    start = history.last("started", node, end_us=at_us)
+    if not (start and case.values.get("from_leader")) or start.values.get("restored") or case.values["has"] == "0":
+        return False
+    if history.first("wiped", node, start.at_us, at_us):
+        return False
+    return any(history.first(it, node, since_us, at_us - OLD_NEWS) for it in ("follows", "leads"))
 
 
 def log_is_empty(case: Case) -> bool:

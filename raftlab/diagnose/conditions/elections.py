@@ -236,7 +236,7 @@ def needs_the_new_voter(case: Case) -> bool:
     case.values |= {"reached": len(set(case.voters).difference(silent)), "needed": len(case.voters) // 2 + 1}
     downs = [history.period("down", name, case.start_us) for name in case.values["also"]]
     only_stopped = all(it and it.values["how"] == "signal" and "back" not in it.marks for it in downs)
-    case.values["only_stopped" if only_stopped else "needs_repair"] = True
+    case.values["only_stopped" if only_stopped else "state_unknown"] = True
     if stop := next((it for it in downs if it and it.values["how"] == "signal"), None):
         case.mark("stopped", stop)
         case.mark("restarted", stop.marks.get("back") if stop.end_us <= case.end_us else None)
@@ -266,6 +266,8 @@ def others_have_a_leader(case: Case) -> bool:
     if name == case.node or any(history.period(it, name, last.at_us, 2 * SECOND) for it in ("down", "search")):
         return False
     if leader and leader.at_us > case.start_us + 3 * SECOND:  # The other nodes had no leader either.
+        return False
+    if leader and history.has_stepped_down(name, max(last.at_us - SECOND, leader.at_us + 1)):
         return False
     # If a node's log file is missing, that node may have received the requests.
     needed = {name} if "gave_up" in case.marks else {name, *case.voters}

@@ -42,7 +42,7 @@ signs:
     - 'ID mismatch…stream-handler: {owner}, remote-peer-id-header: {peer}'
     - 'streaming request ignored \(ID mismatch got {peer} want {owner}'
   entries-missing:
-    - 'tocommit\({had}\) is out of range \[lastIndex\({has}\)'
+    - '(?P<from_leader>tocommit)\({had}\) is out of range \[lastIndex\({has}\)'
     - 'state.commit {had} is out of range \[\d+, {has}\]'
   already-bootstrapped: ['has already been bootstrapped']
   disk-error: ['(?P<full>(write|open|mkdir) \S+: no space left on device)', 'no space left on device|read-only file system|input/output error|disk quota exceeded|(?P<size_limit>file too large)']
@@ -171,13 +171,20 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "List the nodes with the command below. Compare their addresses with the real addresses of your machines. Don't remove {owner}."
       command: etcdctl member list -w table
       reason: Correct a wrong address with `etcdctl member update`.
-    - text: "{?copy_is_down}If {node} has a copy of {owner}'s data, remove {node} from the cluster. Add it again with an empty data directory."
+    - text: "{?copy_can_run}If {node} has a copy of {owner}'s data, stop {node}."
+      reason: "Risk: if another node is down, the cluster can lose its majority until that node runs again."
+    - text: "{?owner_can_be_down}If {owner} is down, start it with its old data."
+      reason: &old-progress If the node stops with the error `tocommit`, restart the leader and try again.
+    - text: "If {node} has a copy of {owner}'s data, wait until the other nodes have a leader. Then remove {node} from the cluster. Add it again with an empty data directory."
       wipes: true
-      reason: &own-id A data directory contains the ID of its node. So no other node can use this directory.
-    - text: "{?copy_can_run}If {node} has a copy of {owner}'s data, stop {node}. Remove {node} from the cluster, and add it again with an empty data directory."
-      wipes: true
-      reason: *own-id
-    - text: "{?panic}{?owner_can_be_down}If {owner} is down, start it with its old data."
+      reason: A data directory contains the ID of its node. So no other node can use this directory.
+  unexpected-commit:
+    - text: "Check whether a process on another machine has {node}'s ID. Don't remove {node}, and don't delete its data."
+      command: etcdctl --endpoints=EACH_NODE endpoint status -w table
+      reason: "The column `ID` shows the ID of each process. The ID of {node} is `{id}`."
+    - text: "If another process has this ID, stop that process. Then start {node} with its old data."
+      reason: *old-progress
+    - {text: "Give raftlab the log files of all nodes. Each file must include the same 5 minutes.", is_fallback: true}
   empty-majority:
     - text: "If {rest} still <rest:runs|run>, stop <rest:it|them> at once. Then copy <rest:its|their> data <rest:directory|directories> to a safe place."
       reason: The new leader can send entries to each running node. These entries can change the node's old data, even if no client uses this node. To check your copy, run `grep -cF OLD_KEY member/snap/db` in it. OLD_KEY is the name of an old key. If the result is above 0, you can probably restore this key.
@@ -205,8 +212,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &repair
       - text: "{?too_few}The cluster has another problem: data is missing on {misplaced}. Look for this data. If you find it, correct `--data-dir` or the mount."
         reason: "With this data, the cluster can have a majority again. This step deletes nothing."
-      - text: "{?too_few}The cluster needs a majority, so repair {to_repair} first. raftlab also found this: {other_trouble}"
-        reason: "Follow the advice for that trouble. Without this repair, the next start can fail again."
+      - text: "{?too_few}The cluster needs a majority, so it needs {to_repair}. First follow the advice for this finding: {other_trouble}"
+        reason: "Without this repair, the next start can fail again."
       - text: &start-others "{?too_few}The cluster needs a majority. If {to_start} <to_start:is|are> down and <to_start:has|have> good data, start <to_start:it|them>."
         reason: &needs-majority "Without a majority, you can't remove or add a node."
       - text: "{?too_few}{?voters_unknown}The cluster needs a majority. Start each node that is down and has good data."
@@ -544,7 +551,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl member list -w table
       reason: If a voter will never start, remove it. Next time, use `--learner` when you add a node.
     - text: "{?not_back}{?only_stopped}Start {also} with <also:its|their> old data."
-    - text: "{?not_back}{?needs_repair}Repair {also}."
+    - text: "{?not_back}{?state_unknown}Check whether {also} <also:is|are> running. If a node is down, start it with its old data."
+      reason: If the node can't start, or runs but doesn't answer, give raftlab its log file.
     - text: "{?not_back}{?also}When the cluster has a leader again, remove {new} and skip the next steps."
       command: "etcdctl member remove {new_id}"
     - text: "{?not_back}If there is still no leader and {new} isn't running, start this node with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."
@@ -557,11 +565,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Measure the network delay between the nodes.
       command: ping -c 20 OTHER_NODE
       reason: "`--election-timeout` should be at least 10 times as long as a round trip between two nodes."
-    - text: If the network is fast, check the disks and the CPUs.
+    - {text: "If the network is fast, look for a busy disk or CPU on each node.", command: iostat -x 1 5}
   file-limit:
     - text: Raise the limit for open files. Set `LimitNOFILE=65536` in etcd's systemd service.
       reason: Then run `systemctl daemon-reload`. etcd gets the new limit only at its next start.
-    - text: "{?ends}If {node} is still down, start it with its old data."
+    - text: "{?ends}{?not_back}If {node} is still down, start it with its old data."
     - text: *start-others
     - {text: Find the client with the most connections., command: ss -tnp | grep etcd}
   restored: [*watchers]

@@ -22,7 +22,7 @@ advice:
     - text: "Copy {node}'s data before you change anything. Don't restart the nodes that still work."
   disk-error:
     - text: "{?size_limit}Check whether {node}'s process has a limit for file sizes. Look at `ulimit -f`, or at `LimitFSIZE` in systemd."
-    - {text: "Check {node}'s disk.", command: df -h; dmesg | tail, reason: Don't delete files in the data directory.}
+    - {text: "Check that {node}'s disk has free space and reports no errors.", command: df -h; dmesg | tail, reason: Don't delete files in the data directory.}
     - text: "{?ends}{?not_back}When the disk works and has free space, start {node} with its old data."
   damaged-files:
     - text: "Copy the data directory of {node} to a safe place, and check the disk."
@@ -53,7 +53,7 @@ advice:
     - text: "{?back}Find out why {ended} stopped."
       command: &killed journalctl -t kernel | grep -i -E 'oom|killed process'
       reason: Run this on each machine where a node stopped. The output shows whether the kernel ended a process to free memory.
-    - text: "Repair the problem that stopped {failed}."
+    - text: "Read the error that stopped {failed}. Remove the cause that this error names."
       reason: "{fatal} logs this message: `{fatal.text}`."
     - text: "{?not_back}Start {to_restart}, if <to_restart:its|their> data is good."
       reason: When a majority is running, the cluster works again without your help. Restore a backup only if the disks are lost for ever.

@@ -71,6 +71,7 @@ wrong-id:
     panic:
       - "{?copy_fails}The process at {node}'s address stops. The leader expects {owner}'s newest entries there, but they are missing."
       - "A process with {owner}'s ID stops: it lacks entries that {owner} had confirmed."
+    owner_panic: "{owner_panic} stops: the leader expects entries that {owner_panic} doesn't have."
 empty-majority:
   until: unknown
   sign: wiped
@@ -86,11 +87,19 @@ empty-majority:
     new_leader: "{new_leader} leads the empty cluster in term {new_leader.term}."
     joins: "{joins} follows the new leader. New entries can now mix with {joins}'s old data."
     before: "{before} leads the old cluster in term {before.term}."
+unexpected-commit:
+  until: works-again
+  sign: entries-missing
+  when: [worked_since_its_start]
+  unless: [swapped, wrong-id, empty-majority]
+  headline: "{node} stopped: the leader expected entries that {node} didn't have."
+  effect: "{node} fails at {first.time}. The process had already worked for a while, so this error doesn't prove a loss of data. Perhaps another process uses {node}'s ID, and has confirmed these entries."
+  steps: {first: "The leader tells {node} to commit entry {had}. But {node}'s log ends at entry {has}, so {node} stops."}
 empty-disk:
   until: works-again
   sign: entries-missing
   when: [log_is_empty, find_new_directory]
-  unless: [swapped, wrong-id]
+  unless: [swapped, wrong-id, unexpected-commit]
   headline:
     - &new-directory "{node} could not start: after a change of `--{directory_flag}`, it didn't find its log."
     - "{node} lost its data and could not start."

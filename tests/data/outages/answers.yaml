@@ -279,3 +279,8 @@ removedown-35:
 - e1 was removed from the cluster, but somebody started it again.
 twodamaged-34:
 - "e2 and e3 could not start: some of their data files were damaged or missing."
+addghost-34:
+- Somebody added node 98fe54c5cd3f474, but it didn't answer. n3 didn't answer either, so leader n2 lost its majority.
+- n3 was stopped with a signal.
+copyrun-34:
+- The process at n3's address had the ID of n2.

@@ -13,7 +13,7 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import AnyCommand
 from raftlab.core.model import is_etcd_id, original_name
-from raftlab.diagnose.answer import Finding, Step, diagnose, history_of
+from raftlab.diagnose.answer import Diagnosis, Finding, Step, diagnose, history_of
 from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.history import UNNAMED, History
 from raftlab.diagnose.periods import down_ranges, hidden_losses, lifetimes, periods, shown_at
@@ -86,7 +86,10 @@ class RunView:
         self.stepper.proofs, self.stepper.missing = {}, missing
         found = replace(found, findings=tuple(self._as_shown(it, history) for it in found.findings))
         ending = state_at_the_end(history)
-        self._findings = Findings(found, self._proof, self._go)
+        self._short = _short_names({*lanes, *self.stepper.nodes, *(it.peer for it in history.signs)})
+        self._findings = Findings(
+            _with_id_note(found, [it for it in lanes if it in self._short]), self._proof, self._go
+        )
         self.stepper.findings = lambda: sorted(found.findings, key=lambda it: it is not self._findings.chosen)
         self.stepper.down = down_ranges(history, timeline, found.findings)
         times = periods(history, found.findings, timeline.end_us)
@@ -99,7 +102,6 @@ class RunView:
         lines = (history.first("line", it) for it in history.files if it.startswith(UNNAMED))
         labels = {it.node: name for it in lines if it and (name := timeline.event(it.position).node)}
         self.stepper.unnamed = {name: node.removeprefix(UNNAMED) for node, name in labels.items()}
-        self._short = _short_names({*lanes, *self.stepper.nodes, *(it.peer for it in history.signs)})
         steps = [step for it in found.findings for step in it.steps]
         begins_us, unknown = lifetimes(history, timeline)
         self._scale = TimeScale(
@@ -194,6 +196,17 @@ def _short_names(nodes: set[str]) -> dict[str, str]:
     }
     counts = Counter(forms.values())
     return {node: form for node, form in forms.items() if form != node and counts[form] == 1}
+
+
+def _with_id_note(found: Diagnosis, shortened: list[str]) -> Diagnosis:
+    """Add a sentence that explains the short form of an ID. Prefer an ID from the headline as the example."""
+    ids = sorted(filter(is_etcd_id, shortened), key=lambda it: it not in found.headline)
+    if not ids:
+        return found
+    note = tr("This page shortens node IDs: {name} means `{id}`.", name=short_name(ids[0]), id=ids[0])
+    if found.findings:
+        return replace(found, remarks=sentences(found.remarks, note))
+    return replace(found, headline=sentences(found.headline, note))
 
 
 def _new_names(history: History, timeline: Timeline) -> str:

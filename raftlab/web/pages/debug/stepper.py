@@ -41,6 +41,7 @@ from raftlab.session.search import Search
 from raftlab.session.time_of_day import typed_time_us
 from raftlab.session.workbench import Workbench
 from raftlab.view.node_words import log_words, node_facts, unknown_fields
+from raftlab.view.quorum import majority
 from raftlab.web.elements import Child, Element, button, highlighted, marked, tag
 from raftlab.web.page import Browser
 from raftlab.web.stage import Stage, caption
@@ -78,6 +79,7 @@ class Stepper:
         self._now: View
         self._quote = ""  # The current event repeats these words from a log file.
         self._reveals = 0  # When this number grows, the page scrolls to the picture.
+        self._panel_reveals = 0  # When this number grows, the page scrolls to the panel.
         self._workbench = Workbench(lane.timeline, broken={it.position for it in opened.broken})
         self._search: Hunt | Search | None = None
         # If the first search finds nothing, this search starts at the other end of the trace.
@@ -295,7 +297,8 @@ class Stepper:
             self._search = self._hunt(text, self.lane.position, way)
 
     def _hunt(self, text: str, start: int, way: int) -> Hunt:
-        return Hunt(self.lane.timeline, text, start, way, place=self._place if self._has_lines else None)
+        place = self._place if self._has_lines else None
+        return Hunt(self.lane.timeline, text, start, way, place=place, is_hidden=self._tells_nothing)
 
     def _run(self, way: int) -> None:
         self._search = self._workbench.breakpoints.search(self.lane.position, way)
@@ -317,7 +320,6 @@ class Stepper:
             tr("Stop"), lambda: self._visit(self.lane.position), data_keys="escape"
         )
         panel = (
-            tag("div.panel-names", tabs),
             tag("div.row", tag("b", self._said, role="status"), stop),
             tag("div.panel", self.panels[self.front][1](), id=f"panel-{self.front}"),
             self._found_line or (self.front == "why" and self._proof()) or self._line(self._marked),
@@ -336,7 +338,9 @@ class Stepper:
         if above:
             moment = tag("div.pictures", above, moment)
         note = self._name_note(tag("div", words, quote, panel))
-        return tag("section.stepper", moment, tag("div.panels", panel, note), aria_label=tr("The events"))
+        body = tag("div.panel-body", panel, note, data_reveal=self._panel_reveals or None)
+        panels = tag("div.panels", tag("div.panel-names", tabs), body)
+        return tag("section.stepper", moment, panels, aria_label=tr("The events"))
 
     def _with_hits(self, element: Element) -> Element:
         """Return the element with the search text highlighted, if the search field is visible."""
@@ -345,6 +349,7 @@ class Stepper:
 
     def _bring(self, name: str) -> None:
         self.front, self._said, self._found_line = name, "", None
+        self._panel_reveals += self._browser.width >= _TWO_COLUMNS_PX
 
     def _has_two_clusters(self) -> bool:
         return any(kinds()[it.kind].sign == "other-cluster" for it in self.findings() if it.kind in kinds())
@@ -554,6 +559,12 @@ def _notes(shown: Picture) -> Child:
     notes = [tr("A node's colour and number show its term. Only a leader has a crown.")]
     if any(row.last == UNTOLD for row in shown.rows):
         notes.append(tr("`?` means that the log files don't show this value."))
+    candidates = {row.name for row in shown.rows if row.role == "candidate"}
+    if (
+        len(sizes := {len(bar.voters) for bar in shown.bars if bar.node in candidates}) == 1
+        and (size := sizes.pop()) > 1
+    ):
+        notes.append(tr("A candidate needs {needed} of the {size} possible votes.", needed=majority(size), size=size))
     if any(row.is_pre_candidate for row in shown.rows):
         ring = tr("A dashed ring marks a pre-candidate. This node asks the others whether it could win an election.")
         notes.append(ring)
