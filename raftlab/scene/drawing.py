@@ -477,8 +477,10 @@ class Painting:
         found: list[Shape] = []
         for cell in cells:
             found += self._lost(f"{row.name} deleted {cell.index}", cell, y, height)  # not for people
-        if (x := self._entry_x(cells[0].index) - 14) - width_of(tr("deleted"), 32) >= self.places.log_x - 14:
-            found.append(Text(f"{row.name} deleted", 1, x, y + 11, tr("deleted"), 32, self.theme.bad, "end"))
+        # Below an entry that stays, the word would seem to be about that entry.
+        x, is_last = self._entry_x(cells[-1].index + 1) + 6, all(it.index <= cells[-1].index for it in row.log)
+        if is_last and x + width_of(tr("deleted"), 32) <= self.places.right:
+            found.append(Text(f"{row.name} deleted", 1, x, y + 11, tr("deleted"), 32, self.theme.bad))
         return found
 
     def _lost(self, key: str, cell: Cell, y: float, height: float) -> list[Shape]:

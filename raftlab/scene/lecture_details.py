@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
     from raftlab.core.model import Cluster, Node
+    from raftlab.scene.acts import Act
     from raftlab.scene.picture import Picture, Row
     from raftlab.scene.tickets import Sale
     from raftlab.trace import Timeline
@@ -90,6 +91,14 @@ def with_buyers(picture: Picture, cluster: Cluster, sold: Sequence[Sale], untold
             own = buyer
     tickets = tuple(dict.fromkeys(it.command for it in sold))
     return replace(picture, client=own, waiting=tuple(others), tickets=tickets)
+
+
+def with_cause_and_buyer(act: Act, leader: str) -> Act:
+    """Return the animation of a leader that steps down. The message and the waiting buyer stay in the picture."""
+    waits, no_ticket = tr_as("client", "waits"), tr_as("client", "has no ticket")
+    left = (replace(it, words=no_ticket) for it in act.start.waiting if (it.node, it.words) == (leader, waits))
+    end = replace(act.end, waiting=(*act.end.waiting, *left))
+    return replace(act, end=end, flights=tuple(replace(it, stays=True) for it in act.flights))
 
 
 def _buyer(leader: Node, lit: int, sold: Sequence[Sale], untold: Sequence[Sale]) -> tuple[int, Client | None]:

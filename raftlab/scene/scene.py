@@ -15,7 +15,13 @@ from raftlab.core.widths import words_to_read
 from raftlab.language import listed, tr
 from raftlab.scene.acts import SOON_US, Act, Director, Flight, landed
 from raftlab.scene.course import ARRIVED_US, Course
-from raftlab.scene.lecture_details import next_to_time_out, with_buyers, with_details, without_leader
+from raftlab.scene.lecture_details import (
+    next_to_time_out,
+    with_buyers,
+    with_cause_and_buyer,
+    with_details,
+    without_leader,
+)
 from raftlab.scene.picture import Picture, Stage
 from raftlab.scene.reach import reached
 from raftlab.scene.story import recite, tell
@@ -208,6 +214,8 @@ class Show:
         """Return the pictures and messages of a beat. The first beat has the number 0."""
         if number not in self._acts:
             act = self._whole_act(number)
+            if self.is_lecture and self.beats[number].kind == "down.term":
+                act = with_cause_and_buyer(act, self.beats[number].facts["node"])
             if self.hidden:
                 act = Act(act.start.without(self.hidden), act.end.without(self.hidden), act.flights)
             if self._hides_terms:

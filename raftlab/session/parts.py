@@ -162,7 +162,9 @@ def _scene(scene: LectureScene, folder: Path) -> Part:
         return Player(lane, show)
 
     without = (
-        Part(scene.without, tr("{title} Without the rule", title=scene.title), begin_without) if scene.without else None
+        Part(scene.without, tr("{title} (without the rule)", title=scene.title), begin_without)
+        if scene.without
+        else None
     )
     return Part(
         scene.scenario or scene.trace, scene.title, begin, scene.rule, scene.notes, without, is_live=scene.is_live

@@ -121,10 +121,10 @@ def test_the_shortest_timers_belong_to_the_next_candidates() -> None:
     assert [[name for name in it if it[name] == min(it.values())] for it in timers] == [["n3"], ["n1", "n5"]]
 
 
-def test_bob_stays_in_the_picture_until_his_leader_steps_down() -> None:
+def test_bob_stays_in_the_picture_until_his_leader_has_stepped_down() -> None:
     show = scene(6)
     assert [step for step in range(len(show.beats)) if nodes_with("Bob", show, step)] == list(
-        range(1, steps(show, "down.term")[0])
+        range(1, steps(show, "down.term")[0] + 1)
     )
 
 
@@ -155,6 +155,20 @@ def test_a_caption_counts_votes_only_after_they_have_arrived() -> None:
     (step,) = steps(scene(2), "elect.votes")
     frames = [scene(2).scene(step, at_ms) for at_ms in range(0, scene(2).duration_ms(step), 100)]
     assert {it.after.bars[0].label for it in frames if it.reason} == {"3 of 5 votes"}
+
+
+def test_a_leader_that_steps_down_keeps_its_buyer_and_the_message_in_the_picture() -> None:
+    (step,) = steps(scene(6), "down.term")
+    end = scene(6).scene(step, scene(6).result_ms(step))
+
+    assert ("Bob", "has no ticket") in [(it.name, it.words) for it in end.after.waiting]
+    assert [(it.flight.source, it.flight.target) for it in end.flying] == [("n4", "n1")]
+
+
+def test_the_word_deleted_is_not_below_an_entry_that_stays() -> None:
+    (step,) = steps(scene(6), "log.drop")
+    shapes = {it.key: it for it in Drawing(DARK).painting(scene(6).act(step).end).shapes()}
+    assert box(shapes["n1 deleted"])[0] > shapes["n1 deleted 2"].x + shapes["n1 deleted 2"].width
 
 
 def test_each_sale_shows_its_term() -> None:

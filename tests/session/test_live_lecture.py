@@ -247,6 +247,18 @@ def test_without_the_rule_ann_loses_her_seat() -> None:
     assert "applies" not in " ".join(said)
 
 
+def test_without_the_rule_the_title_is_set_apart() -> None:
+    assert without_rule("4-promise").view().heading == "The leader crashes after its answer (without the rule)"
+
+
+def test_without_the_rule_the_tickets_change_in_the_step_that_says_so() -> None:
+    show = without_rule("4-promise").player.show
+    ends = [(beat.sentence, show.act(number).end) for number, beat in enumerate(show.beats)]
+
+    assert next(said for said, end in ends if "y=Bob" in end.tickets) == "n5 sells seat y to Bob."
+    assert ["x=Ann" in end.marked for _, end in ends] == [False] * 3 + [True] * (len(ends) - 3)
+
+
 def test_without_the_rule_dan_gets_an_old_answer() -> None:
     answer = next(it for it in without_rule("7-two-leaders").player.show.beats if it.kind == "read.answer")
 
