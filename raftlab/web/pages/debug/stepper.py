@@ -560,10 +560,8 @@ def _notes(shown: Picture) -> Child:
     if any(row.last == UNTOLD for row in shown.rows):
         notes.append(tr("`?` means that the log files don't show this value."))
     candidates = {row.name for row in shown.rows if row.role == "candidate"}
-    if (
-        len(sizes := {len(bar.voters) for bar in shown.bars if bar.node in candidates}) == 1
-        and (size := sizes.pop()) > 1
-    ):
+    groups = {bar.voters for bar in shown.bars if bar.node in candidates}  # Joint consensus has two groups.
+    if len(groups) == 1 and (size := len(groups.pop())) > 1:
         notes.append(tr("A candidate needs {needed} of the {size} possible votes.", needed=majority(size), size=size))
     if any(row.is_pre_candidate for row in shown.rows):
         ring = tr("A dashed ring marks a pre-candidate. This node asks the others whether it could win an election.")
