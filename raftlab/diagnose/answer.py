@@ -467,7 +467,7 @@ class _Writer:
             return tr("raftlab found no sign that this trouble has ended.")
         if last.works_again:
             time = self._time(max(it.sign.at_us for it in outcomes if it.sign))
-            text = tr("The trouble has ended: at {time}, {nodes} <nodes:works|work> with other nodes again.")
+            text = tr("The trouble has ended: at {time}, {nodes} <nodes:is|are> back, and the cluster has a leader.")
             return fill(text, {"time": time, "nodes": sorted({node for it in outcomes for node in it.nodes})})
         if start := last.sign:
             text = tr("Later, at {time}, {node} starts again. raftlab can't tell whether that ended the trouble.")

@@ -64,7 +64,8 @@ def _failed_election(past: Past, name: str | None, since: int) -> list[Reason]:
 def _kept_away(past: Past, leader: str, name: str | None, learned: int, heard: int) -> list[Reason]:
     """Find out why a leader's messages stopped: a crash, a pause, a step down, a cut link or a lost message."""
     found = _down(past, leader, learned, heard)
-    gone = past.last(e.BecameFollower, node=leader, since=learned)
+    # Only the first of these events ends the leadership.
+    gone = min((at for at, _ in past.back(e.BecameFollower, node=leader, since=learned)), default=None)
     if gone is not None:
         found.append(_stopped_leading(past, leader, learned, gone))
     else:

@@ -243,3 +243,10 @@ def test_no_advice_only_says_to_repair_something(source: str) -> None:
     texts = (it.text for actions in system_of(source).advice.values() for it in actions)
 
     assert not [it for it in texts if re.search(r"(^|\}|so )[Rr]epair ", it)]
+
+
+def test_a_late_answer_is_an_answer() -> None:
+    text = as_text(diagnosed(OUTAGES / "slowlinks-34" / "n1.log.gz"), 500)
+
+    assert "Some answers arrived too late." in text
+    assert "no answer" not in text

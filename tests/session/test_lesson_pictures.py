@@ -184,7 +184,7 @@ def texts_in(scene: Scene) -> tuple[set[str], str]:
         (2, "heartbeat", "entry 4 from term 1?", "No"),
         (4, "y=e", "entry 4 from term 3?", "No"),
         (5, "y=c y=d", "entry 2 from term 1?", "Yes"),
-        (7, "x=2", "entry 1 from term 1?", "Yes"),
+        (9, "x=2", "entry 1 from term 1?", "Yes"),
     ],
 )
 def test_a_question_about_a_message_shows_its_check(step: int, label: str, check: str, result: str) -> None:
@@ -207,14 +207,14 @@ def test_an_entry_names_its_term_with_a_word() -> None:
 
 
 def test_the_picture_shows_who_knows_about_a_commit() -> None:
-    asked, answered = at("log-replication", 9).players[0].scene(), last_scenes("log-replication", 9)[0]
+    asked, answered = at("log-replication", 8).players[0].scene(), last_scenes("log-replication", 8)[0]
 
     assert {"n1 knows: committed up to 5", "n3 knows: committed up to 4"} <= texts_in(asked)[0]
     assert "n3 knows: committed up to 5" in texts_in(answered)[0]
 
 
 def test_a_message_with_a_committed_entry_is_not_dashed() -> None:
-    scene = at("log-replication", 7).players[0].scene()
+    scene = at("log-replication", 9).players[0].scene()
     without_message = replace(scene, flying=())
 
     in_cells = ("".join(CellDrawing(98, 38, DARK).draw(it).lines()).count("┆") for it in (scene, without_message))

@@ -51,6 +51,13 @@ def test_a_crash_explains_the_silence_of_a_leader_that_has_restarted() -> None:
     assert explained_by(learned, crashed, restarted, e.TimerFired(9, "n2", None, None, "election")) == [1, 2]
 
 
+def test_a_leader_steps_down_only_once() -> None:
+    learned = e.LeaderLearned(1, "n2", None, None, "n1", 1)
+    follows = (e.BecameFollower(at, "n1", None, None, at, None, "higher term") for at in (2, 3))
+
+    assert explained_by(learned, *follows, e.TimerFired(9, "n2", None, None, "election")) == [1, 2]
+
+
 def test_a_long_explanation_has_the_nearest_events() -> None:
     """The vote of n2 has 80 causes, one after the other. The vote of n3 has one, and that one must be there."""
     causes = [e.TermAdvanced(0, "n2", at or None, None, 1) for at in range(80)]

@@ -252,7 +252,15 @@ def _out_of_reach(case: Case) -> list[str]:
 
 
 def _answers(case: Case, end_us: int) -> list[Sign]:
-    return [it for name in ("yes", "no") for it in case.history.all(name, case.node, case.start_us, end_us)]
+    names = "yes", "no", "late-answer"
+    return [it for name in names for it in case.history.all(name, case.node, case.start_us, end_us)]
+
+
+def note_late_answers(case: Case) -> bool:
+    """Mark the first late answer, if at least 3 answers arrived after their elections had ended. Return True."""
+    late = case.history.all("late-answer", case.node, case.start_us, case.end_us)
+    case.mark("late", late[0] if len(late) >= 3 else None)
+    return True
 
 
 def others_have_a_leader(case: Case) -> bool:

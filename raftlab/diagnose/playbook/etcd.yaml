@@ -44,6 +44,7 @@ signs:
   entries-missing:
     - '(?P<from_leader>tocommit)\({had}\) is out of range \[lastIndex\({has}\)'
     - 'state.commit {had} is out of range \[\d+, {has}\]'
+  late-answer: ['^ignored a late vote answer from (?P<peer>\S+)']
   already-bootstrapped: ['has already been bootstrapped']
   disk-error: ['(?P<full>(write|open|mkdir) \S+: no space left on device)', 'no space left on device|read-only file system|input/output error|disk quota exceeded|(?P<size_limit>file too large)']
   file-limit: ['file descriptors are used|file descriptor limit|(?P<ran_out>too many open files)']

@@ -1221,13 +1221,14 @@ many-elections:
   symptom: true
   sign: search
   each: sign
-  when: [keeps_asking, is_after_the_first_start, name_all_who_search]
+  when: [keeps_asking, is_after_the_first_start, name_all_who_search, note_late_answers]
   unless: [any, many-elections]
   headline:
+    - "{?late}{nodes} started several elections without success. Some answers arrived too late."
     - "{?never_a_leader}The cluster never had a leader: {nodes} started several elections without success."
     - "{nodes} started several elections without success."
   effect: *no-leader
-  steps: *search-steps
+  steps: {<<: *search-steps, late: "{node} ignores {late.peer}'s answer: {node} is already in a later term."}
 silent-leader:
   symptom: true
   sign: new-leader

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import messages as m
-from raftlab.core.events import VoteCounted, VoteGranted, VoteRefused
+from raftlab.core.events import SourceNoted, VoteCounted, VoteGranted, VoteRefused
 from raftlab.importers.etcd.pairing import kind_of_answer, kind_of_request
 
 if TYPE_CHECKING:
@@ -118,7 +118,7 @@ def higher_term(builder: Builder, member: Member, fact: Fact) -> None:
 
 
 def lower_term(builder: Builder, member: Member, fact: Fact) -> None:
-    """Emit the arrival of a message with a lower term. For a vote request, also emit that the node refuses."""
+    """Emit the arrival of a message with a lower term. The node refuses an old vote request, and ignores an old vote."""
     _, kind, sender, term = fact.args
     # Only the sender's line shows whether an old answer was a yes or a no.
     message = m.OtherMessage(int(term), kind) if kind in _ANSWERS else _message(kind, int(term))
@@ -126,6 +126,9 @@ def lower_term(builder: Builder, member: Member, fact: Fact) -> None:
     if kind in ("MsgVote", "MsgPreVote"):
         name, pre = builder.names.key(sender), kind == "MsgPreVote"
         member.emit(VoteRefused, cause, candidate=name, reason="term", term=int(term), pre=pre)
+    elif kind == "MsgVoteResp":
+        note = f"ignored a late vote answer from {builder.names.key(sender)}"  # not for people
+        member.emit(SourceNoted, cause, text=note)
 
 
 _MESSAGES: Final[dict[str, Callable[[int], m.AnyMessage]]] = {

@@ -60,6 +60,9 @@ def _noted(event: e.SourceNoted) -> str:
         )
     if event.text == f"lost leader {event.node}":  # not for people
         return tr("{node} notes that it is no longer the leader", node=event.node)
+    if event.text.startswith("ignored a late vote answer from "):  # not for people
+        voter = event.text.rpartition(" ")[2]
+        return tr("{node} ignores {voter}'s answer: {node} is already in a later term", node=event.node, voter=voter)
     if event.node and event.text:
         return tr("{node}: {quotation}", node=event.node, quotation=shown(event.text))
     return event.node or shown(event.text) or tr("The recording has an empty note")
