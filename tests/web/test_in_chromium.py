@@ -314,7 +314,7 @@ def test_the_tabs_of_the_debugger_are_in_view_and_a_click_shows_the_whole_panel(
 
     page.click("text=All events")
 
-    page.wait_for_function("() => document.querySelector('#panel-events')?.getBoundingClientRect().bottom <= innerHeight")
+    page.wait_for_function("() => window['panel-events']?.getBoundingClientRect().bottom <= innerHeight")
 
 
 def test_long_advice_hides_no_step_and_leaves_room_for_the_picture(visit):

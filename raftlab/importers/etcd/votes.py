@@ -118,7 +118,7 @@ def higher_term(builder: Builder, member: Member, fact: Fact) -> None:
 
 
 def lower_term(builder: Builder, member: Member, fact: Fact) -> None:
-    """Emit the arrival of a message with a lower term. The node refuses an old vote request, and ignores an old vote."""
+    """Emit the arrival of a message with a lower term. The node refuses an old vote request, or ignores a vote."""
     _, kind, sender, term = fact.args
     # Only the sender's line shows whether an old answer was a yes or a no.
     message = m.OtherMessage(int(term), kind) if kind in _ANSWERS else _message(kind, int(term))
