@@ -24,8 +24,8 @@ if TYPE_CHECKING:
     from raftlab.jobs.question import Question
     from raftlab.jobs.shared import SharedSearch
 
-_BYTES_FOR_A_STATE: Final = 2000
-"""The successors of one state need up to this many bytes. Near the memory limit, fewer states are searched at once."""
+_BYTES_FOR_A_SUCCESSOR: Final = 400
+"""A batch needs about this many bytes for each successor. Near the memory limit, a batch has fewer states."""
 
 
 class Means(NamedTuple):
@@ -155,7 +155,9 @@ def _advance(exploration: Exploration, search: SharedSearch | None, means: Means
     try:
         while not (exploration.done or stops or (means.max_seconds and time.monotonic() - begin > means.max_seconds)):
             if search is not None:
-                count = min(search.batch, (means.max_bytes - search.needed_bytes()) // _BYTES_FOR_A_STATE)
+                room = means.max_bytes - search.needed_bytes()
+                # The first states show how many successors a state has. So we begin with few states.
+                count = min(search.batch, room // (_BYTES_FOR_A_SUCCESSOR * search.successors), 1 + search.expanded)
             if count < 1:
                 break
             exploration.advance(count)

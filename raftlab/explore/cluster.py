@@ -91,8 +91,8 @@ class ClusterModel(Model):
         self._shifts = {name: BITS * place for place, name in enumerate(self.scenario.nodes, 2)}
         self.start = self.pasts[frozenset()] + (self.networks[frozenset()] << BITS)
         self.start += sum(it << shift for it, shift in zip(self.nodes.first, self._shifts.values(), strict=True))
-        # All voters are equal at the start. So we only try runs in which n1 acts first, unless `reach` uses names.
-        self.n1_begins = reach is None or not any(name in reach.text for name in (*self._shifts, "name"))
+        # All voters are equal at the start. So we only try runs in which n1 acts first.
+        self.n1_begins = reach is None  # A condition can treat the nodes differently.
         # With restarts, try n1 last. n1 is usually the leader, and a run is easier to follow if a follower restarts.
         self._turns = sorted(self._shifts.values(), reverse=bool(limits.restarts and not limits.commands))
         self._only_won = limits.elections == "won"

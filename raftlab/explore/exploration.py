@@ -40,8 +40,8 @@ _NEEDED: Final = {
     "learners": ("learners=1",),
 }
 """If a condition uses one of these fields of a node, the search needs these limits. The defaults aren't enough."""
-_LEFT_OUT: Final = frozenset({"transfer_to", "catch_up", "id"})
-"""No search gives a value to these fields of a node."""
+_LEFT_OUT: Final = frozenset({"transfer_to", "catch_up", "id", "commit_at_crash"})
+"""A search gives no value to these fields of a node, or ignores them when it compares states."""
 _SAMPLE: Final = 10_000
 """We warn if a condition has no value in some states. To stay fast, we check only this many states for this warning."""
 

@@ -44,6 +44,8 @@ SMALLEST_BATCH = 600
 _TASKS_FOR_A_WORKER: Final = 4
 _BATCHES_IN_A_TASK: Final = 3
 _BATCHES_FOR_A_PROCESS: Final = 24
+_MOST_SUCCESSORS: Final = 500_000
+"""A batch has about this many successors at most. A search can stop only between two batches."""
 _STATES_FOR_A_BATCH: Final = 100_000
 """A large search can begin more batches in advance, so the workers have enough to do while its table grows."""
 
@@ -85,7 +87,12 @@ class SharedSearch(Search):
     @property
     def batch(self) -> int:
         """Return a good `count` for `advance`. It is small at first, because the first states take the most time."""
-        return min(max(SMALLEST_BATCH, self.distinct // 32), BATCH)
+        return min(max(SMALLEST_BATCH, self.distinct // 32), BATCH, 1 + _MOST_SUCCESSORS // self.successors)
+
+    @property
+    def successors(self) -> int:
+        """Return how many successors a state has on average, but at least 1."""
+        return max(1, self.generated // max(1, self.expanded))
 
     def needed_bytes(self) -> int:
         """Return the bytes that this process and its local workers use, plus room for the table to grow."""

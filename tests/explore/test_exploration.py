@@ -299,6 +299,7 @@ def test_a_search_loses_no_state_when_it_ignores_details() -> None:
     seen = []
     for reach in (None, "term > 9"):  # with a condition, all details count
         runs = AllRuns((), Limits(terms=2, commands=1), reach=reach)
+        runs.model.n1_begins = True
         finished(runs)
         seen.append({visible(runs.model.cluster(state)) for state in runs.search.parents})
 
@@ -367,6 +368,8 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--reach leader=='n9'", 2, "'n9'"),
         ("--reach n1.match_index('N2')==1", 2, "'N2'"),
         ("--reach len(n1.hears)==1", 2, "can't check events, times or links"),
+        ("--limit terms=1 --reach n1.commit_at_crash>0", 2, "can't check `commit_at_crash`"),
+        ("--limit terms=1 --reach [(n.term)for(n)in(nodes)]==[0,1,0]", 0, "A run reaches"),
         ("--reach n1.transfer_to==n2", 2, "can't check `transfer_to`"),
         ("--limit terms=1 --reach len(n1.term)>0", 2, "needs a list"),
         ("--limit terms=1 --reach leader.term>1", 0, "In some states"),

@@ -290,6 +290,7 @@ def test_a_wrong_file_stays_as_it_is(change: Callable[[bytes], bytes], more: str
     [
         ("--max-memory 1M", 0, "partial"),
         ("--max-memory 0.001G", 0, "limit of 1 MB"),
+        ("--limit nodes=7 --limit messages=3 --max-seconds 1", 0, "partial"),
         ("--max-memory much", 2, "such as 500M"),
         ("--model tla --limit reads=1", 2, "only these limits"),
         ("--model tla --off vote-twice", 2, "raftlab's own rules"),

@@ -243,7 +243,7 @@ def last_scenes(name: str, step: int) -> list[Scene]:
 
 
 def test_a_heartbeat_that_brings_a_commit_leaves_the_picture() -> None:
-    assert last_scenes("log-replication", 9)[0].flying == ()
+    assert last_scenes("log-replication", 8)[0].flying == ()
 
 
 def test_a_loser_that_the_caption_names_is_not_dimmed() -> None:
