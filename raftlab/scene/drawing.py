@@ -38,6 +38,8 @@ _WIDE_OPTION: Final = 880
 """Long options have this width. They appear in pairs below the picture."""
 _LINE: Final = 108
 """A pair of long options needs this height, including the gap below it."""
+_LEAST_STEP: Final = 84
+"""An option at the left of the picture needs this height, including the gap below it."""
 _SMALLEST: Final = 36
 """Labels normally have at least this font size. Terms and column numbers can be smaller."""
 _BAND: Final = 36
@@ -145,9 +147,9 @@ class Drawing:
     def _has_room(self, picture: Picture, question: Question) -> bool:
         """Return whether the options fit into the free space at the left of the picture."""
         places, count = self._places(len(picture.columns)), len(question.options)
-        room = Painting(self.theme, picture, picture, places).free_place()[1]
+        room = Painting(self.theme, picture, picture, places).free_place(_LEAST_STEP * count)[1]
         longest = max(width_of(option, _SMALLEST, bold=True) for option in question.options)
-        return places.columns <= COLUMNS and room >= 84 * count and longest <= OPTION - 136
+        return places.columns <= COLUMNS and room >= _LEAST_STEP * count and longest <= OPTION - 136
 
     def _question(self, scene: Scene, question: Question, lowest: float) -> list[Shape]:
         """Draw the options in a column at the left of the picture. If `lowest` isn't 0, draw them in pairs below it.
@@ -162,7 +164,7 @@ class Drawing:
             if any(len(lines) > 1 for lines in texts):
                 height, most = _LINE - 8.0, 36.0
         else:
-            top, room = self.painting(scene.after).free_place()
+            top, room = self.painting(scene.after).free_place(_LEAST_STEP * count)
             step = min(124.0, room / count)
             width, height, most = OPTION, step - 20, min(42.0, (step - 20) * 0.6)
             corners = [(72, top + place * step) for place in range(count)]
@@ -286,12 +288,17 @@ class Painting:
             found = [it for it in found if not it.key.endswith((" dot", " term"))]
         return found
 
-    def free_place(self) -> tuple[float, float]:
-        """Return the top and the height of the largest free space at the left."""
+    def free_place(self, needed: float) -> tuple[float, float]:
+        """Return the top and the height of the largest free space at the left.
+
+        If this space is lower than `needed`, try the space that begins directly below the caption.
+        """
         busy = [self.y[row.name] for row in self.picture.rows if row.role != "follower"]
         edges = [self.places.top - 110, *sorted(busy), self.places.bottom + 90]
         gaps = [(other - one - 250, one + 130) for one, other in pairwise(edges)]
         room, top = max(gaps)
+        if room < needed:
+            room, top = max((room, top), (gaps[0][0] + 80, gaps[0][1] - 80))
         return top, room
 
     # -- rows -----------------------------------------------------------------------------------------------------
@@ -468,24 +475,47 @@ class Painting:
         ]
 
     def _deleted(self, row: Row, y: float) -> list[Shape]:
-        """If a node has just deleted entries, draw each of them crossed out, below its old place. This needs room."""
+        """If a node has just deleted entries, draw them crossed out, beside the node or below their old places."""
         cells = [cell for name, cell in self.picture.deleted if name == row.name and cell.index in self.columns]
-        if not cells or self.gap < 40:
+        if not cells:
+            return []
+        if self.gap < 58 and (beside := self._deleted_beside(row, cells, y)):
+            return beside
+        if self.gap < 40:
             return []
         height = min(50.0, self.gap - 8)
         y += self.cell_height / 2 + 4 + height / 2
         found: list[Shape] = []
         for cell in cells:
-            found += self._lost(f"{row.name} deleted {cell.index}", cell, y, height)  # not for people
+            key = f"{row.name} deleted {cell.index}"  # not for people
+            found += self._lost(key, cell, self._entry_x(cell.index), y, height)
         # Below an entry that stays, the word would seem to be about that entry.
         x, is_last = self._entry_x(cells[-1].index + 1) + 6, all(it.index <= cells[-1].index for it in row.log)
         if is_last and x + width_of(tr("deleted"), 32) <= self.places.right:
             found.append(Text(f"{row.name} deleted", 1, x, y + 11, tr("deleted"), 32, self.theme.bad))
         return found
 
-    def _lost(self, key: str, cell: Cell, y: float, height: float) -> list[Shape]:
+    def _deleted_beside(self, row: Row, cells: list[Cell], y: float) -> list[Shape]:
+        """Draw deleted entries in their full size, at the left of a follower. Return nothing if there is no room."""
+        picture, places, word = self.picture, self.places, tr("deleted")
+        left = places.line_x - self.radius - 16 - len(cells) * places.column
+        start = left - 12 - width_of(word, _SMALLEST)
+        # A leader's crown reaches into the row above the leader.
+        is_near = any(it.role != "follower" and 0 <= self.y[it.name] - y < 170 for it in picture.rows)
+        is_near = is_near and start < places.forward_x + 40
+        is_taken = picture.bars or picture.is_asked or picture.arrows() or picture.is_cut(row)
+        has_client = any(it and it.node == row.name for it in (picture.client, *picture.waiting))
+        if start < places.margin or is_near or is_taken or has_client:
+            return []
+        found: list[Shape] = [Text(f"{row.name} deleted", 1, start, y + 13, word, _SMALLEST, self.theme.bad)]
+        for place, cell in enumerate(cells):
+            key = f"{row.name} deleted {cell.index}"  # not for people
+            found += self._lost(key, cell, left + place * places.column, y, self.cell_height)
+        return found
+
+    def _lost(self, key: str, cell: Cell, x: float, y: float, height: float) -> list[Shape]:
         """Draw an entry that is crossed out. It keeps the colour of its term, and its text stays readable."""
-        theme, x, width = self.theme, self._entry_x(cell.index), self.places.column - 8
+        theme, width = self.theme, self.places.column - 8
         fill, line = mix(theme.ground, term_colour(cell.term), 0.2), term_line(cell.term, theme)
         box = Box(key, 1, *_inside(x, y - height / 2, width, height, 2), 11, fill, line, 4, DASHED)
         slope = height / 2 - 6
@@ -505,7 +535,7 @@ class Painting:
         key = f"{row.name} entry {cell.index} {term}"  # not for people
         top = y - height / 2
         if cell.state == "lost":
-            return self._lost(key, cell, y, height)
+            return self._lost(key, cell, x, y, height)
         if cell.state == "committed":
             ink = text_on_term(term)
             fill = term_colour(term)

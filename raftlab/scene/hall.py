@@ -179,7 +179,7 @@ class Hall:
             found.append(Text(f"scene {place} title", 1, x + indent, y + 326, name, size, theme.ink, bold=True))
         keys = (
             ("PageUp PageDown", tr("choose")),
-            ("enter", tr("show this scene")),
+            ("enter F5", tr("show this scene")),
             ("a–z", tr("search more scenarios")),
         )
         return [*found, *self._keys(View(keys=(*keys, ("esc", tr("back")))))]

@@ -25,6 +25,7 @@ from raftlab.scene.story.after_action import (
     name_own_entry,
     nothing_missing,
 )
+from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.gaps import explain_gaps
 
 if TYPE_CHECKING:
@@ -33,7 +34,6 @@ if TYPE_CHECKING:
     from raftlab.core.commands import AnyCommand
     from raftlab.core.model import Cluster
     from raftlab.scene.scene import Scene
-    from raftlab.scene.story.beat import Beat
     from raftlab.session.lane import Lane
     from raftlab.trace import Timeline
 
@@ -308,6 +308,12 @@ class Player:
         stop = end_of_story(lane.timeline, position) if is_lecture else None
         self.show = Show(lane.timeline, start=position + 1, stop=stop, is_lecture=is_lecture)
         if is_lecture:
+            if isinstance(command, Propose) and f"`{command.text}`" not in self.show.beats[0].sentence:
+                # Something else happens first. Without a beat for the request, an entry would appear without a word.
+                say = tr("You send `{command}` to the leader.", command=command.text)
+                asked = Beat("own", lane.timeline.postings("CommandGiven")[-1], at_us, {}, sentence=say)
+                beats = [asked, *self.show.beats]
+                self.show = Show(lane.timeline, beats=beats, start=position + 1, stop=stop, is_lecture=True)
             self.show.simplify_commits()
         if any(client.workload for client in lane.state().clients.values()):
             own = [it.text for _, it in self.actions if isinstance(it, Propose)]

@@ -8,7 +8,7 @@ choice, closes the help, or opens or closes the list of scenes.
 from __future__ import annotations
 
 from itertools import permutations
-from string import ascii_letters, ascii_lowercase
+from string import ascii_letters
 from typing import TYPE_CHECKING, Final, Literal
 
 from msgspec import Struct
@@ -47,6 +47,8 @@ _LAST_KEYS: Final = (("PageUp", tr_as("key", "back")), ("F5", tr("full screen"))
 """The help lists these keys in the last picture."""
 _WATCHING_KEYS: Final = (("PageDown", tr("go on")), *_LAST_KEYS)
 """The help lists these keys if the teacher can't change the picture."""
+_FREE_SEATS: Final = "zvutsrqpnmkjhgfedcba"
+"""The teacher buys these seats with the key `w`. The lecture's own buyers want the seats w, x and y."""
 _NODE_FIRST: Final = tr("Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.")
 _ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the network.")
 
@@ -137,6 +139,11 @@ class Presenter:
         return "s" if self._helping else "escape"
 
     @property
+    def is_listing(self) -> bool:
+        """Return whether the list of scenes is open. There, F5 shows the chosen scene and doesn't change the screen."""
+        return self._listing
+
+    @property
     def moving(self) -> bool:
         """Return whether the picture changes with time."""
         return not self._black and not self._listing and not self.slide and self.player.moving
@@ -149,7 +156,7 @@ class Presenter:
     # -- keys -----------------------------------------------------------------------------------------------------
 
     def press(self, key: str) -> None:
-        """Handle a key: one of `NEXT` or `BACK`, "escape", "home", "end", or a character."""
+        """Handle a key: one of `NEXT` or `BACK`, "escape", "home", "end", "f5", or a character."""
         if self._helping and key in ("escape", "?", "h"):
             self._helping = False
             return
@@ -301,8 +308,8 @@ class Presenter:
             self._chosen = max(0, self._chosen - 1)
         elif key in ("pageup", "pagedown"):
             self._chosen = (self._chosen + (1 if key == "pagedown" else -1)) % max(1, len(found))
-        elif key == "enter" or (key in ("space", *BLACK) and not self._typed):  # A remote control has no Enter key.
-            self._open(found, self._chosen)
+        elif key in ("enter", "f5") or (key in ("space", *BLACK) and not self._typed):
+            self._open(found, self._chosen)  # A remote control has no Enter key.
         elif digits in numbers or key in numbers:
             self._open(found, int(digits if digits in numbers else key) - 1)
         elif any(it.startswith(digits) for it in numbers):
@@ -428,7 +435,7 @@ class Presenter:
             self._message = tr("There is no leader now, so no node can store your entry.")
         elif self.player.show.is_lecture:  # In the lecture's story, each entry has a buyer. So you buy a free seat.
             count = sum(isinstance(it, Propose) for _, it in self.player.actions)
-            text = f"{ascii_lowercase[count % 20]}={YOU}"
+            text = f"{_FREE_SEATS[count % len(_FREE_SEATS)]}={YOU}"
             if any(it.workload and it.workload.text == "{name}" for it in cluster.clients.values()):
                 text = f"{YOU}{count + 1}" if count else YOU  # This scene's entries are only names.
             self._do(Propose(text, leader))

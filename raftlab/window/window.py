@@ -153,7 +153,7 @@ class Window:
         name = pygame.key.name(event.key)
         if event.mod & pygame.KMOD_CTRL and name in ("q", "c", "w"):
             self.close()
-        elif name in ("f5", "f11"):
+        elif name == "f11" or (name == "f5" and not self.presenter.is_listing):
             if not self._full:
                 self._windowed = self._surface.get_size()
             self._full = not self._full

@@ -168,7 +168,7 @@ def test_a_leader_that_steps_down_keeps_its_buyer_and_the_message_in_the_picture
 def test_the_word_deleted_is_not_below_an_entry_that_stays() -> None:
     (step,) = steps(scene(6), "log.drop")
     shapes = {it.key: it for it in Drawing(DARK).painting(scene(6).act(step).end).shapes()}
-    assert box(shapes["n1 deleted"])[0] > shapes["n1 deleted 2"].x + shapes["n1 deleted 2"].width
+    assert box(shapes["n1 deleted"])[0] < shapes["n1 deleted 2"].x < shapes["n1 disc"].x
 
 
 def test_each_sale_shows_its_term() -> None:

@@ -375,7 +375,7 @@ def test_a_key_that_cannot_work_says_why(keys: str, message: str) -> None:
 def test_w_writes_to_the_chosen_node_if_it_leads_and_otherwise_to_the_leader(keys: str, leader: str) -> None:
     it = at_first("two-leaders", "own")
     press(it, *keys)
-    assert it.player.state().nodes[leader].log.tail(1)[0].text == "a=You"
+    assert it.player.state().nodes[leader].log.tail(1)[0].text == "z=You"
 
 
 def test_the_end_of_the_bet_names_the_entries_that_have_left_the_picture() -> None:
@@ -395,7 +395,7 @@ def after_a_lost_entry() -> Scene:
 
 def test_a_deleted_request_does_not_look_lost_if_the_leader_has_another_copy() -> None:
     scene = after_a_lost_entry()
-    assert scene.sentence == "n1 deletes `a=You` and `#3`."
+    assert scene.sentence == "n1 deletes `z=You` and `#3`."
     assert scene.reason == "No leader has committed the deleted entries. But n4 has another copy of `#3`."
 
 
@@ -426,12 +426,47 @@ def test_the_last_step_says_that_w_commits_an_older_terms_entry() -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "keys", "command"), [("crash-any-node", "w1/w", "You2"), ("two-leaders", "4w", "a=You")]
+    ("name", "keys", "reason"),
+    [
+        ("crash-any-node", "w1/w", "`You2` is your own test entry."),
+        ("two-leaders", "4w", "`z=You` means that you want seat z."),
+    ],
 )
-def test_the_first_caption_about_the_teachers_entry_says_whose_it_is(name: str, keys: str, command: str) -> None:
+def test_the_first_caption_about_the_teachers_entry_says_whose_it_is(name: str, keys: str, reason: str) -> None:
     it = at_first(name, "own")
     press(it, *keys)
-    assert scene_of(it).reason.startswith(f"`{command}` is your own test entry.")
+    assert scene_of(it).reason.startswith(reason)
+
+
+@pytest.mark.parametrize("name", ["3-ann-buys", "4-promise", "5-crash-any-node", "6-two-leaders"])
+def test_at_each_step_the_first_caption_after_w_is_about_your_entry(name: str) -> None:
+    for step in steps(name):
+        it = at_step(parts()[name], step)
+        press(it, "w")
+        if given(it):
+            assert "`z=You`" in scene_of(it).sentence or "your entry" in scene_of(it).sentence, step
+
+
+def test_a_deleted_entry_is_as_large_as_the_entry_that_replaces_it() -> None:
+    frame = Hall(DARK).frame(at_first("two-leaders", "log.drop").view())
+    shapes = {it.key: it for it in frame.still}
+
+    assert shapes["n2 deleted 2"].height >= shapes["n2 entry 2 2"].height - 1
+    assert shapes["n2 deleted 2"].x + shapes["n2 deleted 2"].width < shapes["n2 disc"].x
+
+
+def test_the_live_question_does_not_shrink_the_picture_if_the_leader_is_in_the_middle() -> None:
+    it = at_step(parts()["5-crash-any-node"], 0)
+    press(it, "1", "c", "pagedown", "pagedown")
+    scene = scene_of(it)
+    roles = ["follower", "follower", "leader", "follower", "follower"]
+    rows = tuple(replace(row, role=role) for row, role in zip(scene.after.rows, roles, strict=True))
+    scene = replace(scene, after=replace(scene.after, rows=rows, bars=()))
+    question = next(beat.question for beat in at_first("crash-any-node", "own").player.show.beats if beat.question)
+
+    frames = [Hall(DARK).frame(View(replace(scene, question=asked))) for asked in (None, question)]
+
+    assert frames[0].still == frames[1].still
 
 
 def test_the_progress_bar_continues_after_an_action() -> None:

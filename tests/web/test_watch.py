@@ -233,6 +233,18 @@ def test_the_mouse_reaches_the_second_page_of_scenes():
     assert "scene=7" in reader.now["address"]
 
 
+def test_f5_shows_the_chosen_scene_only_in_the_list_of_scenes():
+    reader = Reader("#/present/short-lecture?scene=2")
+    for key in ("s", "pagedown"):
+        reader.send({"key": key})
+    assert "f5" in reader.now["keys"]
+    assert not any(it.attributes.get("data-keys") == "f5" for it in reader.view.walk())
+
+    reader.send({"key": "f5"})
+    assert "scene=3" in reader.now["address"]
+    assert any(it.attributes.get("data-keys") == "f5" for it in reader.view.walk())
+
+
 def test_a_scene_from_a_link_or_the_list_shows_what_its_sentence_says():
     assert "no connection" in str(Reader("#/present/lecture?scene=6").now)
     reader = Reader("#/present/lecture")

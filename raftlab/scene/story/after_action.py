@@ -80,6 +80,9 @@ def name_own_entry(beats: list[Beat], command: str) -> None:
         return  # `name_buyers` calls it "your entry".
     if beat := next((it for it in beats if f"`{command}`" in it.sentence), None):
         yours = tr("`{command}` is your own test entry.", command=command)
+        seat, _, buyer = command.partition("=")
+        if buyer == YOU:
+            yours = tr("`{command}` means that you want seat {seat}.", command=command, seat=seat)
         beat.facts["whose"] = sentences(yours, beat.facts.get("whose", ""))
         beat.reason = sentences(yours, beat.reason)
 

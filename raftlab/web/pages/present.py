@@ -91,7 +91,8 @@ class Lecture(Page):
             self._presenter.tick(elapsed_ms)
 
     def keys(self) -> Collection[str]:
-        return (*NEXT, *BACK, *BLACK, "escape", "home", "end", *"/?-", *ascii_letters, *digits)
+        start = ("f5",) if self._presenter.is_listing else ()
+        return (*NEXT, *BACK, *BLACK, *start, "escape", "home", "end", *"/?-", *ascii_letters, *digits)
 
     def press(self, key: str) -> None:
         while self._replay.waiting:  # The key comes after the link's actions.
@@ -204,12 +205,13 @@ class Lecture(Page):
             tr_as("keyboard", "Keys"): "?",
         }
         link = self.address()
+        full, full_key = (tr("Full screen"), None) if self._presenter.is_listing else (tr("Full screen (F5)"), "f5")
         return tag(
             "nav.row",
             (button(label, partial(self._click, key)) for label, key in keys.items()),
             button(tr("Dark") if self._hall.theme is LIGHT else tr("Light"), self._change_colours),
             any(part.notes for part in self._parts) and button(tr("Save the notes"), self._save_notes),
             link and button(tr("Copy the link"), self._confirm_copy, data_copy=self._browser.site + link),
-            button(tr("Full screen (F5)"), self._click, main=True, data_fullscreen=True, data_keys="f5"),
+            button(full, self._click, main=True, data_fullscreen=True, data_keys=full_key),
             tag("a.button", tr("Leave"), href=self._back()),
         )
