@@ -248,6 +248,8 @@ class Painting:
         self.y = {row.name: y for row, y in zip(picture.rows, self.ys, strict=True)}
         self.rows = {row.name: row for row in picture.rows}
         self.radius = min(52.0, self.row_height * 0.40)
+        # A small circle has room for a name, but not for a term.
+        self.has_pills = self.row_height < (65 if picture.without_terms else 100)
         has_terms = not picture.without_terms and places.columns <= COLUMNS
         self.cell_height = min(90.0 if has_terms else 80.0, self.row_height * 0.66)
         self.gap = self.row_height - self.cell_height  # This much room is free between two logs.
@@ -261,8 +263,8 @@ class Painting:
             if self.picture.is_asked and not self.places.bars_on_top:
                 left += OPTION + 24
             elif self.picture.rows[place].role != "follower":
-                is_beside = self._neighbours(self.picture.rows[place], above=True)  # So is the crown.
-                left = self.places.forward_x + (-64 if is_beside else 100)
+                is_small = self._neighbours(self.picture.rows[place], above=True)  # The crown fits below the line.
+                left = self.places.forward_x + (-64 if is_small else 100)
             elif not self.places.bars_on_top and any(abs(self._bar_y(bar) - y) < 120 for bar in self.picture.bars):
                 left += self.places.bar_width + 24
             right = float(self.places.right)
@@ -408,7 +410,7 @@ class Painting:
 
     def _reach(self, row: Row) -> float:
         """Return half the width of a node."""
-        return PILL[0] / 2 if self.row_height < 100 else self.size(row)
+        return PILL[0] / 2 if self.has_pills else self.size(row)
 
     def _time_left(self, row: Row, y: float) -> list[Shape]:
         """Write the time on a node's election timer into its row, after the longest log."""
@@ -607,7 +609,7 @@ class Painting:
     # -- nodes ----------------------------------------------------------------------------------------------------
 
     def _node(self, row: Row, x: float, y: float, radius: float) -> list[Shape]:
-        if self.row_height * 0.4 < 40:
+        if self.has_pills:
             return self._pill(row, x, y)
         theme, key, crashed = self.theme, row.name, row.status == "crashed"
         colour, ink = term_colour(row.term or 0), text_on_term(row.term or 0)
@@ -658,10 +660,12 @@ class Painting:
         return Path(f"{row.name} timer", 1, points, self.theme.ink if row.runs_out_next else self.theme.muted, 11)
 
     def _crown_on(self, row: Row, x: float, y: float, radius: float, gap: float) -> Path:
-        """Draw a crown above a node. If a leader or candidate is directly above, draw it beside the node."""
-        if self._neighbours(row, above=True):
-            return self._crown(row, x + radius + 46, y - 12 - gap, 72)
-        return self._crown(row, x, y - radius - gap, radius)
+        """Draw a crown above a node. If a leader or candidate leaves no room there, draw it beside the node."""
+        if not self._neighbours(row, above=True):
+            return self._crown(row, x, y - radius - gap, radius)
+        if any(self.picture.rows[place].name == row.name for place in self.picture.cuts):
+            return self._crown(row, x, y - radius - gap, 70)
+        return self._crown(row, x + radius + 46, y - 12 - gap, 72)
 
     def _crown(self, row: Row, x: float, y: float, radius: float) -> Path:
         """Draw a crown with its base at (x, y). The crown is smaller if a leader or candidate is directly above it."""

@@ -118,6 +118,7 @@ class Show:
         self._first_us = timeline.time_of(0)
         self.hidden = tuple(hidden)
         self._cuts = cuts
+        self._own_reasons = {tr(line.why) for line in lines if line.why}
         self.is_lecture, self._follows_action = is_lecture, start > 0
         self.beats = list(beats) or story.beats
         self._director = Director(Stage(timeline, story.commits, is_steady=is_lecture))
@@ -157,7 +158,9 @@ class Show:
         for beat in self.beats:
             if beat.kind in WITHOUT_TERM:
                 beat.sentence = WITHOUT_TERM[beat.kind].format(**beat.facts)
-            if tr("term") in beat.reason:
+            if beat.kind in ("elect.start", "elect.two") and beat.reason not in self._own_reasons:
+                beat.reason = tr("A ring without a crown marks a candidate: a node that wants to become the leader.")
+            elif tr("term") in beat.reason:
                 beat.reason = ""
 
     def explain_filled_copies(self) -> None:

@@ -14,9 +14,9 @@ from raftlab.core.log import Log
 from raftlab.scene.acts import look_of
 from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK
-from raftlab.scene.drawing import Drawing
-from raftlab.scene.places import fitted
-from raftlab.scene.shapes import SOLID, Box, Text
+from raftlab.scene.drawing import Drawing, Painting
+from raftlab.scene.places import WIDE, fitted
+from raftlab.scene.shapes import SOLID, Box, Circle, Text
 from raftlab.scene.story import status
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
@@ -414,3 +414,20 @@ def test_deleted_entries_stay_in_their_columns(step: int, indices: tuple[int, ..
     columns = {it.key: it.x for it in frame.still if isinstance(it, Text)}
     assert [middles[f"n3 deleted {it}"] for it in indices] == pytest.approx([columns[f"column {it}"] for it in indices])
     assert "× z=q" in texts_in(scene)[1]
+
+
+def test_an_election_before_lesson_4_explains_the_ring_and_names_no_timer() -> None:
+    show = at("odd-node-sizing", 4)
+    show.solve()
+
+    reasons = " ".join(it.reason for it in show.players[0].show.beats)
+    assert "marks a candidate" in reasons
+    assert "timer" not in reasons
+
+
+def test_seven_nodes_without_terms_are_circles() -> None:
+    picture = last_scenes("quorum-math", 7)[0].after
+
+    shapes = Painting(DARK, picture, picture, WIDE).shapes()
+
+    assert [type(it) for it in shapes if it.key.endswith(" disc")] == [Circle] * 7

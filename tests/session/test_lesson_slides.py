@@ -147,6 +147,15 @@ def test_a_crown_stays_out_of_the_ring_of_the_leader_above() -> None:
     assert all(dist(it, (ring.x, ring.y)) > ring.radius for it in zip(points[::2], points[1::2], strict=True))
 
 
+def test_a_crown_below_a_partition_is_between_its_node_and_the_line() -> None:
+    picture = Picture((Row("n1", "old"), Row("n2", "leader"), Row("n3"), Row("n4"), Row("n5")), cuts=(1,))
+    shapes = {it.key: it for it in Painting(DARK, picture, picture, WIDE).shapes()}
+
+    points = shapes["n2 crown"].points
+    assert min(points[::2]) < shapes["n2 disc"].x < max(points[::2])
+    assert min(points[1::2]) > shapes["cut 1"].points[1] + 5
+
+
 def test_the_next_leader_has_the_shortest_timer_during_the_question() -> None:
     show = parts_of("elections")[2].open().show
 

@@ -138,7 +138,7 @@ class Learner(Reader):
                 self.choose(*[node] * ("escape" in self.buttons()))
             case c.Propose(text, node):
                 self.press("p")
-                self.choose(*["type another"] * bool(self.play.step.offer), f"to {node or 'the leader'}")
+                self.choose(*["type something else"] * bool(self.play.step.offer), f"to {node or 'the leader'}")
                 self.write(text)
             case c.Partition((side, *_)):
                 self.press("/")

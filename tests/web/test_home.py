@@ -41,7 +41,20 @@ def test_after_an_early_crash_of_the_leader_the_rule_for_older_terms_is_left_out
     assert not any("your own" in it.reason for it in scenes)
     assert any("all entries before it are safe" in it.reason for it in scenes)
     assert not any(bar.blocked for it in scenes for bar in it.after.bars)
-    assert all("A term is" in it.reason for it in scenes if "term" in it.sentence + it.reason)
+
+
+@pytest.mark.parametrize("clicks", [("Crash n4", "Restart n4"), ("Crash n4", "Crash n1", "Crash n2", "Restart n4")])
+def test_an_election_changes_no_colour_and_explains_the_ring(clicks):
+    reader, scenes = Reader(""), []
+    for click in clicks:
+        reader.use(click)
+        for _ in range(25):
+            reader.send({"tick": 1000})
+            scenes.append(reader.host.page._scene())
+
+    assert {it.term for scene in scenes for row in scene.after.rows for it in (row, *row.log)} == {1}
+    assert not any("term" in it.sentence + it.reason for it in scenes)
+    assert any("marks a candidate" in it.reason for it in scenes)
 
 
 def test_without_a_majority_the_cluster_waits_for_a_restart():

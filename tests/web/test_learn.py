@@ -378,3 +378,16 @@ def test_a_caption_about_two_clusters_goes_across_both():
         "across",
         "hidden",
     ]
+
+
+def test_a_reload_keeps_the_last_step_of_a_lesson():
+    learner = at("why-logs", "exam-no-majority")
+    learner.finish_lesson()
+
+    learner.send({"open": learner.now["address"]})
+
+    assert "step 7 of 7" in learner.view.text
+
+
+def test_a_link_to_the_last_step_skips_nothing_in_an_unfinished_lesson():
+    assert "step 1 of 7" in Reader("#/learn/why-logs?step=last").view.text

@@ -12,7 +12,7 @@ from raftlab.content import data_path
 from raftlab.core.commands import Crash, Propose, Restart
 from raftlab.core.model import UP, Cluster, Scheduled
 from raftlab.core.scenario import Scenario
-from raftlab.language import sentences, tr, tr_as
+from raftlab.language import tr, tr_as
 from raftlab.scene.picture import Picture, Row
 from raftlab.scene.scene import AFTER_A_KEY_MS, Scene, Show
 from raftlab.session.lane import Lane
@@ -40,6 +40,7 @@ def _new_player() -> Player:
     lane = Lane.begin(Scenario(seed=4, script=script))
     lane.move_to(_FIRST_COMMANDS_US[-1] + 100_000)
     player = Player(lane, Show(lane.timeline, start=lane.timeline.index_at(_FIRST_COMMANDS_US[-1] - 1) + 1))
+    player.show.hide_terms()
     player.at_ms = AFTER_A_KEY_MS
     return player
 
@@ -130,9 +131,7 @@ class Home(Page):
         """Give a command, and explain its result to a visitor who has done no lesson yet."""
         self._player.act(command)
         self._player.show.simplify_commits()
-        for beat in self._player.show.beats:
-            if beat.kind == "elect.win":
-                beat.reason = sentences(beat.reason, tr("A term is the number of an election period."))
+        self._player.show.hide_terms()
 
     def _play_or_pause(self) -> None:
         self._is_playing, self._alone = not self._is_playing, 0
@@ -149,8 +148,8 @@ class Home(Page):
 
 @lru_cache(maxsize=4)  # The drawing reuses its shapes only if it gets the same object again.
 def _plain(picture: Picture) -> Picture:
-    """Return the picture without terms and pale nodes. No legend explains them here, and a pale node looks crashed."""
-    return replace(picture.without_pale_nodes(), faint_logs=False, without_terms=True)
+    """Return the picture without pale nodes. No legend explains them here, and a pale node looks crashed."""
+    return replace(picture.without_pale_nodes(), faint_logs=False)
 
 
 def _command(number: int) -> Propose:

@@ -26,7 +26,7 @@ def open_page(browser: Browser, address: Address) -> Page:
         return Problem(tr("The course has no lesson with this name."))
     from raftlab.web.pages.lesson import LessonPage
 
-    return LessonPage(browser, address.name)
+    return LessonPage(browser, address.name, at_end=address.options.get("step") == "last")
 
 
 class Course(Page):

@@ -36,11 +36,16 @@ from raftlab.web.stage import Stage, calm, caption, is_crowded
 
 
 class LessonPage(Page):
-    """Shows a lesson. It opens at the step where the learner left it."""
+    """Shows a lesson. It opens at the step where the learner left it.
 
-    def __init__(self, browser: Browser, name: str) -> None:
+    If the learner left a finished lesson at its last step, it starts again. With `at_end`, it opens at that step.
+    """
+
+    def __init__(self, browser: Browser, name: str, *, at_end: bool = False) -> None:
         self.play = play = LessonPlay(*open_lesson(name), BrowserProgress(browser))
-        self.title, self._browser = play.words.title, browser
+        if at_end and play.is_repeated:
+            play.go(play.last_open)
+        self.title, self._browser, self._name = play.words.title, browser, name
         self._controls = controls = LessonControls(play, self._begin_step, self._end)
         self._show = controls.show
         self._acting = Acting(
@@ -67,6 +72,10 @@ class LessonPage(Page):
 
     def _end(self) -> None:
         self._browser.go(f"#/learn/{self._following.name}" if self._following else "#/learn", ())
+
+    def address(self) -> str:
+        """Return an address that keeps the step after a reload. The saved progress keeps all steps but the last."""
+        return f"#/learn/{self._name}" + "?step=last" * (self.play.index == self.play.steps - 1)
 
     def is_moving(self) -> bool:
         return self._show.moving
