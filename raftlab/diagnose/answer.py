@@ -689,7 +689,9 @@ class _Writer:
         lasts = {(it.kind, *it.nodes): it for it in self.outcomes}.values()
         # The cluster can have a leader again and still have such trouble.
         can_last = any(kinds()[it.kind].until == "unknown" or it.kind == "many-elections" for it in lasts)
-        ended = ("back" in it.marks or it.kind == "paused" or self.outcomes[it].works_again for it in lasts)
+        # A node that returns disturbs the cluster only until the next election.
+        rest = (it for it in lasts if not (it.values.get("away") and "new_leader" in it.marks))
+        ended = ("back" in it.marks or it.kind == "paused" or self.outcomes[it].works_again for it in rest)
         return self.ending["all_follow"] and not can_last and all(ended)
 
     def last_state(self, findings: Sequence[Finding]) -> str:
@@ -703,6 +705,8 @@ class _Writer:
             writes = tr("Nobody can write, because an alarm is on.")
         elif ending["has_majority"] and self._seems_over():
             writes = tr("The trouble seems to be over.")
+        elif ending["shutdown"] and ending["leader"] and self._seems_over():
+            writes = tr("Before the shutdown, the trouble seems to be over.")
         elif ending["enough"] and not ending["shutdown"] and any(ending[it] for it in ("leader", "down")):
             writes = tr("raftlab can't tell whether writes succeed.")
         if ending["has_majority"] and not ending["replaced"]:

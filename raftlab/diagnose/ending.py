@@ -207,7 +207,7 @@ def state_at_the_end(history: History) -> dict[str, Any]:
     supporters = voters & _supporters(history, leader) - {*down, *searching} if leader and not is_split else set()
     return {
         "has_majority": len(supporters) > 1 and 2 * len(supporters) > len(voters) and not history.shutdown,
-        "all_follow": supporters == voters and not (down or searching),
+        "all_follow": len(supporters) > 1 and supporters == voters and not (down or searching),
         "is_split": is_split,
         "shutdown": bool(history.shutdown),
         "too_few": too_few,

@@ -27,7 +27,7 @@ from raftlab.trace import Timeline
 from raftlab.web.elements import abbreviated, tag
 from raftlab.web.finding import _advice, command
 from raftlab.web.page import Browser
-from raftlab.web.pages.debug import files, run
+from raftlab.web.pages.debug import files, run, stepper
 from raftlab.web.pages.debug.run import RunView
 from raftlab.web.pages.debug.stepper import Stepper
 from raftlab.web.pages.debug.time_scale import TimeScale
@@ -1184,3 +1184,45 @@ def test_the_page_explains_a_short_id_and_the_number_of_votes():
 
     assert "98f means 98fe54c5cd3f474" in texts(reader, "remarks")[0]
     assert "A candidate needs 3 of the 4 possible votes." in reader.view.text
+
+
+def test_a_note_explains_the_stripes_that_replace_the_bar_of_a_snapshot():
+    def note(columns):
+        return stepper._snapshot_note(Mock(rows=[Mock(snapshot=42, log=())], columns=columns)).text
+
+    assert "1–42 is a snapshot" in note((41, 42, 43))
+    assert "stripes" not in note((41, 42, 43))
+    assert "stripes at the left of a log mean a snapshot" in note((43, 44, 45))
+
+
+def test_a_short_id_does_not_look_like_a_number():
+    short = run._short_names({"4587a0c8d9ee1f04", "5b6620c8d9ee1f04"})
+
+    assert sorted(short.values()) == ["458…", "5b6"]
+
+
+def test_a_note_gives_the_name_in_raft_for_the_message_in_a_log_line():
+    reader = dropped(*LOGS)
+    reader.use("n2 leads term 8.")
+    assert "means RequestVote" not in reader.view.text
+
+    reader.use("All events")
+    reader.use("Find a text or a time", "enter", "sent MsgVote request")
+    while reader.host.page.is_moving():
+        reader.host.page.tick(1)
+    reader.use("Why?")
+
+    assert "MsgVote means RequestVote" in reader.view.text
+
+
+def test_the_banner_says_that_the_trouble_is_over_before_a_shutdown():
+    assert "Before the shutdown, the trouble seems to be over." in texts(dropped(*LOGS), "ending")[0]
+
+
+def test_the_page_says_that_a_reload_closes_the_files():
+    def asks(reader):
+        return any("data-has-files" in it.attributes for it in reader.view.walk())
+
+    assert "After a reload" in Reader("#/debug").view.text
+    assert asks(dropped(*LOGS))
+    assert not asks(Reader("#/debug/example"))

@@ -35,6 +35,10 @@ def test_three_etcd_logs_that_are_dropped_on_the_home_page_get_their_diagnosis(v
     plain.write_text("A browser refuses to read a file that has changed.")
     page.keyboard.press("1")
     page.wait_for_selector(".raw:has-text('n1.log:')")
+    with page.expect_event("dialog") as question:
+        page.evaluate("setTimeout(() => location.reload())")
+    assert question.value.type == "beforeunload"
+    question.value.dismiss()
 
 
 @contextmanager

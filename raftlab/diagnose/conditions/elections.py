@@ -298,7 +298,7 @@ def _is_asleep(case: Case, leader: str, last: Sign) -> bool:
 def name_all_who_search(case: Case) -> bool:
     """Add to the case all nodes that look for a leader at the same time."""
     case.nodes = sorted({it.node for it in case.history.all("search", "", case.start_us, case.end_us)})
-    case.values["nobody_leads"] = _nobody_leads(case)
+    _note_that_nobody_leads(case)
     return True
 
 
@@ -332,16 +332,19 @@ def _note_the_new_voter(case: Case) -> bool:
     return case.mark("added", added)
 
 
-def _nobody_leads(case: Case) -> bool:
-    """Return whether the case lasts from the step down of the last leader to the election of the next leader."""
+def _note_that_nobody_leads(case: Case) -> None:
+    """Record the time without any leader, if the last leader steps down and the next election ends the case."""
     history = case.history
     old, new = history.last("new-leader", end_us=case.start_us), history.first("new-leader", start_us=case.start_us)
-    if not (old and new and old.node == case.node and "gave_up" in case.marks):
-        return False
+    if not (old and new and abs(new.at_us - case.end_us) < SECOND):
+        return
+    step_down = history.first("lost-majority", old.node, old.at_us, min(new.at_us, case.end_us))
+    if not step_down:
+        return
     # The nodes without log files must be too few to elect a leader that the files don't show.
-    seen = [it for it in case.voters if history.first("line", it, end_us=case.start_us)]
-    seen = [it for it in seen if history.last_us[it] >= new.at_us - SECOND]
-    return abs(new.at_us - case.end_us) < SECOND and case.is_majority(len(seen))
+    seen = [it for it in case.voters if history.first("line", it, end_us=step_down.at_us)]
+    if case.is_majority(sum(history.last_us[it] >= new.at_us - SECOND for it in seen)):
+        case.marks["last_step_down"], case.values["nobody_leads_us"] = step_down, case.end_us - step_down.at_us
 
 
 def all_are_alone(case: Case) -> bool:

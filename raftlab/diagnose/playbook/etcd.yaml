@@ -572,7 +572,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: Then run `systemctl daemon-reload`. etcd gets the new limit only at its next start.
     - text: "{?ends}{?not_back}If {node} is still down, start it with its old data."
     - text: *start-others
-    - {text: Find the client with the most connections., command: ss -tnp | grep etcd}
+    - text: Find the client with the most connections.
+      command: ss -tnp | grep etcd | tr -s ' ' | cut -d ' ' -f 5 | sed 's/:[0-9]*$//' | sort | uniq -c | sort -rn
+      reason: Run this command as root on the node's machine. It counts etcd's connections for each address.
   restored: [*watchers]
   revision-back: [*watchers]
   slow-disk:

@@ -151,7 +151,7 @@ damaged-files:
     <<: &fatal-steps
       first: ["{node} stops with `{error}`.", "{node} stops with `{text}`."]
       stop: *stops
-      last: "At least {count} lines in {node}'s log file show this error."
+      last: "{node} logs this error again."
       back: *works
     first:
       - "{?bad_length}{node} stops with `{error}`. In its Raft log on disk (the WAL), a record has an impossible length."
@@ -967,7 +967,7 @@ cut-off:
   headline:
     - "{?absent}{node} could not hear leader {leader}."
     - "{node} was cut off from the majority. The other nodes continued with leader {leader}."
-  effect: &no-leader ["{?nobody_leads}The cluster had no leader for {length}, from {time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} to {end}, and perhaps for longer, {node} finds no leader."]
+  effect: &no-leader ["The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} to {end}, and perhaps for longer, {node} finds no leader."]
   steps: &search-steps
     first_try: ["{?one_try}{node} asks for votes. It gets no answer from {silent}.", "{?one_try}{node} asks for votes.", "{node} begins to ask for votes. It asks at least {tries}, and gets no answer from {silent}.", "{node} begins to ask for votes. It asks at least {tries}."]
     gave_up: *gives-up

@@ -361,6 +361,8 @@ for (const name of ["resize", "storage", "focus"]) addEventListener(name, change
 for (const wish of [dark, calm]) wish.addEventListener("change", changed);
 addEventListener("hashchange", () => $(":fullscreen [data-clicker]") && document.exitFullscreen());
 addEventListener("hashchange", open);
+// A reload closes the reader's files, so the browser asks first.
+addEventListener("beforeunload", (event) => $("[data-has-files]") && $("#failure").hidden && event.preventDefault());
 document.fonts.addEventListener("loadingdone", draw);
 addEventListener("toggle", draw, true);
 if (!obstacle) start(); // see failure.js

@@ -72,7 +72,8 @@ class Debug(Page):
         add = self._run.lacks_files and chooser("label", tr("Add a log file"), self._add)
         actions = tag("nav", drop, add, chooser("label", tr("Open other files"), self.take_files))
         top = header(chips(*self._names.values()), tag("span.muted", self._run.about), actions)
-        return tag("div.debug", top, self._drop_note(), tag("main", self._run.view(), id="run"))
+        main = tag("main", self._run.view(), id="run", data_has_files=not self._name)
+        return tag("div.debug", top, self._drop_note(), main)
 
     def address(self) -> str:
         return f"#/debug/{self._name}".rstrip("/")
@@ -233,6 +234,7 @@ class Debug(Page):
             ),
             tag("div.row", chooser("label.button.main", tr("Choose files"), self.take_files), example),
             tag("p", _SYSTEMS),
+            tag("p", tr("raftlab doesn't store your files. After a reload of this page, you must choose them again.")),
         )
 
     def _loading(self, done: float) -> Element:

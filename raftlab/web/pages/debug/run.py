@@ -189,10 +189,15 @@ class RunView:
         self._diagnose()
 
 
+def _short_id(node: str) -> str:
+    """Return the start of an ID, as in the picture. Digits get "…", or a sentence would seem to have a number."""
+    return re.sub(r"^\d+\b", r"\g<0>…", short_name(node))
+
+
 def _short_names(nodes: set[str]) -> dict[str, str]:
     """Shorten each ID as the picture does, and each IP address by its port. Skip nodes that would look the same."""
     forms = {
-        it: short_name(it) if is_etcd_id(original_name(it)) else re.sub(r"^([\d.]{7,}):\d+$", r"\1", it) for it in nodes
+        it: _short_id(it) if is_etcd_id(original_name(it)) else re.sub(r"^([\d.]{7,}):\d+$", r"\1", it) for it in nodes
     }
     counts = Counter(forms.values())
     return {node: form for node, form in forms.items() if form != node and counts[form] == 1}
@@ -203,7 +208,7 @@ def _with_id_note(found: Diagnosis, shortened: list[str]) -> Diagnosis:
     ids = sorted(filter(is_etcd_id, shortened), key=lambda it: it not in found.headline)
     if not ids:
         return found
-    note = tr("This page shortens node IDs: {name} means `{id}`.", name=short_name(ids[0]), id=ids[0])
+    note = tr("This page shortens node IDs: {name} means `{id}`.", name=_short_id(ids[0]), id=ids[0])
     if found.findings:
         return replace(found, remarks=sentences(found.remarks, note))
     return replace(found, headline=sentences(found.headline, note))

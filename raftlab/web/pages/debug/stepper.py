@@ -62,6 +62,7 @@ _LEVELS: Final = {
     "error": tr("{node} logs an error."),
     "fatal": tr("{node} stops with an error."),
 }
+_MESSAGE_NAMES: Final = {"MsgVote": "RequestVote", "MsgPreVote": "PreVote", "MsgApp": "AppendEntries"}
 _TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")
 
 
@@ -385,9 +386,11 @@ class Stepper:
             return None
         return self._raw(origin.file, origin.line)
 
-    def _raw(self, file: str, line: int) -> Element:
+    def _raw(self, file: str, line: int) -> Child:
         text = screen_text(line_of(file, line)[:_LONGEST_LINE])
-        return self._with_hits(tag("p.raw", tag("b", self._place(file, line)), " ", text, tabindex=0))
+        return self._with_hits(tag("p.raw", tag("b", self._place(file, line)), " ", text, tabindex=0)), _message_note(
+            text
+        )
 
     def _row(
         self, position: int, go: Callable[[int], None], note: str = "", *, step: str = "", **attributes: object
@@ -546,12 +549,26 @@ class Stepper:
 
 
 def _snapshot_note(shown: Picture) -> Child:
-    """Return a note that explains the bar of a snapshot, if the picture has one."""
-    for row in shown.rows:
-        if row.snapshot and shown.columns and row.snapshot >= shown.columns[0]:
-            text = tr("The bar `{entries}` is a snapshot. It replaces the old log entries with these numbers.")
-            return tag("p.muted.snapshot-note", marked(text.format(entries=snapshot_text(row.snapshot))))
-    return None
+    """Return a note that explains the bar of a snapshot and the stripes for older entries, if the picture has them."""
+    if not shown.columns:
+        return None
+    first, notes = shown.columns[0], []
+    if bars := [row.snapshot for row in shown.rows if row.snapshot >= first]:
+        text = tr("The bar `{entries}` is a snapshot. It replaces the old log entries with these numbers.")
+        notes.append(text.format(entries=snapshot_text(bars[0])))
+    if first > 1 and any(row.snapshot < first and (row.log or row.snapshot) for row in shown.rows):
+        text = tr("Thin stripes at the left of a log mean a snapshot or entries before index {index}.")
+        notes.append(text.format(index=first))
+    return bool(notes) and tag("p.muted.snapshot-note", marked(sentences(*notes)))
+
+
+def _message_note(line: str) -> Child:
+    """Return a note with Raft's name for the message in a log line. The events use Raft's name."""
+    found = re.search(rf"\b({'|'.join(_MESSAGE_NAMES)})(?:Resp)?\b", line)
+    if not found:
+        return None
+    text = tr("In log files, `{word}` means {name}, and `{word}Resp` means the answer.")
+    return tag("p.muted", marked(text.format(word=found[1], name=_MESSAGE_NAMES[found[1]])))
 
 
 def _notes(shown: Picture) -> Child:
