@@ -3,6 +3,7 @@
 The main process stores all states, and cuts the waiting states into batches. It gives the next batch to a worker.
 If all workers have enough to do, the main process expands the next batch itself.
 The main process adds the results batch by batch, so the order of the states is always the same.
+It never waits for a worker: if it has nothing else to do, it expands the worker's oldest batch, too.
 
 Only the main process runs the rules. A worker has a copy of the caches (see `batches`). If this copy lacks some keys,
 the worker pauses the batch, and asks for the keys. Its next task brings the new rows of the caches.
@@ -41,9 +42,9 @@ if TYPE_CHECKING:
     from raftlab.jobs.states import Integers, Rows
 
 SMALLEST_BATCH = 600
-_TASKS_FOR_A_WORKER: Final = 4
+_TASKS_FOR_A_WORKER: Final = 8
 _BATCHES_IN_A_TASK: Final = 3
-_BATCHES_FOR_A_PROCESS: Final = 24
+_BATCHES_FOR_A_PROCESS: Final = 48
 _MOST_SUCCESSORS: Final = 500_000
 """A batch has about this many successors at most. A search can stop only between two batches."""
 _STATES_FOR_A_BATCH: Final = 100_000
@@ -63,11 +64,14 @@ class Answer(Struct, frozen=True):
 
 
 class _Worker:
-    """A worker, as the main process sees it. The worker has got the first `told` items of `Stepper.news`."""
+    """A worker, as the main process sees it. The worker has got the first `told` items of `Stepper.news`.
 
-    def __init__(self, executor: Executor) -> None:
+    `memory_bytes` is 0 until the worker has started.
+    """
+
+    def __init__(self, executor: Executor, question: Question) -> None:
         self.executor, self.name = executor, uuid4().hex  # Workers in one Dask process need unique names.
-        self.running: deque[Future[Answer]] = deque()
+        self.running: deque[Future[Answer]] = deque([executor.submit(_begin, self.name, question)])
         self.told = self.memory_bytes = 0
 
 
@@ -77,12 +81,11 @@ class SharedSearch(Search):
     def __init__(self, new: Search, question: Question, workers: list[Executor]) -> None:
         super().__init__(new.model, new.most_steps)
         self.parents = self.table = StateTable(self.model)
-        self.workers = [_Worker(executor) for executor in workers]
+        self.workers = [_Worker(executor, question) for executor in workers]
         self._stepper = Stepper(self.model)
         self._begun: deque[range] = deque()  # These batches are not yet in the table.
         self._finished: dict[int, Reached | None] = {}  # None means that we must take the steps one by one.
-        for begun in [worker.executor.submit(_begin, worker.name, question) for worker in self.workers]:
-            begun.result()
+        self._added = 0  # The number of batches that this process has added to the table.
 
     @property
     def batch(self) -> int:
@@ -108,20 +111,18 @@ class SharedSearch(Search):
     def _expand_next(self, count: int) -> int:
         """Add the result of the next batch, and return the size of this batch.
 
-        If the result isn't ready, do other work or wait a moment, and return 0.
-        So the caller can stop the search even if a worker hangs.
+        If the result isn't ready, expand one batch in this process. If that was a later batch, return 0.
         """
         size = min(count, self.batch)
         self._serve_workers(size)
         if self.expanded not in self._finished:
-            if batch := self._take_batch(size):
-                self._finished[batch.start] = self._expand_here(batch, size)
-            else:
-                with suppress(TimeoutError):  # This call only waits for the task.
-                    next(it for it in self.workers if it.running).running[0].exception(timeout=0.01)
+            batch = self._take_batch(size) or self._begun[0]
+            self._finished[batch.start] = self._expand_here(batch, size)
         if self.expanded not in self._finished:
             return 0
-        self._add(self._begun[0], self._finished.pop(self.expanded), size)
+        self._add(self._begun[0], self._finished[self.expanded], size)
+        del self._finished[self.expanded]
+        self._added += 1
         return len(self._begun.popleft())
 
     def _expand_here(self, batch: range, size: int) -> Reached | None:
@@ -168,13 +169,14 @@ class SharedSearch(Search):
             while worker.running and worker.running[0].done():
                 answer = worker.running[0].result()
                 worker.running.popleft()
-                self._finished |= answer.finished
+                self._finished |= {first: it for first, it in answer.finished.items() if first >= self.expanded}
                 worker.memory_bytes = answer.memory_bytes
                 for index, keys in answer.needed.items():
                     self._stepper.fill(index, np.concatenate(keys))
                 self._start_task(worker, answer.paused, size)
-            while len(worker.running) < _TASKS_FOR_A_WORKER and self._start_task(worker, [], size):
-                pass
+            while worker.memory_bytes and len(worker.running) < _TASKS_FOR_A_WORKER:
+                if not self._start_task(worker, [], size):
+                    break
 
     def _start_task(self, worker: _Worker, paused: list[int], size: int) -> bool:
         """Let a worker continue the paused batches, and begin new batches. Return whether there was work."""
@@ -194,7 +196,9 @@ class SharedSearch(Search):
 
     def _next_batch(self, size: int) -> range:
         """Return the indices of the next states to expand. The range is empty if we must first add some results."""
-        if len(self._begun) >= _BATCHES_FOR_A_PROCESS * (1 + len(self.workers)) + self.distinct // _STATES_FOR_A_BATCH:
+        most = _BATCHES_FOR_A_PROCESS * (1 + len(self.workers)) + self.distinct // _STATES_FOR_A_BATCH
+        # Begin with few batches. Otherwise a continued search could run out of time before it adds any result.
+        if len(self._begun) > min(most, self._added):
             return range(0)
         first, level_end = self._begun[-1].stop if self._begun else self.expanded, sum(self.levels)
         # A batch stays in one level. We can begin the next level early, so no process waits at the end of a level.
@@ -212,8 +216,9 @@ def _narrow(numbers: NDArray[Any]) -> NDArray[Any]:
 _searches: dict[str, tuple[Stepper, dict[int, Work[Reached | None]]]] = {}
 
 
-def _begin(name: str, question: Question) -> None:
+def _begin(name: str, question: Question) -> Answer:
     _searches[name] = Stepper(question.search().model), {}
+    return Answer({}, [], {}, memory_bytes())
 
 
 def _forget(name: str) -> None:

@@ -9,9 +9,8 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import Executor, ThreadPoolExecutor
 from contextlib import closing
 from functools import cache
-from itertools import pairwise
+from itertools import count, pairwise
 from pathlib import Path
-from threading import Event
 from types import SimpleNamespace
 from typing import Any
 from xml.etree import ElementTree
@@ -113,13 +112,11 @@ def test_batches_find_the_same_states_in_the_same_order(question: Question) -> N
 
 
 class SlowWorker(ThreadPoolExecutor):
-    """A worker whose answer is never ready before somebody waits for it. So the main process takes all it can."""
+    """A worker whose answer is ready only at the fourth question. So some answers come too late."""
 
     def submit(self, function: Callable[..., Any], /, *arguments: Any, **named: Any) -> Any:
-        result = cache(lambda: function(*arguments, **named))
-        return SimpleNamespace(
-            result=result, exception=lambda timeout: result(), done=lambda: result.cache_info().currsize > 0
-        )
+        result, questions = cache(lambda: function(*arguments, **named)), count(1)
+        return SimpleNamespace(result=result, exception=lambda timeout: None, done=lambda: next(questions) >= 4)
 
 
 @pytest.mark.parametrize("question", QUESTIONS)
@@ -128,17 +125,33 @@ def test_a_slow_worker_changes_nothing(question: Question) -> None:
         assert finished(search) == finished(question.search())
 
 
-def test_a_hanging_worker_does_not_block_the_caller() -> None:
-    question, released = Question(limits=Limits(commands=1)), Event()
-    with ThreadPoolExecutor(1) as worker, closing(shared.SharedSearch(question.search(), question, [worker])) as search:
-        hang = worker.submit(released.wait, 20)
-        for _ in range(3):
-            search.advance(10**9)
-        is_hanging = not hang.done()
-        released.set()
+@pytest.mark.parametrize("good_tasks", [0, 1, 30])
+def test_a_search_finishes_without_a_hanging_worker(good_tasks: int) -> None:
+    question, tasks = Question(limits=Limits(commands=1)), count()
 
-        assert is_hanging
-        assert finished(search) == finished(question.search())
+    def wait(timeout: float = 0) -> None:
+        pytest.fail("the search waits for the worker")
+
+    class Hanging(SlowWorker):
+        def submit(self, function: Callable[..., Any], /, *arguments: Any, **named: Any) -> Any:
+            if next(tasks) < good_tasks:
+                return super().submit(function, *arguments, **named)
+            return SimpleNamespace(result=wait, exception=wait, done=lambda: False)
+
+    assert finished(shared.SharedSearch(question.search(), question, [Hanging()])) == finished(question.search())
+
+
+def test_a_continued_search_adds_a_batch_at_once(tmp_path: Path) -> None:
+    question, path = Question(limits=Limits(commands=2)), str(tmp_path / "saved")
+    (alone := in_batches(question)).advance(2000)
+    checkpoint.save(alone, question, path)
+    checkpoint.load(search := shared.SharedSearch(question.search(), question, [SlowWorker()]), question, path)
+
+    search.workers[0].memory_bytes = 1  # The worker has started.
+
+    search.advance(20)
+
+    assert search.expanded > alone.expanded
 
 
 def test_a_search_with_workers_can_stop_after_each_batch(others: list[Executor], tmp_path: Path) -> None:

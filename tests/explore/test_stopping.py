@@ -78,8 +78,8 @@ def saved_search(folder: Path, name: str = "saved") -> int:
         ("os.killpg(0, SIGTERM)", 143),
         ("os.killpg(0, SIGHUP)", 129),
         ("os.kill(worker, SIGKILL)", 2),
-        ("os.kill(worker, SIGSTOP); search.advance(10**9); os.killpg(0, SIGINT)", 0),
-        ("os.kill(worker, SIGSTOP); search.advance(10**9); time.monotonic = lambda t=time.monotonic: t() + 1001", 0),
+        ("os.kill(worker, SIGSTOP); search.advance(100); os.killpg(0, SIGINT)", 0),
+        ("os.kill(worker, SIGSTOP); search.advance(100); time.monotonic = lambda t=time.monotonic: t() + 1001", 0),
     ],
     ids=["ctrl-c twice", "SIGTERM", "SIGHUP", "killed worker", "paused worker, ctrl-c", "paused worker, time limit"],
 )

@@ -45,6 +45,7 @@ def _run(question: Question) -> tuple[dict[str, int], list[float]]:
     gc.set_threshold(1_000_000)  # Collect garbage as rarely as `raftlab explore` does.
     with workers(1) as others:
         alone, shared = (SharedSearch(question.search(), question, it) for it in ([], others))
+        _turn(shared, 0)  # Wait until the worker has started.
         while not (alone.done and shared.done):
             end = alone.expanded + _STATES_IN_A_TURN
             times_s = [times_s[0] + _turn(alone, end), times_s[1] + _turn(shared, end)]
