@@ -388,9 +388,8 @@ class Stepper:
 
     def _raw(self, file: str, line: int) -> Child:
         text = screen_text(line_of(file, line)[:_LONGEST_LINE])
-        return self._with_hits(tag("p.raw", tag("b", self._place(file, line)), " ", text, tabindex=0)), _message_note(
-            text
-        )
+        raw = tag("p.raw", tag("b", self._place(file, line)), " ", text, tabindex=0)
+        return self._with_hits(raw), _message_note(text)
 
     def _row(
         self, position: int, go: Callable[[int], None], note: str = "", *, step: str = "", **attributes: object
