@@ -3,7 +3,7 @@
 The main process stores all states, and cuts the waiting states into batches. It gives the next batch to a worker.
 If all workers have enough to do, the main process expands the next batch itself.
 The main process adds the results batch by batch, so the order of the states is always the same.
-It never waits for a worker: if it has nothing else to do, it expands the worker's oldest batch, too.
+If the main process has nothing else to do, it doesn't wait for a worker. It expands the oldest batch itself.
 
 Only the main process runs the rules. A worker has a copy of the caches (see `batches`). If this copy lacks some keys,
 the worker pauses the batch, and asks for the keys. Its next task brings the new rows of the caches.
@@ -85,7 +85,7 @@ class SharedSearch(Search):
         self._stepper = Stepper(self.model)
         self._begun: deque[range] = deque()  # These batches are not yet in the table.
         self._finished: dict[int, Reached | None] = {}  # None means that we must take the steps one by one.
-        self._added = 0  # The number of batches that this process has added to the table.
+        self._added = 0  # This process has added so many batches to the table.
 
     @property
     def batch(self) -> int:

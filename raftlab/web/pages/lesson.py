@@ -38,7 +38,7 @@ from raftlab.web.stage import Stage, calm, caption, is_crowded
 class LessonPage(Page):
     """Shows a lesson. It opens at the step where the learner left it.
 
-    If the learner left a finished lesson at its last step, it starts again. With `at_end`, it opens at that step.
+    A finished lesson starts again if the learner left at its last step. With `at_end`, the page opens at that step.
     """
 
     def __init__(self, browser: Browser, name: str, *, at_end: bool = False) -> None:
