@@ -32,6 +32,7 @@ EXAMPLES: Final = {"two leaders at once": "len(leaders) >= 2", "no leader": "lea
 """A user can give one of these names to `--reach`, instead of the condition itself."""
 _NEEDED: Final = {
     "reads": ("reads=1",),
+    "snapshot": ("snapshots=1",),
     "snapshot_index": ("snapshots=1",),
     "disk_index": ("disk=slow",),
     "config": ("changes=1",),
@@ -39,7 +40,7 @@ _NEEDED: Final = {
     "outgoing": ("changes=1", "membership=joint"),
     "learners": ("learners=1",),
 }
-"""If a condition uses one of these fields of a node, the search needs these limits. The defaults aren't enough."""
+"""If a condition uses one of these fields or values, the search needs these limits. The defaults aren't enough."""
 _LEFT_OUT: Final = frozenset({"transfer_to", "catch_up", "id", "commit_at_crash"})
 """A search gives no value to these fields of a node, or ignores them when it compares states."""
 _SAMPLE: Final = 10_000
@@ -241,7 +242,7 @@ class AllRuns(SearchedRuns):
 
     def _needed_limits(self, reach: Query) -> Iterator[str]:
         """Yield a warning for each field of the condition that needs a larger limit."""
-        for field in sorted(reach.fields & _NEEDED.keys()):
+        for field in sorted((reach.fields | reach.texts) & _NEEDED.keys()):
             for limit in _NEEDED[field]:
                 name = limit.partition("=")[0]
                 if getattr(self.limits, name) == getattr(Limits(), name):

@@ -106,7 +106,9 @@ class SharedSearch(Search):
         """Tell the workers to delete their data for this search. Don't wait long for a worker that hangs."""
         for worker in self.workers:
             with suppress(BrokenExecutor, TimeoutError):
-                worker.executor.submit(_forget, worker.name).exception(timeout=3)
+                task = worker.executor.submit(_forget, worker.name)
+                if not isinstance(worker.executor, LocalWorker):  # Dask drops the task if we disconnect too early.
+                    task.exception(timeout=3)
 
     def _expand_next(self, count: int) -> int:
         """Add the result of the next batch, and return the size of this batch.

@@ -141,6 +141,8 @@ class Query:
         reads = [it for it in ast.walk(tree) if isinstance(it, ast.Attribute)]
         self.fields = {it.attr for it in reads}
         """The query reads these fields and methods."""
+        self.texts = {it.value for it in ast.walk(tree) if isinstance(it, ast.Constant) and isinstance(it.value, str)}
+        """The query has these texts in quotes."""
         self.needs_state = bool(self._names - EVENT_NAMES - set(FUNCTIONS) - {"at"}) or any(
             ast.unparse(it.value) in _NODES_IN_EVENTS for it in reads
         )

@@ -378,6 +378,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--model tla --limit terms=1", 0, "no node can start an election"),
         ("--model tla --limit nodes=2", 0, "only term 2 can have a leader"),
         ("--limit terms=1 --reach n1.snapshot_index>0", 0, "`--limit snapshots=1`"),
+        ("--limit terms=1 --reach n1.progress(n2)=='snapshot'", 0, "`--limit snapshots=1`"),
         ("--limit terms=1 --reach n1.disk_index<n1.last_index", 0, "`--limit disk=slow`"),
         ("--off stand-without-raising-term --limit terms=0", 1, "have both been the leader of term 0"),
         ("--limit disk=slow --limit elections=won --limit terms=1", 2, "Use `elections=any`"),

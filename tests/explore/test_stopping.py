@@ -96,6 +96,12 @@ def test_a_stopped_search_is_saved(action: str, code: int, tmp_path: Path) -> No
         assert json.loads(output)["distinct"] == saved_search(tmp_path)
 
 
+def test_a_paused_worker_does_not_delay_the_result(tmp_path: Path) -> None:
+    action = "os.kill(worker, SIGSTOP); shared.LocalWorker.exchange = lambda _, wait_s: wait_s and os._exit(9)"
+
+    assert stopped(f"{action}; os.killpg(0, SIGINT)", tmp_path)[0] == 0
+
+
 def test_a_search_is_saved_after_its_terminal_is_gone(tmp_path: Path) -> None:
     action = "ours, theirs = os.openpty(); os.dup2(theirs, 1); os.dup2(theirs, 2); os.close(ours); os.killpg(0, SIGHUP)"
 
