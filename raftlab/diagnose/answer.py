@@ -469,10 +469,20 @@ class _Writer:
             time = self._time(max(it.sign.at_us for it in outcomes if it.sign))
             text = tr("The trouble has ended: at {time}, {nodes} <nodes:is|are> back, and the cluster has a leader.")
             return fill(text, {"time": time, "nodes": sorted({node for it in outcomes for node in it.nodes})})
-        if start := last.sign:
-            text = tr("Later, at {time}, {node} starts again. raftlab can't tell whether that ended the trouble.")
-            return fill(text, {"node": start.node, "time": self._time(start.at_us)})
-        return ""
+        return self._possible_repair(cases[-1], last.sign, last.nodes) if last.sign else ""
+
+    def _possible_repair(self, case: Case, start: Sign, nodes: tuple[str, ...]) -> str:
+        """Return sentences about the later starts of `nodes`, and about the removal of a node that forced a cluster."""
+        values = {"node": start.node, "nodes": list(nodes), "time": self._time(start.at_us)}
+        one = tr("Later, at {time}, {node} starts again.")
+        several = tr("Later, {nodes} start again. The last start is at {time}.")
+        said = [fill(several if len(nodes) > 1 else one, values)]
+        removal = self.history.first("removed", case.node, start.at_us) if case.kind == "forced-new-cluster" else None
+        voters = self.history.voters(start.node)
+        if removal and start.node in voters and case.node not in voters:
+            text = tr("At {time}, somebody removes {removed} from {node}'s cluster.")
+            said.append(fill(text, values | {"removed": case.node, "time": self._time(removal.at_us)}))
+        return sentences(*said, tr("raftlab can't tell whether that ended the trouble."))
 
     def _when_shown(self, times_us: list[int]) -> str:
         """Return a sentence with the earliest time. It says "first" if the trouble begins at different times."""
@@ -506,14 +516,17 @@ class _Writer:
                 time=self._time(suspected[0].sign.at_us),
                 change=suspects[0],
             )
+            place = 0
             if _TLS_FLAG.search(suspected[0].values.get("flag", "")):
+                place = self._first_place_for_a_restart(finding)
                 text = sentences(text, tr("If it was a mistake, undo the change and restart the node."))
             more = (tr("Also ask about this change: {change}", change=it) for it in suspects[1:])
             reason = sentences(*more, tr("The files don't prove that a change caused the trouble."))
-            ask = Action(text, "", reason)
             # Without a majority, nobody can undo a membership change. So the start of the missing nodes comes first.
-            can_wait = finding.kind == "no-majority" and suspected[0].sign.name == "voters"
-            finding = replace(finding, do_first=(*finding.do_first, ask) if can_wait else (ask, *finding.do_first))
+            if finding.kind == "no-majority" and suspected[0].sign.name == "voters":
+                place = len(finding.do_first)
+            actions = (*finding.do_first[:place], Action(text, "", reason), *finding.do_first[place:])
+            finding = replace(finding, do_first=actions)
         # Every node logs a membership change, so the finding can already have this step from another file.
         events = {it.event for it in finding.steps}
         told = [it.at_us for name in _COMMAND_SIGNS for it in self.history.all(name) if it.position in events]
@@ -524,6 +537,11 @@ class _Writer:
         kept = sorted(kept, key=lambda it: it.event in self.repeats)[:MOST_STEPS]
         kept = [it for it in kept if it.event == finding.main or not _repeats_start(it, changes, new[:1])]
         return replace(finding, steps=tuple(sorted(kept, key=lambda it: (it.at_us, it.event))))
+
+    def _first_place_for_a_restart(self, finding: Finding) -> int:
+        """Return how many actions of the finding must come before any restart."""
+        warnings = {fill(it.text, {}) for it in self.system.advice.get(finding.kind, ()) if it.forbids_restart}
+        return max((count for count, it in enumerate(finding.do_first, 1) if it.text in warnings), default=0)
 
     def _change_step(self, change: Change, finding: Finding) -> Step:
         """Return the step for a change. If the headline doesn't name the changed node, add a sentence of doubt."""
@@ -829,6 +847,7 @@ class _Writer:
         values["sender"] = address = values.get("address", "")
         if owner := history.node_at(address):  # The sender can also be a client on the node's machine.
             values["sender"] = tr("{node}'s address {address}", node=owner, address=address)
+        values["not_fatal"] = "ends" not in case.marks
         values["one_try"] = case.values.get("tries") == 1
         values["one_moment"] = values["time"] == values["end"]
         for key in [key for key in values if key.endswith("_us")]:

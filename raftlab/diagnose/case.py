@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Final
 
-from raftlab.diagnose.history import MOMENT
+from raftlab.diagnose.history import EVER, MOMENT
 from raftlab.diagnose.signs import SECOND
 
 if TYPE_CHECKING:
@@ -67,7 +67,7 @@ class Case:
             at_us = won.at_us + 1
         if new.node != old and not history.has_stepped_down(old, at_us):
             self.mark("new_leader", new)
-            self.mark("election", history.last("election", new.node, self.start_us, new.at_us))
+            self.mark("election", election_before(history, new, self.start_us))
             self.mark("step_down", history.first("higher-term", old, new.at_us - SECOND, self.end_us + 3 * SECOND))
 
     def warning(self) -> Sign | None:
@@ -98,6 +98,13 @@ class Case:
             end = history.first("down", self.node, start.at_us, start.at_us + _AFTER_A_START)
             if not end or end.values["how"] != "fatal":
                 self.marks.setdefault("back", start)
+
+
+def election_before(history: History, new: Sign, start_us: int = -EVER) -> Sign | None:
+    """Return the new leader's last election. Return None if this election has a higher term than the win."""
+    election = history.last("election", new.node, start_us, new.at_us)
+    won_term = new.values.get("term")
+    return None if election and won_term and (election.values.get("term") or 0) > won_term else election
 
 
 def is_handover(history: History, new: Sign) -> bool:

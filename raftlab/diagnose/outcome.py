@@ -42,6 +42,7 @@ class Outcome(Struct, frozen=True):
 
     With `WORKS_AGAIN`, `sign` proves the end, and `nodes` are the nodes that work again, perhaps with new IDs.
     With `REMOVED` and `PERHAPS_REPAIRED`, `sign` is a later start that was perhaps a repair, or None.
+    In these two states, `nodes` are all nodes that started later.
     """
 
     state: State
@@ -60,11 +61,12 @@ def outcome_of(case: Case, system: System) -> Outcome:
     if until == "works-again" and (repair := _repair(case)):
         return repair
     is_back = "back" in case.marks
-    start = _later_start(case) or _start_before_other_trouble(case) if until and not is_back else None
+    starts = _later_starts(case) or _start_before_other_trouble(case) if until and not is_back else []
+    start, nodes = starts[-1] if starts else None, tuple(sorted({it.node for it in starts}))
     if _is_removed_later(case):
-        return Outcome(State.REMOVED, start)
+        return Outcome(State.REMOVED, start, nodes)
     if is_back or start:
-        return Outcome(State.PERHAPS_REPAIRED, start)
+        return Outcome(State.PERHAPS_REPAIRED, start, nodes)
     if not until or "corrected" in case.marks:
         return Outcome(State.NOTHING_TO_SAY)
     return Outcome(State.NO_SIGN_OF_AN_END)
@@ -111,18 +113,19 @@ def _shown_us(case: Case) -> int:
     return max(case.first.at_us, *(it.at_us for name, it in case.marks.items() if name in names))
 
 
-def _later_start(case: Case) -> Sign | None:
-    """Return the last start that can have been a repair. Return None if a node of the case is down at the end."""
+def _later_starts(case: Case) -> list[Sign]:
+    """Return the last start of each node, if it can have been a repair. All nodes of the case must run at the end."""
     history = case.history
     if any((it := history.last("down", history.heir(node))) and "back" not in it.marks for node in case.nodes):
-        return None
+        return []
     names = {original_name(it) for it in (*case.voters, *case.nodes, *case.others)}
     after_us = max(_shown_us(case), _last_trouble_us(case) - OLD_NEWS)
-    starts = (it for it in history.all("started", "", after_us + 1)[::-1] if original_name(it.node) in names)
-    return next((it for it in starts if it not in case.signs and comeback(history, it.node, it.at_us - 1)), None)
+    lasts = {it.node: it for it in history.all("started", "", after_us + 1) if it not in case.signs}
+    starts = sorted((it for it in lasts.values() if original_name(it.node) in names), key=lambda it: it.position)
+    return [it for it in starts if comeback(history, it.node, it.at_us - 1)]
 
 
-def _start_before_other_trouble(case: Case) -> Sign | None:
+def _start_before_other_trouble(case: Case) -> list[Sign]:
     """Return a start after which the node follows a leader without this trouble, although a later start fails."""
     history, node = case.history, case.node
     # If other nodes complain about the node, then the node's own complaints are about other trouble.
@@ -131,8 +134,8 @@ def _start_before_other_trouble(case: Case) -> Sign | None:
     starts = history.all("started", node, max(case.first.at_us, last_us) + 1) if node else []
     for start, later in pairwise(starts):
         if any(it.peer != node for it in history.all("follows", node, start.at_us, later.at_us)):
-            return start
-    return None
+            return [start]
+    return []
 
 
 def comeback(history: History, node: str, after_us: int) -> Sign | None:

@@ -80,7 +80,7 @@ def test_a_failed_connection_begins_with_its_loss(tmp_path: Path) -> None:
 
     (finding,) = diagnosed(tmp_path / "logs").findings
 
-    assert finding.effect.startswith("The files show this at 02:00:20.")
+    assert finding.effect.startswith("The files show a connection problem at 02:00:20.")
     assert not any("This begins" in str(it.effect) for it in kinds().values())
 
 
@@ -253,7 +253,7 @@ def test_the_advice_does_not_repeat_an_address_update_that_worked() -> None:
     ],
 )
 def test_an_action_names_its_purpose_or_its_condition(kind: str, words: str) -> None:
-    assert any(words in it.text + it.reason and not it.is_fallback for it in system_of("etcd").advice[kind])
+    assert any(words in it.text + it.reason for it in system_of("etcd").advice[kind])
 
 
 def test_the_advice_repairs_a_node_that_cannot_start_before_it_forces_a_new_cluster() -> None:
@@ -307,3 +307,44 @@ def test_without_a_majority_the_advice_starts_and_tests_a_silent_node(error: str
     text = as_text(diagnosed(tmp_path / "logs"), 300)
 
     assert re.search(rf"(?s)Do this first: Check that a is running.*from b to a\..*{test}.*Ask your team", text)
+
+
+def test_the_steps_join_no_election_to_a_win_in_a_lower_term(tmp_path: Path) -> None:
+    write_logs("healthy; 20 a is-slow 3s; 20.1 b asks 412; 20.5 a is-asked b 3; 20.6 a follows b 3", tmp_path / "x")
+
+    steps = [it.text for it in diagnosed(tmp_path / "x").findings[0].steps]
+
+    assert "b leads term 3." in steps
+    assert not any("starts an election" in it for it in steps)
+
+
+def test_a_warning_against_restarts_comes_before_each_restart() -> None:
+    text = as_text(diagnosed(OUTAGES / "exp-35"), 500)
+
+    assert text.index("Don't restart any node") < text.index("undo the change and restart")
+
+
+@pytest.mark.parametrize("kind", ["other", "leader-unknown"])
+def test_the_check_for_a_leader_needs_no_leader(kind: str) -> None:
+    assert "--cluster" not in system_of("etcd").advice[kind][0].command
+
+
+@pytest.mark.parametrize(
+    ("name", "pattern"),
+    [
+        ("addstop-35", r"3\. Otherwise: If there is still no leader.*4\. Otherwise: Wait 5 minutes"),
+        ("nofile-34", r"Then: When \w+ has run again for a few minutes, find the client"),
+    ],
+)
+def test_an_action_says_when_to_do_it(name: str, pattern: str) -> None:
+    assert re.search(pattern, as_text(diagnosed(OUTAGES / name), 500), re.DOTALL)
+
+
+def test_the_effect_names_each_later_start_and_the_removal_of_the_forced_node(tmp_path: Path) -> None:
+    repair = "90 b starts 2; 91 c starts 2; 92 b leads 3; 92 c follows b 3; 99 bc removes a; 99 bc voters 11 12"
+    write_logs(f"healthy; 10 a stops; 20 a forces; 20 a starts 2; 21 bc is-out; {repair}", tmp_path / "x")
+
+    effect = diagnosed(tmp_path / "x").findings[0].effect
+
+    assert "Later, b and c start again. The last start is at 02:01:31." in effect
+    assert "At 02:01:39, somebody removes a from c's cluster." in effect

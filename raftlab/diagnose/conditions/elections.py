@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from raftlab.core.model import is_etcd_id
 from raftlab.core.times import logged_duration
-from raftlab.diagnose.case import Case, is_handover
+from raftlab.diagnose.case import Case, election_before, is_handover
 from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS
 from raftlab.diagnose.signs import SECOND, Sign
 
@@ -406,7 +406,7 @@ def was_not_planned(case: Case) -> bool:
     is_gone = (voters and case.node not in voters) or history.first(
         "removed", case.node, new.at_us - 10 * SECOND, new.at_us
     )
-    case.mark("election", history.last("election", new.node, end_us=new.at_us))
+    case.mark("election", election_before(history, new))
     case.values["absent"] = case.node not in history.files
     down = history.period("down", case.node, new.at_us)
     if new.node == case.node and (won := history.leaders_around(new)[0]):  # The old leader can restart and win again.

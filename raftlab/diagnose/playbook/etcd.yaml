@@ -143,12 +143,12 @@ signs:
 advice:  # A list inside a list is a group of actions that several kinds share.
   other:
     - text: Look at the state of all nodes.
-      command: etcdctl endpoint status --cluster -w table
+      command: &status etcdctl --endpoints=EACH_NODE endpoint status -w table  # `--cluster` fails if there is no leader.
       reason: This command changes nothing. It shows the leader, the terms and the alarms.
     - text: "{?has_log_files}Give raftlab the log files of all nodes. Each file must include the same 5 minutes."
   leader-unknown:
     - text: Check whether the cluster has a leader now.
-      command: etcdctl endpoint status --cluster -w table
+      command: *status
       reason: If there is a leader, its row has `true` in the column `IS LEADER`.
   works-again:
     - text: "If {still_stopped} is still down, start it with its old data."
@@ -157,7 +157,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   perhaps-repaired:
     - text: Check whether somebody has already repaired the cluster. In that case, skip the next steps, because they can delete data.
       command: etcdctl endpoint health --cluster; etcdctl alarm list
-      reason: A node can be healthy and still have wrong data. So also read a few important keys from each node.
+      reason: Without a leader, these commands can fail with `context deadline exceeded`. A node can be healthy and still have wrong data. So also read a few important keys from each node.
   crashed: &on-purpose [{text: "Open this run with `raftlab debug`, and press `f` to go to the next fault.", reason: A command in `raftlab etcd up` caused this fault.}]
   pause: *on-purpose
   cut: *on-purpose
@@ -289,6 +289,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: If the cluster exists, check that its nodes are running. They must answer at the addresses in `--initial-cluster`.
       reason: If a node had data before, also check its `--data-dir` and its mount.
     - text: If the cluster has never run, start all nodes with `--initial-cluster-state=new`. Don't do this in any other case.
+      is_fallback: true
   proxy-directory: [{text: "Move the directory `proxy` out of the data directory, and start {node}.", reason: Keep the directory `member`. It contains the node's data.}]
   aborted:
     - {text: "Find out where the signal came from: a person, a watchdog, or a bug in the program."}
@@ -357,6 +358,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: If a majority has a leader and the right data, don't stop these nodes. Remove each node that isn't in this majority, and add it again with an empty directory.
       wipes: true
     - text: If there is no such majority, stop all nodes. Restore the same snapshot on each node, with the same `--initial-cluster` and `--initial-cluster-token`.
+      is_fallback: true
       wipes: true
       command: *restore
       reason: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
@@ -376,12 +378,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: *restore
       reason: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
     - text: "If you have already restored all nodes, check that they are running and can reach each other."
+      is_fallback: true
   learner-missing:
     - text: "Start {node} with the settings that `etcdctl member add` printed. Or remove {node} from the cluster."
   restore-mistake:
     - text: "If the other nodes are a healthy majority, don't restore a snapshot. Remove {node}, and add it again with an empty directory."
       wipes: true
     - text: If the whole cluster is lost, stop all nodes. Restore the same snapshot on each node.
+      is_fallback: true
       wipes: true
       command: *restore
       reason: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
@@ -427,6 +431,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: With this flag, the node removes all other nodes from its cluster at each restart.
   certificate-expired:
     - text: Replace each certificate that has expired. Don't restart any node until you have done this.
+      forbids_restart: true
       command: openssl x509 -noout -dates -in PEER.crt
       reason: A restart closes the connections that still work. With kubeadm, `kubeadm certs renew all` replaces the certificates.
     - text: If the errors continue, restart the nodes one by one. Wait until each node is healthy before you restart the next node.
@@ -449,6 +454,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: openssl x509 -noout -pubkey -in CERT; openssl pkey -pubout -in KEY
       reason: If the key matches the certificate, both commands print the same public key. Don't delete any data.
     - text: Correct these files before you restart any node.
+      forbids_restart: true
       reason: etcd reads these files again for each new connection. A restart closes the connections that still work.
   tls-internal: *key-pair
   tls-rejected: *certificates
@@ -518,6 +524,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: When there is a leader, change the addresses, one node at a time.
       command: etcdctl member update ID --peer-urls=PEER_URL
     - text: If there is no leader after 5 minutes, stop all nodes. Restore each node from the same snapshot, with the new addresses.
+      is_fallback: true
       wipes: true
       command: *restore
       reason: *from-copy
@@ -557,8 +564,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?not_back}{?also}When the cluster has a leader again, remove {new} and skip the next steps."
       command: "etcdctl member remove {new_id}"
     - text: "{?not_back}If there is still no leader and {new} isn't running, start this node with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."
+      is_fallback: true
       reason: Without a majority, you can't remove this node or change its address.
     - text: "{?not_back}Wait 5 minutes, and continue only if there is still no leader. Stop all nodes, and copy {node}'s data. Start {node} with `--force-new-cluster`. Use this flag for only one start."
+      is_fallback: true
       wipes: true
       command: *force
       reason: "Risk: you lose all changes that {node} doesn't have. The flag also removes all other nodes from the cluster. Later, add them again one by one, each with an empty data directory. Next time, use `--learner` when you add a node."
@@ -572,9 +581,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: Then run `systemctl daemon-reload`. etcd gets the new limit only at its next start.
     - text: "{?ends}{?not_back}If {node} is still down, start it with its old data."
     - text: *start-others
-    - text: Find the client with the most connections.
+    - &count-connections
+      text: "{?not_fatal}Find the client with the most connections. Do this before you restart {node}, because a restart closes all connections."
       command: ss -tnp | grep etcd | tr -s ' ' | cut -d ' ' -f 5 | sed 's/:[0-9]*$//' | sort | uniq -c | sort -rn
       reason: Run this command as root on the node's machine. It counts etcd's connections for each address.
+    - <<: *count-connections
+      text: "{?ends}When {node} has run again for a few minutes, find the client with the most connections. The stop closed the old connections."
   restored: [*watchers]
   revision-back: [*watchers]
   slow-disk:

@@ -1120,9 +1120,9 @@ unreachable:
   unless: [node]
   headline: ["{others} could not reach leader {node}, and {new_leader} replaced it.", "{others} could not reach {node}."]
   effect:
-    - "{?tls}The files show this at {time}. The error comes from TLS."
-    - "{?refused}The files show this at {time}. {node}'s address refused connections. This often means that the process isn't running."
-    - "The files show this at {time}. raftlab can't tell whether the cause is {node} or the network."
+    - "{?tls}The files show a connection problem at {time}. The error comes from TLS."
+    - "{?refused}The files show a connection problem at {time}. {node}'s address refused connections. This often means that the process isn't running."
+    - "The files show a connection problem at {time}. raftlab can't tell whether the cause is {node} or the network."
   steps: {first: *no-connection, broke: "{broke} loses its connection to {node}.", new_leader: *leads, back: "{back} is connected to {node} again.", last: "{last} reports another failed connection to {node}."}
 member-change-refused:
   about: cluster
