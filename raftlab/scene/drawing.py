@@ -677,13 +677,15 @@ class Painting:
         return Path(f"{row.name} crown", 1, points, line, 4, fill=fill)
 
     def _badge(self, row: Row, x: float, y: float, radius: float) -> list[Shape]:
-        """Draw a node's status: a cross if it has crashed, or a pause sign if it is paused."""
+        """Draw a node's status: a cross after a crash, a square after a stop, or a pause sign."""
         theme, key = self.theme, f"{row.name} badge"  # not for people
         if row.status == "up" or row.never_ran:
             return []
+        k = radius * 0.42
+        if row.is_stopped:
+            return [Box(f"{key} square", 1, x - 2 * k, y - 2 * k, 4 * k, 4 * k, k / 2, theme.muted, theme.ground, 4)]
         crashed = row.status == "crashed"
         ground = Circle(key, 1, x, y, radius, theme.bad if crashed else theme.ink, theme.ground, 4)
-        k = radius * 0.42
         cross = ((-k, -k, k, k), (-k, k, k, -k))
         bars = ((-k * 0.7, -k, -k * 0.7, k), (k * 0.7, -k, k * 0.7, k))
         lines = enumerate(cross if crashed else bars)

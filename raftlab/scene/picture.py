@@ -78,6 +78,7 @@ class Row(Struct, frozen=True):
         runs_out_next: If true, the timer is bright, because it will run out before all other election timers.
         time_left: This text beside the log says when the election timer runs out, such as "40 ms".
         commit_index: If this isn't 0, the picture shows that the node knows of the commits up to this index.
+        is_stopped: If true, this "crashed" node is down, but the log files show no crash.
     """
 
     name: str
@@ -100,6 +101,7 @@ class Row(Struct, frozen=True):
     runs_out_next: bool = False
     time_left: str = ""
     commit_index: int = 0
+    is_stopped: bool = False
 
 
 class Check(Struct, frozen=True):

@@ -56,12 +56,26 @@ class Opened(Struct):
         """Return whether these log files and those of `other` name a common node, and cover about the same time.
 
         The time matters, because a new cluster at the same addresses gets the same IDs.
+        The files must also agree about the terms of each node.
         """
         both = self.timeline, other.timeline
         if any(it.header.unit != "clock" or not len(it) for it in both) or not (self.files and other.files):
             return False
         gap_us = max(it.time_of(0) for it in both) - min(it.end_us for it in both)
-        return gap_us <= _SAME_TIME_US and not self._unique_names().isdisjoint(other._unique_names())
+        if gap_us > _SAME_TIME_US or self._unique_names().isdisjoint(other._unique_names()):
+            return False
+        own, others = self._terms(), other._terms()
+        return not any(_contradict(own[node], others[node]) for node in own.keys() & others.keys())
+
+    def _terms(self) -> dict[str, list[tuple[int, int]]]:
+        """Return the known terms of each node, as pairs of a time and a term."""
+        found: dict[str, list[tuple[int, int]]] = {}
+        for kind in ("TermAdvanced", "BecameCandidate", "BecameLeader", "LeaderLearned"):
+            for event in map(self.timeline.event, self.timeline.postings(kind)):
+                node, term = getattr(event, "leader", event.node), getattr(event, "term", None)
+                if node and isinstance(term, int):
+                    found.setdefault(node, []).append((event.at_us, term))
+        return found
 
     def _unique_names(self) -> set[str]:
         """Return the long IDs and the addresses of the nodes. A name such as "n1" or "3" occurs in many clusters."""
@@ -81,6 +95,17 @@ class Opened(Struct):
             assert isinstance(event, InvariantBroken)
             found.append(Broken(event.invariant, at, event.text))
         return [broken for broken in found if broken.position <= position]
+
+
+def _contradict(one: list[tuple[int, int]], other: list[tuple[int, int]]) -> bool:
+    """Return whether two lists of times and terms of one node overlap in time, but not in their terms."""
+
+    def overlap(first: Sequence[int], second: Sequence[int]) -> bool:
+        return min(first) <= max(second) and min(second) <= max(first)
+
+    times, terms = zip(*one, strict=True)
+    other_times, other_terms = zip(*other, strict=True)
+    return overlap(times, other_times) and not overlap(terms, other_terms)
 
 
 def open_traces(

@@ -1226,3 +1226,50 @@ def test_the_page_says_that_a_reload_closes_the_files():
     assert "After a reload" in Reader("#/debug").view.text
     assert asks(dropped(*LOGS))
     assert not asks(Reader("#/debug/example"))
+
+
+def test_a_drop_does_not_add_files_with_other_terms_for_the_same_node_and_time(tmp_path):
+    leader = "3c1f0a9be2d47715"
+    write_logs(f"1 a follows {leader} 411; 9 a follows {leader} 413", tmp_path / "old")
+    write_logs(f"5 b follows {leader} 13", tmp_path / "new")
+    reader = dropped(tmp_path / "old" / "a.log")
+
+    reader.use(DROP, "files", [str(tmp_path / "new" / "b.log")])
+
+    assert "closed the earlier files" in texts(reader, "dropped")[0]
+
+
+@pytest.mark.parametrize("count", [1, 3])
+def test_a_longer_copy_of_a_file_replaces_the_open_copy(tmp_path, count):
+    for log in LOGS:
+        (tmp_path / log.stem).write_bytes(b"".join(gzip.decompress(log.read_bytes()).splitlines(True)[:-5]))
+    reader = dropped(*sorted(tmp_path.iterdir()))
+
+    reader.use(DROP, "files", [str(it) for it in LOGS[:count]])
+
+    assert texts(reader, "file-names")[0].count("n1.log") == 1
+    assert ("So the new files replace them" in texts(reader, "dropped")[0]) == (count == 3)
+
+
+def test_a_click_on_a_step_shows_its_line_beside_the_picture():
+    reader = dropped(*LOGS)
+
+    reader.use("n2 leads term 8.")
+
+    assert re.match("n2.log.gz:187 .*became leader at term 8", texts(reader, "blockquote")[0])
+
+
+def test_the_time_scale_says_how_much_time_it_hides(tmp_path):
+    write_logs("healthy; 10 c stops; 12 c starts 2; 200 a connects b", tmp_path / "logs")
+    reader = dropped(*sorted((tmp_path / "logs").iterdir()))
+
+    assert re.search(r"3 min \d+ s not shown →", texts(reader, "time-scale")[0])
+    reader.use("Show all")
+    assert "not shown" not in texts(reader, "time-scale")[0]
+
+
+@pytest.mark.parametrize(("name", "is_stopped"), [("forcenew-35", True), ("waltwo-35", False)])
+def test_only_a_crash_gets_a_red_cross_in_the_picture(name, is_stopped):
+    reader = dropped(*sorted((OUTAGES / name).glob("n*")))
+
+    assert ("A grey square" in reader.view.text) == is_stopped

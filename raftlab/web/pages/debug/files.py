@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-import filecmp
 import re
 import shlex
+import zlib
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
 from functools import partial
@@ -164,6 +164,9 @@ class Debug(Page):
             return None
         if drop.error is not None:
             return drop.error
+        if drop.is_added and self._names.keys().isdisjoint(drop.old):
+            said = tr("The new files have all lines of the earlier files. So the new files replace them.")
+            return tag("p.dropped", said, role="status")
         if drop.is_added:
             said = tr(
                 "The new files are from the same cluster as the earlier files. So raftlab shows all files together."
@@ -319,8 +322,19 @@ class Debug(Page):
 
 
 def _joined(old: Iterable[str], new: Sequence[str]) -> list[str]:
-    """Return all paths, but leave out an old file if a new file has the same bytes."""
-    return [*(it for it in old if not any(filecmp.cmp(it, path, shallow=False) for path in new)), *new]
+    """Return all paths, but leave out an old file if a new file is a copy of it, perhaps with more lines."""
+    return [*(it for it in old if not any(_begins_with(path, it) for path in new)), *new]
+
+
+def _begins_with(path: str, other: str) -> bool:
+    """Return whether the file `path` begins with all bytes of the file `other`. Both can be compressed."""
+    from raftlab.importers.source import open_unpacked  # Importing here lets the page open faster.
+
+    try:
+        with open_unpacked(Path(path)) as file, open_unpacked(Path(other)) as beginning:
+            return all(file.read(len(it)) == it for it in iter(partial(beginning.read, 1 << 16), b""))
+    except (OSError, EOFError, zlib.error, TraceError):  # `_read` reports a damaged file later.
+        return False
 
 
 def _is_log(path: str) -> bool:

@@ -98,6 +98,7 @@ class RunView:
         # Before the first known leader, the files can miss one.
         is_unsure = is_unsure or bool(gaps_us and not history.first("new-leader", end_us=min(gaps_us)))
         if not history.simulated:
+            self.stepper.ends = [it for it in times if it.kind in ("stopped", "down", "crashed")]
             self.stepper.breakpoints.set_losses(hidden_losses(times, timeline))
         lines = (history.first("line", it) for it in history.files if it.startswith(UNNAMED))
         labels = {it.node: name for it in lines if it and (name := timeline.event(it.position).node)}

@@ -24,11 +24,12 @@ from raftlab.core.events import (
 from raftlab.core.model import UNKNOWN, Cluster, Status, is_etcd_id, original_name
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import Finding, Step
+from raftlab.diagnose.periods import Period
 from raftlab.diagnose.playbook import kinds
 from raftlab.language import sentences, tr
 from raftlab.scene.colours import term_line
 from raftlab.scene.moment import Moments
-from raftlab.scene.picture import UNTOLD, Picture, snapshot_text
+from raftlab.scene.picture import UNTOLD, Picture, Row, snapshot_text
 from raftlab.scene.reach import members
 from raftlab.scene.scene import Scene
 from raftlab.session import Lane, Opened
@@ -78,6 +79,7 @@ class Stepper:
         self._files = [it.file for it in opened.files]
         self._scene: Scene
         self._now: View
+        self._step_line: Child  # After a click on a step, the card shows this log line.
         self._quote = ""  # The current event repeats these words from a log file.
         self._reveals = 0  # When this number grows, the page scrolls to the picture.
         self._panel_reveals = 0  # When this number grows, the page scrolls to the panel.
@@ -88,6 +90,7 @@ class Stepper:
         self._level = 0
         self._typed = {"find": "", "break": ""}
         self.down: list[tuple[Event, range]] = []
+        self.ends: list[Period] = []  # In these periods, a node of a real cluster is down.
         self.findings: Callable[[], list[Finding]] = list
         self.missing: tuple[str, ...] = ()  # These voters have no lines in the files.
         self.unnamed: dict[str, str] = {}  # This maps a name such as "unnamed-1" to the node's log file.
@@ -141,6 +144,9 @@ class Stepper:
             if event.node != proof.node or event.at_us < proof.at_us:
                 self._is_named_by_step, self._marked, self._quote = True, self.proofs[step], ""
                 self._scene = replace(self._scene, sentence=screen_text(step.text), reason=step.when)
+            # The panel also shows the step's line, but the panel can be far below the advice.
+            if scrolls and not (self._quote and self.place(position) == self.place(self.proofs[step])):
+                self._step_line = self._line(self.proofs[step], "blockquote.line")
 
     def _visit(self, position: int) -> None:
         """Go to an event, but keep the old list of causes in the panel "Why?"."""
@@ -150,6 +156,7 @@ class Stepper:
         # In one column, the list and the search field are below the picture. The page must not scroll away from them.
         self._reveals += self._browser.width >= _TWO_COLUMNS_PX
         self._is_named_by_step = False
+        self._step_line = None
         self._marked = position  # The lists highlight this event. It differs if the card shows a step's text.
         self._found_line: Child = None
         self._now = look(self.lane, self._scan, self._workbench, self.down, level=self._level)
@@ -160,7 +167,14 @@ class Stepper:
         scene = self._moments.scene(position, screen_text(title), reason, self._now.cluster)
         # No node is pale, because the sentence can be about any node. A pale node also looks crashed.
         picture = scene.after.without_pale_nodes()
+        picture = replace(picture, rows=tuple(replace(it, is_stopped=self._is_stopped(it)) for it in picture.rows))
         self._scene = replace(scene, before=picture, after=picture)
+
+    def _is_stopped(self, row: Row) -> bool:
+        """Return whether a node is down, and the time scale shows no crash for it."""
+        ends = (it for it in self.ends if it.node == row.name and it.from_us <= self._now.now_us)
+        last = max(ends, key=lambda it: it.from_us, default=None)
+        return row.status == "crashed" and not row.never_ran and last is not None and last.kind != "crashed"
 
     def _caption(self) -> str:
         """Return the sentence for the current event. If the picture can't show the event's leader, say why."""
@@ -330,7 +344,7 @@ class Stepper:
         quote = bool(self._quote) and self._with_hits(tag("blockquote", source, tabindex=0))
         content = (
             tag("div.moment", words, steps),
-            quote,
+            self._step_line or quote,
             _snapshot_note(self._scene.after),
             picture,
             _notes(self._scene.after),
@@ -380,15 +394,15 @@ class Stepper:
                     return tag("p.muted", tr("Step {number} comes from this line:", number=number)), line
         return None
 
-    def _line(self, position: int) -> Child:
+    def _line(self, position: int, element: str = "p.raw") -> Child:
         origin = self.lane.timeline.origin(position)
         if origin is None or not self._has_lines:  # Don't open a file that a trace names: it could be any file.
             return None
-        return self._raw(origin.file, origin.line)
+        return self._raw(origin.file, origin.line, element)
 
-    def _raw(self, file: str, line: int) -> Child:
+    def _raw(self, file: str, line: int, element: str = "p.raw") -> Child:
         text = screen_text(line_of(file, line)[:_LONGEST_LINE])
-        raw = tag("p.raw", tag("b", self._place(file, line)), " ", text, tabindex=0)
+        raw = tag(element, tag("b", self._place(file, line)), " ", text, tabindex=0)
         return self._with_hits(raw), _message_note(text)
 
     def _row(
@@ -575,6 +589,8 @@ def _notes(shown: Picture) -> Child:
     notes = [tr("A node's colour and number show its term. Only a leader has a crown.")]
     if any(row.last == UNTOLD for row in shown.rows):
         notes.append(tr("`?` means that the log files don't show this value."))
+    if any(row.is_stopped for row in shown.rows):
+        notes.append(tr("A grey square marks a node that has stopped, or that is still starting."))
     candidates = {row.name for row in shown.rows if row.role == "candidate"}
     groups = {bar.voters for bar in shown.bars if bar.node in candidates}  # Joint consensus has two groups.
     if len(groups) == 1 and (size := len(groups.pop())) > 1:

@@ -13,6 +13,7 @@ from raftlab.language import tr, tr_count
 from raftlab.scene.colours import term_colour, term_line, text_on_term
 from raftlab.session.clock import round_times, scale_time, short_time
 from raftlab.trace import Timeline
+from raftlab.view.clock_words import span
 from raftlab.web.elements import Child, Element, button, tag
 from raftlab.web.page import Browser
 
@@ -158,7 +159,18 @@ class TimeScale:
             )
         )
         legend = tag("div.legend", signs, missing, self._left_out > 0 and tag("span", more), tag("div.row", zooms))
-        return tag("section.card.time-scale", drawing, legend)
+        return tag("section.card.time-scale", drawing, self._hidden(), legend)
+
+    def _hidden(self) -> Child:
+        """Say how much time is hidden at the left and at the right."""
+        if self._timeline.header.unit == "step":
+            return None
+        before_us = self._start_us - self._first_us
+        after_us = self._whole_us - self._length_us - before_us
+        before = before_us > 0 and tr("← {duration} not shown", duration=span(before_us))
+        after = after_us > 0 and tr("{duration} not shown →", duration=span(after_us))
+        # The line stays even if it is empty, so a zoom doesn't move the buttons below it.
+        return tag("p.hidden-time", tag("b", before), tag("b", after))
 
     def _shown(self) -> list[Period]:
         """Return the visible periods. If several periods of one kind cover the same place, return only one of them."""
