@@ -227,7 +227,8 @@ class Show:
                     for it in act.flights
                     if it.kind != "term"
                 )
-                act = Act(act.start.in_one_term(), act.end.in_one_term(), tuple(flights))
+                start, end = (_for_beginners(it, self.beats[number]) for it in (act.start, act.end))
+                act = Act(start, end, tuple(flights))
             if self._cuts:
                 act = self._with_cuts(act, number)
             self._acts[number] = act
@@ -451,6 +452,18 @@ class Show:
             sentence, reason, *pictures, change, flying + self.waiting, terms, number,
             self.clock_us(number) - self._first_us, question, lit, bool(is_revealed),
         )  # fmt: skip
+
+
+def _for_beginners(picture: Picture, beat: Beat) -> Picture:
+    """Return a beat's picture for people who don't know elections yet.
+
+    A candidate has its ring only in a beat about an election, because the story can skip elections.
+    The bars without a title count connections. They look too much like the bars that count confirmations.
+    """
+    rows = picture.rows
+    if not beat.is_about("elect."):
+        rows = tuple(replace(row, role="follower") if row.role == "candidate" else row for row in rows)
+    return replace(picture, rows=rows, bars=tuple(bar for bar in picture.bars if bar.title)).in_one_term()
 
 
 def _not_before(picture: Picture, before: Picture, end: Picture) -> Picture:

@@ -157,6 +157,8 @@ class LessonShow:
         if not self.has_only_timers:
             return scene
         rows = self.tables_of(cluster, headings=True)
+        if not self.telling and self.play.verdict is None and not scene.reason:
+            scene = replace(scene, reason=tr("The arc around a node shows the time that is left on its timer."))
         return replace(scene, before=_with_timers(scene.before, rows), after=_with_timers(scene.after, rows))
 
     @property
@@ -264,6 +266,10 @@ class LessonShow:
             # The learner's command will act on the state after this beat, so the picture must show that state.
             player = self.players[self.front]
             player.at_ms = max(player.at_ms, float(player.show.result_ms(self._now.beat)))
+
+    def resume(self) -> None:
+        """Let the animation go on after `hold`."""
+        self.paused = False
 
     def _shown_us(self) -> int:
         """Return the time of the last event that the picture shows."""

@@ -41,7 +41,8 @@ class Acting:
     """The controls that change a cluster. A page shows `picture` and `view`, and calls `close` after each change.
 
     `cluster` returns the state that is shown. `give` runs a command, or raises a RaftlabError. `hold` pauses the
-    animation while the reader chooses. In a lesson, `step` returns the current step, which limits the commands.
+    animation while the reader chooses, and `resume` ends this pause after a refusal.
+    In a lesson, `step` returns the current step, which limits the commands.
     """
 
     def __init__(
@@ -50,8 +51,9 @@ class Acting:
         give: Callable[[AnyCommand], object],
         hold: Callable[[], object] = lambda: None,
         step: Callable[[], Step] | None = None,
+        resume: Callable[[], object] = lambda: None,
     ) -> None:
-        self._cluster, self._give, self._hold, self._step = cluster, give, hold, step
+        self._cluster, self._give, self._hold, self._step, self._resume = cluster, give, hold, step, resume
         self.question: Question | None = None
         self._asked = 0
         self._refusals = 0
@@ -75,6 +77,7 @@ class Acting:
 
     def refused(self, words: str) -> None:
         self.close()
+        self._resume()  # The advice can be to wait, so time must go on.
         self._refusals, self._was_refused = self._refusals + 1, True
         raise CommandError(words)
 

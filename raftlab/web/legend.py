@@ -32,7 +32,7 @@ def legend(browser: Browser, *, without_terms: bool = False) -> Element:
             Row("n1", "leader", term=1),
             Row("n2", term=1, is_learner=True),
         ),
-        tr("An **empty crown** marks an old leader. This node doesn't know yet about a newer election."): (
+        tr("A **grey crown** marks an old leader. This node doesn't know yet about a newer election."): (
             Row("n1", "old", term=1),
         ),
         tr(

@@ -78,6 +78,7 @@ class Stage:
     def __init__(self, browser: Browser, *, fits: bool = False) -> None:
         self._browser, self._fits = browser, fits
         self.is_still = False  # If true, the picture reserves no room for things that appear later.
+        self.has_message = False  # If true, a still picture always reserves room for a message.
         self.has_rows_only = False  # If true, a narrow picture reserves no room for bars or a client.
         self.is_wide = False  # If true, even a phone gets the wide picture.
         self.zooms = False  # If true, a wide picture is enlarged while all logs are empty.
@@ -100,7 +101,7 @@ class Stage:
         """
         browser, shown = self._browser, calm(scene()).after
         is_narrow = (is_narrow or browser.is_phone) and not self.is_wide
-        drawing, area = self._layout(shown, is_narrow=is_narrow, has_message=bool(scene().flying))
+        drawing, area = self._layout(shown, is_narrow=is_narrow, has_message=self.has_message or bool(scene().flying))
         painting, buttons = drawing.painting(shown), []
         for row in shown.rows:
             if click := node(row):

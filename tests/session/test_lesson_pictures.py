@@ -431,3 +431,34 @@ def test_seven_nodes_without_terms_are_circles() -> None:
     shapes = Painting(DARK, picture, picture, WIDE).shapes()
 
     assert [type(it) for it in shapes if it.key.endswith(" disc")] == [Circle] * 7
+
+
+def test_before_lesson_4_no_ring_comes_from_an_election_that_the_task_has_skipped() -> None:
+    show = at("odd-node-sizing", 3)
+    for command in Partition((("n1", "n3"), ("n2", "n4"))), Propose("x=2"):
+        show.do(command)
+        show.finish()
+
+        assert "candidate" not in [row.role for row in show.players[0].scene().after.rows]
+
+
+def test_both_halves_end_with_the_refusal_and_without_a_new_candidate() -> None:
+    scene = last_scenes("odd-node-sizing", 4)[0]
+
+    assert scene.sentence == "A client sends `x=3` to n3, but n3 refuses it."
+    assert "candidate" not in [row.role for row in scene.after.rows]
+
+
+@pytest.mark.parametrize(
+    ("name", "step"), [("why-logs", 5), ("why-logs", 6), ("quorum-math", 1), ("quorum-math", 2), ("quorum-math", 3)]
+)
+def test_an_early_step_ends_with_the_bar_that_counts_confirmations(name: str, step: int) -> None:
+    assert [bar.label.split()[-1] for bar in last_scenes(name, step)[0].after.bars] == ["confirmed"]
+
+
+def test_before_lesson_4_no_bar_counts_connections() -> None:
+    assert not any("reaches" in it for it in pictures("odd-node-sizing", 3))
+
+
+def test_a_step_with_timers_explains_the_arc() -> None:
+    assert "arc" in at("elections", 1).scene_with_timers(0).reason

@@ -175,7 +175,7 @@ def test_a_lesson_has_a_legend_for_its_picture():
 
     assert "An entry shows the term" in legend.text
     assert all(signs.values())
-    assert all("n1 crown" in keys for words, keys in signs.items() if "empty crown" in words)
+    assert all("n1 crown" in keys for words, keys in signs.items() if "grey crown" in words)
 
 
 def test_a_menu_in_a_lesson_opens_with_the_commit_that_has_already_happened():
@@ -209,6 +209,7 @@ def test_a_screen_reader_hears_no_name_for_a_client_without_one():
 
 def test_a_task_at_rest_counts_for_the_leader_that_its_sentence_names():
     show = at("quorum-math", "stop-it").host.page._show
+    show.play.lesson = msgspec.structs.replace(show.play.lesson, hides_terms=False)
     show.play.do(Partition((("n1", "n2"), ("n3", "n4", "n5"))))
     show.play.do(Crash("n3"))
     show.play.let_pass(2_000_000)
@@ -314,7 +315,7 @@ def test_a_value_without_a_leader_closes_the_dialog_and_promises_no_election():
         learner.now["error"]
         == "There was no leader, so no node could store the value. Send it again when there is a leader."
     )
-    assert learner.buttons()["space"].text == "Play"
+    assert learner.buttons()["space"].text == "Pause"
     assert sum(it.attributes.get("data-keys") == "space" for it in learner.view.walk()) == 1
 
 
@@ -391,3 +392,28 @@ def test_a_reload_keeps_the_last_step_of_a_lesson():
 
 def test_a_link_to_the_last_step_skips_nothing_in_an_unfinished_lesson():
     assert "step 1 of 7" in Reader("#/learn/why-logs?step=last").view.text
+
+
+def test_after_a_value_without_a_leader_it_is_enough_to_wait():
+    learner = at("why-logs", "break-one")
+    learner.use("Crash n1")
+    learner.press("p")
+    learner.write("x=1")
+    learner.wait()
+    assert learner.play.session.state().leader() is not None
+
+
+@pytest.mark.parametrize(("timeout", "is_right"), [("300ms-600ms", True), ("1s-2s", True), ("300ms-310ms", False)])
+def test_a_range_of_timeouts_must_end_the_split_vote_and_has_no_hidden_deadline(timeout, is_right):
+    learner = at("split-votes", "own-range")
+    learner.press("o")
+    learner.write(timeout)
+    assert learner.play.verdict.right == is_right
+
+
+@pytest.mark.parametrize("step", ["wrong-term", "wrong-entries"])
+def test_the_picture_of_a_check_keeps_its_size_after_the_answer(step):
+    learner = at("log-replication", step)
+    width = area_of(learner)[2]
+    learner.solve()
+    assert area_of(learner)[2] == width

@@ -72,7 +72,9 @@ class Home(Page):
         hero = tag(
             "div.home-hero",
             tag("h1", tr("Learn Raft by breaking a cluster.")),
-            tag("p.muted", tr("Raft lets several computers agree on the same data, even if some of them crash.")),
+            tag(
+                "p.muted", tr("Raft lets several computers (nodes) agree on the same data, even if some of them crash.")
+            ),
             tag(
                 "div.home-start",
                 tag("a.button.main", tr("Start the first lesson"), href="#/learn/why-logs"),

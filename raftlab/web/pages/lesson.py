@@ -49,7 +49,11 @@ class LessonPage(Page):
         self._controls = controls = LessonControls(play, self._begin_step, self._end)
         self._show = controls.show
         self._acting = Acting(
-            play.session.state, controls.give, self._show.hold, lambda: replace(play.step, allow=(*controls.allowed,))
+            play.session.state,
+            controls.give,
+            self._show.hold,
+            lambda: replace(play.step, allow=(*controls.allowed,)),
+            self._show.resume,
         )
         self._stages = defaultdict[str, Stage](lambda: Stage(browser, fits=True))
         lessons = [it for group in course() for it in group.lessons]
@@ -288,9 +292,12 @@ class LessonPage(Page):
             stage, scene = self._stage(name), partial(self._scene, number)
             stage.was_crowded = needs_room
             stage.is_wide = are_flat
+            stage.has_message = bool(step.on_the_way) and not self._browser.is_phone
             if self._browser.is_phone and not self.play.allowed:
                 stage.is_still = not show.telling  # After the animation, the explanation needs the room.
                 stage.has_rows_only = not show.players[number].show.has_bar_or_client()
+            elif stage.has_message:  # The question is about one message. Its answer needs no more room.
+                stage.is_still = not show.players[number].show.has_bar_or_client()
             else:
                 stage.has_rows_only = False
                 # A still picture with short logs is very large. Its nodes would shrink when the animation begins.
