@@ -261,7 +261,7 @@ experiments:
     # Only a leader that won with entry 1 in its log sends entry 2 alone. So the preparation needs a third election.
     # Without the crash, "Step down" would decide this election: with that rule off, n2 stays the leader.
     preparation: [elect n1, cut n1, write n1, elect n2, write n2, crash n2, restart n2, elect n3]
-    start: Only n1 stored `x=1`. n2 and n3 committed `x=2` in term 2. Later, n3 won term 3.
+    start: Only n1 stored `x=1`. Leader n2 committed `x=2` in term 2. Later, n3 won term 3.
     moves: [heal all, write n3]
     purposes:
       heal all: The next step lets the new leader n3 reach n1.

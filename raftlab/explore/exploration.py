@@ -141,7 +141,7 @@ class AllRuns(SearchedRuns):
         return [action for step in pairwise(path) for action in self.model.actions(*step)]
 
     def _found(self, path: list[int], name: str) -> tuple[Timeline, list[str]]:
-        timeline, broken = replay(self.model, self.actions(path), "" if self.reach else name)
+        timeline, broken = replay(self.model, self.actions(path), name)
         steps = len(path) - 1
         shortest = tr(
             "The run has {steps} steps. One line above can tell several steps, or only a part of a step. No run "
@@ -292,6 +292,8 @@ def _condition(text: str, limits: Limits) -> Query:
                 unknown=unknown[0],
             )
         )
+    if not query.needs_state and not query.about_event:
+        raise RaftlabError(tr("this condition doesn't ask about the nodes. Try a condition like `n1.term > 1`"))
     if not query.about_state_alone or "cut" in query.asks_for or query.fields & {"hears", "reaches"}:
         raise RaftlabError(tr("a search can't check events, times or links. Ask about the nodes, as in `n1.term > 1`"))
     if left_out := query.fields & _LEFT_OUT:

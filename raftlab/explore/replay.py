@@ -35,7 +35,7 @@ PAUSE_US: Final = 20_000
 
 
 def empty_timeline(scenario: Scenario, found: str = "") -> Timeline:
-    """Return an empty timeline for a scenario. `found` names the guarantee that the run breaks."""
+    """Return an empty timeline for a scenario. `found` is the broken guarantee, or the reached condition."""
     return Timeline(
         TraceHeader(
             VERSION,
@@ -53,6 +53,7 @@ def replay(
 ) -> tuple[Timeline, list[Broken]]:
     """Replay the actions until `guarantee` breaks. If `stops` is False, replay all of them.
 
+    `guarantee` can also be the condition of `--reach`. Such a condition never stops the replay.
     Return the trace, and the broken guarantees that the checker found.
     """
     timeline, checker = empty_timeline(model.scenario, guarantee), Checker()

@@ -62,6 +62,7 @@ class TraceHeader(Struct, frozen=True, omit_defaults=True):
     events: int | None = None
     cut_short: str = ""
     found: str = ""
+    """For a run from a search, this is the guarantee that the run breaks, or the condition that it reaches."""
     group: str = ""
     """Log files can cover several Raft groups, such as the regions of TiKV. This is the group that the trace shows."""
     clock_jumps: dict[str, int] = {}

@@ -81,6 +81,8 @@ def test_only_the_broken_rule_in_its_full_limits_breaks_a_guarantee(variant: str
         ("count-vote-twice", "Election Safety", "n1 gets another copy of n2's vote."),
         ("append-compacted-again", "Log Matching", "n3 gets a late message from n1."),
         ("count-vote-twice", "Election Safety", "Here n1 makes a mistake, because a rule is off."),
+        ("stand-without-raising-term", "Election Safety", "Here n1 makes a mistake, because a rule is off."),
+        ("append-compacted-again", "Log Matching", "is `x=1` on n3, but `x=2` on n1."),
         ("count-vote-twice", "Election Safety", "But a majority needs 3 of 4 votes."),
         ("read-before-own-commit", "Linearizable Read", "n3 lacks entry 1"),
         ("lease-without-drift", "Linearizable Read", "with old data: `x=8`."),
@@ -108,6 +110,21 @@ def test_the_extra_heartbeat_of_a_variant_is_harmless_alone(monkeypatch: pytest.
     result = finished(explore(("commit-past-message",)))
 
     assert (result.found, result.complete) == (False, True)
+
+
+@pytest.mark.parametrize(
+    ("condition", "sentence"),
+    [
+        ("n1.leads and n1.match_index('n2') == 1 and n1.commit == 0", "n2 confirms entry 1."),
+        ("n1.leader == 'n2' and n3.leader == 'n1'", "n1 learns that n2 leads term 2."),
+        ("n1.term == 2 and n1.vote is None", "n1 is now a follower in term 2."),
+    ],
+)
+def test_a_story_tells_the_small_change_that_reaches_a_condition(condition: str, sentence: str) -> None:
+    timeline = finished(explore((), default_limits(()).changed(["terms=2"]), reach=condition)).timeline
+
+    assert timeline is not None
+    assert any(sentence in beat.reason for beat in tell(timeline).beats[-2:])
 
 
 def test_a_wrong_membership_change_is_marked_before_its_commit() -> None:
@@ -347,6 +364,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--off vote-twice --property at-most-once --limit commands=2 --limit retries=1 --limit depth=5", 0, "No run"),
         ("--off change-before-own-commit", 1, "Here n1 makes a mistake, because a rule is off."),
         ("--off vote-twice --property log-matching --limit commands=2", 1, "A run breaks Log Matching"),
+        ("--off vote-twice --property log-matching --limit commands=2", 1, "is `x=2` on n3, but `x=1` on n1."),
         ("--off commit-old-term-by-counting --limit terms=2", 0, "terms=4"),
         ("--off append-compacted-again --limit commands=1 --limit nodes=2 --limit depth=30", 0, "ignored these steps"),
         ("--off same-timeout --limit terms=1", 0, "no clocks"),
@@ -360,6 +378,8 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--off vote-twice --property log-matching", 0, "search without `--property`"),
         ("--reach n3.leads", 0, "only one step"),
         ("--reach term==0", 0, "already true at the start"),
+        ("--reach True", 2, "doesn't ask about the nodes"),
+        ("--reach 1==1", 2, "doesn't ask about the nodes"),
         ("--reach n9.leads", 2, "'n9'"),
         ("--reach seconds>1", 2, "can't check events, times or links"),
         ("--off vote-twice --reach sum((n.term==1)for(n)in(leaders))==2", 0, "A run reaches"),

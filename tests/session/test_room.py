@@ -12,7 +12,7 @@ from raftlab.explore import AllRuns, default_limits, explore
 from raftlab.session.experiment import VARIANTS
 from raftlab.session.room import Room, trial
 from raftlab.session.room.content import content
-from raftlab.session.room.game import Game, moves_of, suspects
+from raftlab.session.room.game import MOVES, Game, moves_of, suspects
 from raftlab.session.room.secret_run import SecretRun
 from raftlab.tui.home import HomeScreen
 from raftlab.tui.room import RoomScreen
@@ -121,7 +121,7 @@ def test_an_own_action_leaves_the_experiment_and_undo_returns_to_it() -> None:
     room = game_with("vote-twice")
     press(room, "2")
     room.game.give(Propose("x=1", "n2"))
-    assert "doesn't store" in room.game.run.player.scene().sentence
+    assert "n2 is not the leader" in room.game.run.player.scene().sentence
     assert room.panel().title == "Your own experiment"
     assert 'differ from experiment 2. To go back, use "Undo step"' in room.panel().text
     press(room, "u")
@@ -423,14 +423,59 @@ def test_the_game_tells_that_a_follower_asks_the_leader_before_a_read() -> None:
     assert "n1 stores an empty entry 1." in story
 
 
-@pytest.mark.parametrize("command", [Propose("x=1", "n1"), Propose("x=1", "n2"), Read("x", "n1"), Read("x", "n2")])
-def test_after_a_repair_the_game_says_what_makes_two_leaders_talk(command: Propose | Read) -> None:
-    room = game_with("vote-twice")
+def captions_after(secret: str, moves: str) -> list[str]:
+    """Return the game's captions after moves such as "elect n1, read n2"."""
+    commands = [MOVES[word][1](node, "x=1") for word, node in map(str.split, moves.split(", "))]
+    return [f"{it.sentence} {it.reason}".strip() for it in SecretRun(secret, commands).player.show.beats]
+
+
+@pytest.mark.parametrize("secret", ["vote-twice", "read-at-once"])
+@pytest.mark.parametrize(
+    ("moves", "why"),
+    [
+        ("write n1", "but n1 is not the leader. Only a leader takes commands"),
+        ("read n1", "n1 knows no leader"),
+        ("elect n1, read n2", "n2 doesn't know yet that entry 1 is committed"),
+        ("elect n1, cut n1, read n1", "n1 must first commit an entry of its own term"),
+        ("elect n1, cut n1, read n2", "n1 never got the question"),
+        ("elect n1, crash n1, read n2", "n1 is not running"),
+        ("elect n1, crash n1, restart n1, read n2", "n1 is no longer the leader"),
+        ("elect n1, cut n3, elect n2, elect n1, heal all, read n3", "n1 has moved to a higher term"),
+        ("elect n1, cut n1, read n1, crash n1", "A crash deletes all waiting reads"),
+        ("elect n1, cut n1, elect n2, heal all, read n1", "n1 refuses the waiting read. Its term has changed"),
+    ],
+)
+def test_the_game_says_why_a_request_gets_no_result(secret: str, moves: str, why: str) -> None:
+    assert why in captions_after(secret, moves)[-1]
+
+
+def test_a_read_at_a_follower_goes_on_after_the_command_that_the_game_recommends() -> None:
+    assert any("n2 answers" in it for it in captions_after("vote-twice", "elect n1, read n2, write n1"))
+
+
+def test_the_game_says_that_a_leader_waits_for_a_majority_before_a_read() -> None:
+    assert "until a majority replies" in captions_after("vote-twice", "elect n1, write n1, cut n1, read n1")[-1]
+
+
+def test_a_caption_tells_two_equal_refusals_only_once() -> None:
+    captions = captions_after("vote-twice", "elect n1, cut n1, elect n2, heal all, read n1")
+    assert " ".join(captions).count("n2 refuses n1's message") == 1
+
+
+def test_the_game_says_why_a_leader_without_an_election_starts_no_election() -> None:
+    captions = captions_after("lead-on-in-higher-term", "elect n1, cut n2, elect n3, elect n1")
+    assert captions[-1] == "n1 is a leader, so it starts no election."
+
+
+@pytest.mark.parametrize("secret", ["vote-twice", "read-at-once"])
+@pytest.mark.parametrize("command", [Propose("x=1", "n1"), Propose("x=1", "n2")])
+def test_after_a_repair_the_game_says_what_makes_two_leaders_talk(secret: str, command: Propose) -> None:
+    room = game_with(secret)
     press(room, "7")
     for it in (SetTimer("n1", 0), Partition((("n1",), ("n2", "n3"))), SetTimer("n2", 0), Heal()):
         room.game.give(it)
     assert "the timers are off" in room.panel().note
-    assert "a command or a read" in room.game.run.player.show.beats[-1].reason
+    assert room.game.run.player.show.beats[-1].reason.endswith("send a command to a leader.")
 
     room.game.give(command)
 
@@ -454,6 +499,7 @@ def test_figure_8_explains_the_heartbeat_the_mistake_and_the_last_vote() -> None
     assert story.count("last entry has a higher term") == 1
     assert "Entry 1 is on n1 and n3. The entry is from term 1, but n1 leads term 3." in story
     assert "n3 deletes `x=1`." in story
+    assert player.show.beats[-1].reason == "n2 leads term 4, but lacks `x=1`. n1 committed it as entry 1 in term 3."
     assert "n1 deletes `x=1`." in player.show.beats[-2].reason
     press(room, "enter")
     assert "n1 and n3 had `x=1` from term 1" in room.panel().news
@@ -613,6 +659,7 @@ def test_experiment_6_starts_with_the_logs_that_its_first_picture_describes(secr
 
     assert [it.log.entry(1).text for it in room.game.cluster().nodes.values()] == ["x=1", "x=2", "x=2"]
     assert [it.reason for it in room.game.run.player.show.beats] == [content().experiments[5].start]
+    assert "Leader n2 committed `x=2`" in content().experiments[5].start
     assert "n3 won term 3" in content().experiments[5].start
     leader = room.game.cluster().nodes["n3"]
     assert (leader.role.value, leader.current_term, leader.log.entry(1).term) == ("leader", 3, 2)

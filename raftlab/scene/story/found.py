@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, Final, TypeVar
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.errors import RaftlabError
-from raftlab.core.model import CANDIDATE, LEADER, UP, Config
+from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, UP, Config
 from raftlab.core.origin import FOUND_RUN
 from raftlab.core.rulebook import RULES
 from raftlab.core.rulebook.rule import GUARANTEES
@@ -43,7 +43,8 @@ def is_found(timeline: Timeline, stop: int) -> bool:
 def found_beats(timeline: Timeline, stop: int) -> list[Beat]:
     """Return the beats of the events before `stop`."""
     steps = _steps(timeline, 1, stop)
-    beats = _told(steps)
+    # The condition of `--reach` can ask about any part of a node. So its story also tells the small changes.
+    beats = _told(steps, has_details=timeline.header.found not in ("", *GUARANTEES))
     findings = [broken for step in steps for broken in step.all(e.InvariantBroken)]
     if findings:  # Without a broken invariant, we can't say which mistake matters.
         _add_mistakes(steps, beats)
@@ -66,6 +67,9 @@ def broken_reason(timeline: Timeline, position: int, broken: e.InvariantBroken) 
     """Return a text that explains how an invariant broke. It names no revision, as the picture shows none."""
     if broken.invariant == "Linearizable Read":
         return _old_answer(timeline, position)
+    if broken.invariant == "Leader Completeness":
+        for sentence in _lacking_commands(timeline, position):
+            return sentence
     if broken.invariant == "Log Matching" and broken.node:
         for sentence in _log_differences(timeline, position, broken.node):
             return sentence
@@ -97,10 +101,33 @@ def _old_answer(timeline: Timeline, position: int) -> str:
     return sentences(answer, missed)
 
 
-def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[str]:
-    """Compare this node's log with each log that has the node's last entry.
+def _lacking_commands(timeline: Timeline, position: int) -> Iterator[str]:
+    """Yield a sentence for each command that a leader lacks, although the leader of an older term has committed it."""
+    leaders = [it for it in timeline.state(position).nodes.values() if it.role is LEADER]
+    for at, event in enumerate(timeline.events(0, position + 1)):
+        if not (isinstance(event, e.CommitAdvanced) and event.rule == "advance_commit" and event.node):
+            continue
+        old = timeline.state(at).nodes[event.node]
+        for new in [it for it in leaders if it.current_term > old.current_term]:
+            for entry in old.log.between(max(old.log.snapshot_index, new.log.snapshot_index) + 1, event.index):
+                own = new.log.entry(entry.index)
+                if entry.kind == "normal" and (own is None or own.text != entry.text):
+                    yield tr(
+                        "{name} leads term {term}, but lacks `{text}`. {other} committed it as entry {index} in term "
+                        "{commit_term}.",
+                        name=new.name,
+                        term=new.current_term,
+                        text=entry.text,
+                        other=old.name,
+                        index=entry.index,
+                        commit_term=old.current_term,
+                    )
 
-    Yield a sentence for each earlier index at which the two logs have different commands.
+
+def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[str]:
+    """Compare this node's log with each other log. Yield a sentence for each different command that breaks the rule.
+
+    Such commands come before a shared last entry, or they have the same index and term.
     """
     nodes = timeline.state(position).nodes
     log = nodes[name].log
@@ -113,6 +140,19 @@ def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[s
                     name=name,
                     other=other.name,
                     last=log.last_index,
+                    index=own.index,
+                    own=own.text,
+                    theirs=theirs.text,
+                )
+    for own in log.between(log.snapshot_index + 1, log.last_index):
+        for other in nodes.values():
+            theirs = other.log.entry(own.index)
+            if theirs and own.term == theirs.term and own.kind == theirs.kind == "normal" and own.text != theirs.text:
+                yield tr(
+                    "Entry {index} of term {term} is `{own}` on {name}, but `{theirs}` on {other}.",
+                    name=name,
+                    other=other.name,
+                    term=own.term,
                     index=own.index,
                     own=own.text,
                     theirs=theirs.text,
@@ -132,13 +172,14 @@ def _steps(timeline: Timeline, first: int, stop: int) -> list[NodeStep]:
     return [step for step in steps if not isinstance(step.events[0], e.MessageDropped)]
 
 
-def _told(steps: list[NodeStep], *, is_on_time: bool = False) -> list[Beat]:
+def _told(steps: list[NodeStep], *, is_on_time: bool = False, has_details: bool = False) -> list[Beat]:
     beats: list[Beat] = []
     for step in steps:
-        _tell(step, beats, is_on_time=is_on_time)
+        _tell(step, beats, is_on_time=is_on_time, has_details=has_details)
     for beat in beats:
         missing = beat.facts.get("missing", ())
-        notes = list(beat.facts["notes"])  # Without one of these notes, the story can be false. So keep them all.
+        # Without one of these notes, the story can be false. So keep them all, but say each note only once.
+        notes = list(dict.fromkeys(beat.facts["notes"]))
         for note in (*missing, *_votes_on_their_way(beat, steps)):
             if not notes or cells(tight(sentences(*notes, note))) <= LONGEST_REASON:
                 notes.append(note)
@@ -186,7 +227,7 @@ class NodeStep:
         return Beat(kind, self.last, self.at_us, facts, 99, tight(sentence))
 
 
-def _tell(step: NodeStep, beats: list[Beat], *, is_on_time: bool) -> None:
+def _tell(step: NodeStep, beats: list[Beat], *, is_on_time: bool, has_details: bool) -> None:
     """Add the beats of a step to `beats`. If the step receives a message from the last beat, extend that beat."""
     first = step.events[0]
     if not isinstance(first, e.MessageReceived):
@@ -194,7 +235,7 @@ def _tell(step: NodeStep, beats: list[Beat], *, is_on_time: bool) -> None:
         if words:
             beats.append(step.beat(*words, missing=list(_missing(step)), sends=range(step.start, step.last + 1)))
     else:
-        notes, cause = list(_effects(step)), first.cause or 0
+        notes, cause = [*_effects(step), *(_details(step, first.sender) if has_details else ())], first.cause or 0
         is_copy = isinstance(step.timeline.event(cause), e.MessageDuplicated)
         if beats and cause in beats[-1].facts.get("sends", ()) and not is_copy and not step.leads_on():
             beats[-1].position, beats[-1].at_us = step.last, step.at_us
@@ -232,9 +273,17 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
         if node.status is not UP:
             return (tr("A client sends a request to {name}, but {name} is not running.", name=name),)
         if asked.reads and node.role is not LEADER:
-            return (tr("A client asks {name} for `{text}`, but {name} is not the leader.", name=name, text=asked.text),)
+            sentence = tr(
+                "A client asks {name} for `{text}`, but {name} is not the leader.", name=name, text=asked.text
+            )
+            return sentence, tr("{name} knows no leader that it could ask. So it refuses the read.", name=name)
         if asked.reads:
             return (tr("A client asks {name} for `{text}`.", name=name, text=asked.text),)
+        if node.role is not LEADER:
+            sentence = tr(
+                "A client sends `{text}` to {name}, but {name} is not the leader.", text=asked.text, name=name
+            )
+            return sentence, tr("Only a leader takes commands, so {name} refuses this command.", name=name)
         if not step.new_entries():
             return (tr("A client sends `{text}` to {name}, but {name} doesn't store it.", text=asked.text, name=name),)
         if step.all(e.RetryDue):
@@ -423,6 +472,24 @@ def _effects(step: NodeStep) -> Iterator[str]:
         yield tr("{name} uses an old list of voters again: {voters}.", name=name, voters=_voters(new.config))
 
 
+def _details(step: NodeStep, sender: str) -> Iterator[str]:
+    """Yield sentences about the small changes that a message from `sender` causes. `_effects` leaves them out."""
+    name, old, new = step.name, step.before, step.after
+    is_new_term = new.current_term > old.current_term
+    if new.leader == sender and (is_new_term or (old.role is FOLLOWER and old.leader != sender)):
+        yield tr("{name} learns that {leader} leads term {term}.", name=name, leader=sender, term=new.current_term)
+    elif new.role is FOLLOWER and is_new_term and (old.role is CANDIDATE or not step.all(e.VoteGranted)):
+        yield tr("{name} is now a follower in term {term}.", name=name, term=new.current_term)
+    if old.role is new.role is LEADER and sender in old.progress and sender in new.progress:
+        before, after = old.progress[sender], new.progress[sender]
+        if after.match_index > before.match_index and not step.all(e.CommitAdvanced):  # A commit has its own beat.
+            yield tr("{name} confirms entry {index}.", name=sender, index=after.match_index)
+        elif after.next_index < before.next_index:
+            yield tr(
+                "{name} lowers its next index for {peer} to {index}.", name=name, peer=sender, index=after.next_index
+            )
+
+
 def _wins_by_term(request: m.RequestVote, log: Log) -> bool:
     """Return whether a candidate's log is ahead of `log`, although it isn't longer. Such a vote surprises readers."""
     return request.last_log_term > log.last_term and request.last_log_index <= log.last_index
@@ -582,7 +649,9 @@ def _differ(played: list[e.Event], correct: list[e.Event]) -> bool:
 
 
 def _matters(step: NodeStep, correct: list[e.Event]) -> bool:
-    """Return whether a mistake causes a wrong vote, leader, commit or membership change. Others can be harmless."""
+    """Return whether a mistake causes a wrong term, vote, leader, commit or change. Others can be harmless."""
+    if step.all(e.BecameCandidate) and step.after.current_term == step.before.current_term:
+        return True
     kinds = set(map(type, correct))
     return e.ConfigRefused in kinds or any(
         step.all(it) and it not in kinds for it in (e.VoteGranted, e.BecameLeader, e.CommitAdvanced)

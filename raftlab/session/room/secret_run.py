@@ -6,7 +6,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from raftlab.core.commands import AnyCommand, Heal, Partition
+from raftlab.core.commands import AnyCommand, Heal, Partition, SetTimer
 from raftlab.core.errors import CommandError, ScenarioError
 from raftlab.core.events import InvariantBroken
 from raftlab.core.scenario import Scenario
@@ -19,6 +19,7 @@ from raftlab.scene.story.found import broken_reason, broken_sentence, step_beats
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.session.room.content import Experiment
+from raftlab.session.room.reads import unanswered_reads
 
 NODES: Final = ("n1", "n2", "n3")
 MOST_COMMANDS: Final = 40
@@ -61,6 +62,8 @@ class SecretRun:
             broken = [(at, it) for at, it in events if isinstance(it, InvariantBroken) and it.invariant in GUARANTEES]
             stop = broken[0][0] + 1 if broken else len(timeline)
             beats += step_beats(timeline, start, stop) or [_beat(lane, _quiet_words(command), _quiet_reason(command))]
+            if not broken:
+                beats += [_beat(lane, *words) for words in dict.fromkeys(unanswered_reads(timeline, start))]
             if experiment and number == len(experiment.preparation):
                 beats = [_beat(lane, tr("This experiment starts in the middle of a run."), experiment.start)]
             if broken:
@@ -91,7 +94,7 @@ def _beat(lane: Lane, sentence: str, reason: str = "") -> Beat:
 def _quiet_reason(command: AnyCommand) -> str:
     """Return the second line for a command that causes no beat, or ""."""
     if isinstance(command, Heal):  # A heartbeat here would end experiments 5 and 6 before their last move.
-        return tr("In this game, a leader sends no regular heartbeats. It waits for a command or a read.")
+        return tr("In this game, a leader sends no regular heartbeats. So send a command to a leader.")
     return ""
 
 
@@ -99,4 +102,6 @@ def _quiet_words(command: AnyCommand) -> str:
     """Return the sentence for a command that causes no beat."""
     if isinstance(command, Partition):
         return tr("{node} is cut off from the other two nodes.", node=min(command.groups, key=len)[0])
+    if isinstance(command, SetTimer):  # Each other node would start an election.
+        return tr("{node} is a leader, so it starts no election.", node=command.node)
     return tr("All links work again.") if isinstance(command, Heal) else tr("Nothing changes.")
