@@ -514,7 +514,7 @@ class Director:
         if end.row(node) is None:
             return Act(_crossed_out(start, who, lost), end)
         flights = self._entries(self.state(beat.position), node, who, index)
-        cells = ((row.name, it) for row in start.rows if row.name in who for it in row.log)
+        cells = ((row.name, it.crossed_out()) for row in start.rows if row.name in who for it in row.log)
         end = replace(end, deleted=tuple((name, it) for name, it in cells if (it.index, it.term) in lost))
         return Act(start, end, tuple(replace(it, replaces=lost) for it in flights))
 
@@ -772,7 +772,7 @@ def _crossed_out(picture: Picture, names: Collection[str], lost: Collection[tupl
     """Return the picture with some entries of these nodes crossed out. `lost` has the index and term of each."""
 
     def cross_out(row: Row) -> Row:
-        log = tuple(replace(it, state="lost") if (it.index, it.term) in lost else it for it in row.log)
+        log = tuple(it.crossed_out() if (it.index, it.term) in lost else it for it in row.log)
         return replace(row, log=log)
 
     return _changed(picture, names, cross_out)

@@ -11,8 +11,8 @@ from typing import Final
 
 from msgspec import Struct
 
-TERMS: Final = ("#0072B2", "#E69F00", "#009E73", "#CC79A7", "#56B4E9", "#D4E79A")
-TEXT_ON_TERMS: Final = ("#FFFFFF", "#14110A", "#06140F", "#170B11", "#08131A", "#12160A")
+TERMS: Final = ("#0072B2", "#E69F00", "#009E73", "#CC79A7", "#C4A8FF", "#D4E79A")
+TEXT_ON_TERMS: Final = ("#FFFFFF", "#14110A", "#06140F", "#170B11", "#110B1C", "#12160A")
 
 
 class Theme(Struct, frozen=True):
@@ -36,12 +36,12 @@ class Theme(Struct, frozen=True):
 DARK: Final = Theme(
     name="dark", ground="#0F1115", ink="#F5F3EE", muted="#A3ABB8", faint="#3A404B", lane="#171A20", lit="#20242C",
     slot="#626A78", gold="#FFD23F", crown="#FFD23F", ring="#FFD23F", bad="#FF6B5E",
-    lines=("#2F93D1", "#E69F00", "#12A67D", "#CC79A7", "#56B4E9", "#D4E79A"),
+    lines=("#2F93D1", "#E69F00", "#12A67D", "#CC79A7", "#C4A8FF", "#D4E79A"),
 )  # fmt: skip
 LIGHT: Final = Theme(
     name="light", ground="#FBFAF6", ink="#15171C", muted="#545B68", faint="#C9CBD0", lane="#F1EFE9", lit="#E8E5DC",
     slot="#8A8F99", gold="#8F6B00", crown="#FFC933", ring="#B27F00", bad="#B3261E",
-    lines=("#0072B2", "#9A6A00", "#00785A", "#A8467B", "#1F78AC", "#5C7300"),
+    lines=("#0072B2", "#9A6A00", "#00785A", "#A8467B", "#6F45C8", "#5C7300"),
 )  # fmt: skip
 THEMES: Final = {theme.name: theme for theme in (DARK, LIGHT)}
 

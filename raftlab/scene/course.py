@@ -159,7 +159,7 @@ def _styled(row: Row, drawn: Row | None, old_role: str | None) -> Row:
     if drawn is None:
         return row
     lost = {(it.index, it.term) for it in drawn.log if it.state == "lost"}
-    log = tuple(replace(it, state="lost") if (it.index, it.term) in lost else it for it in row.log)
+    log = tuple(it.crossed_out() if (it.index, it.term) in lost else it for it in row.log)
     return replace(row, role=drawn.role if row.role == old_role else row.role, is_dim=drawn.is_dim, log=log)
 
 

@@ -44,6 +44,8 @@ _SMALLEST: Final = 36
 """Labels normally have at least this font size. Terms and column numbers can be smaller."""
 _BAND: Final = 36
 """The stripe that names an entry's term has this height."""
+_WITH_BAND: Final = 78
+"""An entry needs this height for the stripe and the command."""
 _MOST_EARLIER: Final = 40
 """The progress bar keeps at most this many beats from before the teacher's last action."""
 
@@ -252,6 +254,10 @@ class Painting:
         self.has_pills = self.row_height < (65 if picture.without_terms else 100)
         has_terms = not picture.without_terms and places.columns <= COLUMNS
         self.cell_height = min(90.0 if has_terms else 80.0, self.row_height * 0.66)
+        if has_terms and len(picture.cuts) > 1 and not self.has_pills:
+            self.cell_height = max(
+                self.cell_height, _WITH_BAND
+            )  # A second partition must not change the entries' look.
         self.gap = self.row_height - self.cell_height  # This much room is free between two logs.
 
     def shapes(self) -> list[Shape]:
@@ -516,14 +522,17 @@ class Painting:
         return found
 
     def _lost(self, key: str, cell: Cell, x: float, y: float, height: float) -> list[Shape]:
-        """Draw an entry that is crossed out. It keeps the colour of its term, and its text stays readable."""
+        """Draw an entry that is crossed out. It stays filled or dashed, and its text stays readable."""
         theme, width = self.theme, self.places.column - 8
         fill, line = mix(theme.ground, term_colour(cell.term), 0.2), term_line(cell.term, theme)
-        box = Box(key, 1, *_inside(x, y - height / 2, width, height, 2), 11, fill, line, 4, DASHED)
+        style, ink = DASHED, theme.ink
+        if cell.was_committed:
+            fill, style, ink = term_colour(cell.term), SOLID, text_on_term(cell.term)
+        box = Box(key, 1, *_inside(x, y - height / 2, width, height, 2), 11, fill, line, 4, style)
         slope = height / 2 - 6
         strike = Path(f"{key} strike", 1, (x + 6, y + slope, x + width - 6, y - slope), theme.bad, 5)
         shown = replace(cell, text=str(cell.term)) if self.places.columns > COLUMNS else cell
-        return [box, strike, *self._cell_text(key, shown, x, y, width, theme.ink, min(36, height * 0.8))]
+        return [box, strike, *self._cell_text(key, shown, x, y, width, ink, min(36, height * 0.8))]
 
     def _faded(self, shapes: list[Shape], part: float) -> list[Shape]:
         """Return the shapes with less opacity. Texts get the main text colour, so that they stay readable."""
@@ -551,7 +560,7 @@ class Painting:
             return [box, _label(f"{key} text", x + width / 2, y + 12, str(term), 34, ink)]
         found: list[Shape] = [box]
         notch, inset = 0.0, 0 if cell.state == "committed" else 4
-        if not (self.picture.without_terms or self.picture.has_ballots) and height >= 78 and cell.text != JOINT:
+        if not (self.picture.without_terms or self.picture.has_ballots) and height >= _WITH_BAND and cell.text != JOINT:
             # People take a number without the word "term" for the entry's index.
             words = tr("term {term}", term=term)
             size, shade = size_to_fit(words, 30, width - 16), "#000000" if contrast(ink, "#000000") > 7 else "#FFFFFF"

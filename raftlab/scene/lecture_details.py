@@ -95,8 +95,8 @@ def with_buyers(picture: Picture, cluster: Cluster, sold: Sequence[Sale], untold
 
 def with_cause_and_buyer(act: Act, leader: str) -> Act:
     """Return the animation of a leader that steps down. The message and the waiting buyer stay in the picture."""
-    waits, no_ticket = tr_as("client", "waits"), tr_as("client", "has no ticket")
-    left = (replace(it, words=no_ticket) for it in act.start.waiting if (it.node, it.words) == (leader, waits))
+    waits, must_ask = tr_as("client", "waits"), tr("must ask again")
+    left = (replace(it, words=must_ask) for it in act.start.waiting if (it.node, it.words) == (leader, waits))
     end = replace(act.end, waiting=(*act.end.waiting, *left))
     return replace(act, end=end, flights=tuple(replace(it, stays=True) for it in act.flights))
 
@@ -104,14 +104,15 @@ def with_cause_and_buyer(act: Act, leader: str) -> Act:
 def _buyer(leader: Node, lit: int, sold: Sequence[Sale], untold: Sequence[Sale]) -> tuple[int, Client | None]:
     """Return one buyer of a leader, and the index of this buyer's entry.
 
-    Prefer the buyer of the entry `lit`, then the first person who waits, and then the last buyer.
+    Prefer the buyer of the entry `lit`, then the first person who waits, and then the buyer of the last entry.
     """
     waits, has_ticket = tr_as("client", "waits"), tr_as("client", "has a ticket")
     found = [(it.index, it.client, it.command, waits) for it in untold if it.node == leader.name]
     found += [
         (it.index, leader.waiting[it.index][0], it.text, waits) for it in leader.log if it.index in leader.waiting
     ]
-    found += [(it.index, it.client, it.command, has_ticket) for it in sold[::-1] if it.node == leader.name]
+    recent = [it for it in sold if it.node == leader.name and it.index in (lit, leader.log.last_index)]
+    found += [(it.index, it.client, it.command, has_ticket) for it in recent[::-1]]
     for index, client, command, words in sorted(found, key=lambda it: it[0] != lit):
         # An automatic client sends only the name of each buyer.
         if name := next((it for it in (client, command) if is_person(it) and it != YOU), ""):

@@ -59,6 +59,11 @@ class Cell(Struct, frozen=True):
     state: str
     starts_term: bool = True
     command: str = ""
+    was_committed: bool = False  # Only a broken rule lets a node lose a committed entry.
+
+    def crossed_out(self) -> Cell:
+        """Return the entry with the state "lost"."""
+        return replace(self, state="lost", was_committed=self.was_committed or self.state == "committed")
 
 
 class Row(Struct, frozen=True):

@@ -145,6 +145,10 @@ class Show:
                     beat.reason = tr("A new leader commits older entries only together with a new entry.")
             elif beat.kind == "entry.commit" and beat.facts.get("with_older"):
                 beat.reason = tr("A majority has a new entry. So the new entry and all entries before it are safe.")
+                if self.is_lecture:
+                    beat.reason = tr(
+                        "A majority has an entry of the leader's own term. So all earlier entries are safe, too."
+                    )
 
     def add_detail(self, detail: Callable[[Act, Beat, Timeline], Act]) -> None:
         """Let `detail` change the animation of each beat. See the module `log_details`."""
@@ -274,6 +278,8 @@ class Show:
         later = {it.position for it in self.beats[ended:] if it.kind == "client.told"}
         sales = [it for it in self._sales if it.position <= picture.position]
         untold = [it for it in sales if it.position in later]
+        if self.beats[number].kind == "fault" and all(len(it.counted) == len(it.voters) for it in picture.bars):
+            picture = replace(picture, bars=())  # The leader reaches every voter, so there is nothing to count.
         picture = with_buyers(picture, cluster, [it for it in sales if it not in untold], untold)
         if self.beats[number].facts.get("only_nodes"):
             picture = replace(picture, bars=(), lit=0, client=None, waiting=())

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
 
-from raftlab.core.events import ClientAnswered, ClientAsked
+from raftlab.core.events import ClientAnswered, ClientAsked, ReadAnswered
 from raftlab.language import tr
 from raftlab.scene.measure import width_of
 from raftlab.scene.places import WIDE
@@ -51,6 +51,21 @@ def sales_in(timeline: Timeline) -> list[Sale]:
         command = commands.get((it.client, it.sequence), "")
         if it.outcome == "ok" and buyer_of(command):
             found.append(Sale(position, str(it.node), it.client, command, it.index))
+    return sorted([*found, *_late_sales(timeline)], key=lambda it: it.position)
+
+
+def _late_sales(timeline: Timeline) -> list[Sale]:
+    """Return a sale for each buyer who reads a seat, and finds her own name."""
+    found = []
+    for position in timeline.postings("ReadAnswered"):
+        it = timeline.event(position)
+        if isinstance(it, ReadAnswered) and it.value == it.client:
+            node, command = timeline.state(position).nodes[str(it.node)], f"{it.key}={it.client}"
+            found += [
+                Sale(position, node.name, it.client, command, entry.index)
+                for entry in node.log
+                if entry.text == command
+            ]
     return found
 
 

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from colorsys import rgb_to_hsv
 from itertools import combinations, pairwise
 from math import dist
 
 import pytest
 
-from raftlab.scene.colours import DARK, LIGHT, TERMS, Theme, contrast, term_colour, text_on_term
+from raftlab.scene.colours import DARK, LIGHT, TERMS, Theme, contrast, rgb, term_colour, text_on_term
 from raftlab.scene.drawing import Drawing, Frame
 from raftlab.scene.measure import width_of
 from raftlab.scene.places import narrow, wide
@@ -111,3 +112,8 @@ def test_colour_blind_people_can_tell_all_terms_apart(eye: str) -> None:
     """Two colours side by side differ visibly from a distance of about 10 on."""
     for one, other in combinations(TERMS, 2):
         assert dist(seen(one, BLIND[eye]), seen(other, BLIND[eye])) >= 10, (one, other)
+
+
+def test_no_two_terms_have_the_same_hue() -> None:
+    hues = [360 * rgb_to_hsv(*rgb(it))[0] for it in TERMS]
+    assert min(abs(one - other) for one, other in combinations(hues, 2)) >= 30

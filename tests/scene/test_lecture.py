@@ -8,7 +8,7 @@ import pytest
 
 from raftlab.content import data_path
 from raftlab.core.events import ClientAsked
-from raftlab.scene.colours import DARK
+from raftlab.scene.colours import DARK, term_colour
 from raftlab.scene.drawing import Drawing
 from raftlab.scene.scene import Show
 from raftlab.scene.shapes import Box, Text
@@ -96,7 +96,7 @@ def test_all_running_nodes_hear_a_request_for_votes_in_the_same_picture(number: 
 
 
 def test_each_of_the_two_owners_gets_the_seat_from_a_majority_that_the_hall_can_count() -> None:
-    bars = [scene(10).act(step).end.bars for step in (5, 6)]
+    bars = [scene(10).act(step).end.bars for step in (6, 7)]
     assert [bar.counted for (bar,) in bars] == [("n1", "n2"), ("n3", "n4")]
 
 
@@ -161,7 +161,7 @@ def test_a_leader_that_steps_down_keeps_its_buyer_and_the_message_in_the_picture
     (step,) = steps(scene(6), "down.term")
     end = scene(6).scene(step, scene(6).result_ms(step))
 
-    assert ("Bob", "has no ticket") in [(it.name, it.words) for it in end.after.waiting]
+    assert ("Bob", "must ask again") in [(it.name, it.words) for it in end.after.waiting]
     assert [(it.flight.source, it.flight.target) for it in end.flying] == [("n4", "n1")]
 
 
@@ -196,7 +196,7 @@ def overlap(one: Box | Text, other: Box | Text) -> bool:
 
 @pytest.mark.parametrize(
     ("number", "step", "one", "other"),
-    [(10, 6, "lit", "cut words"), (11, 3, "lit", "cut words"), (10, 7, "n1 mark", "n1 entry 1")],
+    [(10, 7, "lit", "cut words"), (11, 3, "lit", "cut words"), (10, 8, "n1 mark", "n1 entry 1")],
 )
 def test_neighbouring_shapes_do_not_overlap(number: int, step: int, one: str, other: str) -> None:
     shapes = [it for it in Drawing(DARK).painting(scene(number).act(step).end).shapes() if isinstance(it, Box | Text)]
@@ -313,6 +313,49 @@ def test_the_label_of_a_real_log_never_disappears() -> None:
 
 
 def test_the_entry_with_both_lists_has_large_letters() -> None:
-    shapes = Drawing(DARK).painting(scene(11).act(7).end).shapes()
+    shapes = Drawing(DARK).painting(scene(11).act(8).end).shapes()
 
     assert min(it.size for it in shapes if isinstance(it, Text) and it.key.startswith("n1 entry 3")) >= 32
+
+
+def test_the_hall_hears_why_ann_leaves_and_later_sees_her_ticket() -> None:
+    assert "Ann" in scene(8).beats[steps(scene(8), "elect.win")[2]].reason
+    assert scene(9).act(len(scene(9).beats) - 1).end.tickets == ("y=Eva", "x=Ann")
+
+
+def test_no_buyer_comes_back_during_a_membership_change() -> None:
+    show = scene(11)
+    later = range(steps(show, "conf.joint")[-1], len(show.beats))
+    assert [step for step in later if nodes_with("Ann", show, step)] == []
+
+
+def test_the_captions_of_a_membership_change_leave_no_gap() -> None:
+    (step,) = steps(scene(11), "conf.new")
+    assert '"old+new" is committed' in scene(11).beats[step].sentence
+    assert "n2" in scene(11).beats[step + 1].reason
+
+
+def test_the_hall_sees_that_bob_waits_for_the_old_voters() -> None:
+    (step,) = steps(scene(11), "entry.wait")
+    assert nodes_with("Bob", scene(11), step + 1) == ["client"]
+
+
+@pytest.mark.parametrize(("number", "is_committed"), [(4, True), (8, False)])
+def test_a_deleted_entry_is_filled_if_it_was_committed(number: int, is_committed: bool) -> None:
+    part = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[number - 1]
+    show = (part.without if is_committed else part).begin().show
+    step = steps(show, "log.drop")[0]
+    pictures = [picture for _, picture in show.landings(step)]
+
+    shapes = [it for picture in pictures for it in Drawing(DARK).painting(picture).shapes()]
+    boxes = [it for it in shapes if it.key in ("n2 entry 1 1", "n2 deleted 1")]
+    assert [it.fill == term_colour(1) for it in boxes] == [is_committed] * 2
+
+
+def test_a_repaired_network_has_no_bar() -> None:
+    assert scene(6).act(steps(scene(6), "fault")[-1]).end.bars == ()
+
+
+def test_an_entry_keeps_its_look_beside_two_partition_lines() -> None:
+    (picture,) = [it for step in range(len(scene(8).beats)) if len((it := scene(8).act(step).end).cuts) == 2]
+    assert [it.text for it in Drawing(DARK).painting(picture).shapes() if it.key == "n1 entry 1 1 term"] == ["term 1"]

@@ -156,7 +156,7 @@ def test_the_old_entry_stays_until_its_own_beat_deletes_it() -> None:
 def test_a_repaired_network_has_no_bar_that_says_the_opposite() -> None:
     it = at_first("two-leaders", "entry.wait")
     press(it, "x")
-    assert [bar.label for bar in scene_of(it).after.bars] == ["reaches 5 of 5"]
+    assert scene_of(it).after.bars == ()
 
 
 def test_a_key_in_the_middle_of_a_step_acts_and_quotes_the_rest_of_this_step() -> None:
@@ -524,7 +524,7 @@ def test_the_captions_explain_why_the_old_leader_wins_again() -> None:
 
     said = " ".join(beat.reason for beat in it.player.show.beats)
     assert "n3's vote requests never reached n1 and n2." in said
-    assert "Bob gets no confirmation from n1." in said
+    assert "Bob gets no ticket from n1, and must ask again." in said
     assert "It hasn't heard of term 3, so it starts only term 2." in said
     assert "Nobody has won terms 3 and 4." in said
     assert "n1 has a newer log than n5" in said
@@ -534,3 +534,17 @@ def test_no_candidate_appears_in_the_live_scene_without_a_word() -> None:
     show = at_first("crash-any-node", "own").player.show
     for number, beat in enumerate(show.beats):
         assert all(it.name in beat.sentence + beat.reason for it in show.act(number).end.rows if it.role == "candidate")
+
+
+def test_a_buyer_whose_entry_another_leader_has_committed_must_ask_for_the_ticket() -> None:
+    it = at_first("ann-buys", "entry.send")
+    press(it, "1", "/", "n", "n", "n", "w", "n", "n", "x", "n")
+
+    assert scene_of(it).reason.endswith("Ann's entry is committed. To get the ticket, Ann must ask again.")
+
+
+def test_the_commit_of_an_older_entry_names_the_leaders_own_term() -> None:
+    it = at_first("not-committed", "ask")
+    press(it, "w", "n", "n")
+
+    assert "own term" in scene_of(it).reason

@@ -362,3 +362,8 @@ def test_the_final_list_of_rules_has_its_own_address():
     assert again.view.text == hall.view.text
     press(again, "pageup")
     assert again.now["address"] == first
+
+
+@pytest.mark.parametrize(("step", "has_label"), [(1, False), (2, False), (3, True)])
+def test_the_label_of_a_modified_run_does_not_give_away_an_answer(step: int, has_label: bool) -> None:
+    assert ("modified Raft" in Reader(f"#/present/lecture?scene=10&step={step}").view.text) == has_label

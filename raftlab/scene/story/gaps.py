@@ -96,7 +96,11 @@ def _left_waiting(timeline: Timeline, before: int, beat: Beat) -> str:
     cluster = timeline.state(beat.position)
     gone = [it for it in beat.facts["who"] if not runs(cluster, it)] if beat.kind == "fault" else [beat.facts["node"]]
     for node in timeline.state(before).leaders():
-        people = [name for name, _ in node.waiting.values() if is_person(name)]
+        people = [(index, name) for index, (name, _) in node.waiting.items() if is_person(name)]
         if people and node.name in gone and not (beat.kind == "fault" and cluster.nodes[node.name].waiting):
-            return tr("{person} gets no confirmation from {node}.", person=people[0], node=node.name)
+            index, person = people[0]
+            committed = [it.log.term_at(index) for it in cluster.nodes.values() if it.commit_index >= index]
+            if node.log.term_at(index) in committed:
+                return tr("{person}'s entry is committed. To get the ticket, {person} must ask again.", person=person)
+            return tr("{person} gets no ticket from {node}, and must ask again.", person=person, node=node.name)
     return ""

@@ -149,7 +149,10 @@ class Lecture(Page):
             )
             for place, title in enumerate(view.titles)
         )  # fmt: skip
-        off = self._presenter.player.lane.timeline.header.modified if view.scene and not view.rules else ()
+        player = self._presenter.player
+        off = player.lane.timeline.header.modified if view.scene and not view.rules else ()
+        if off and player.show.is_lecture and any(it.question for it in player.show.beats[player.beat :]):
+            off = ()  # The label would give away the answer. The lecture names the rule after the question.
         words = self._words(view)  # This call draws the scene. `_nodes` needs the positions from that drawing.
         label = tag("p.modified", tr("modified Raft: a rule is off") if off else "")
         screen = tag(
