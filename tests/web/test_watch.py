@@ -263,7 +263,7 @@ def test_the_number_12_opens_the_real_database_which_shows_its_partition():
 
 
 def test_the_hall_says_that_a_rule_is_off_without_its_internal_name():
-    text = Reader("#/present/lecture?scene=10").view.text
+    text = Reader("#/present/lecture?scene=10&step=3").view.text
     assert "modified Raft" in text
     assert "several-at-once" not in text
 
