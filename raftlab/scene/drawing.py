@@ -255,9 +255,8 @@ class Painting:
         has_terms = not picture.without_terms and places.columns <= COLUMNS
         self.cell_height = min(90.0 if has_terms else 80.0, self.row_height * 0.66)
         if has_terms and len(picture.cuts) > 1 and not self.has_pills:
-            self.cell_height = max(
-                self.cell_height, _WITH_BAND
-            )  # A second partition must not change the entries' look.
+            # A second partition must not change the entries' look.
+            self.cell_height = max(self.cell_height, _WITH_BAND)
         self.gap = self.row_height - self.cell_height  # This much room is free between two logs.
 
     def shapes(self) -> list[Shape]:

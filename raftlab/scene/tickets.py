@@ -55,7 +55,7 @@ def sales_in(timeline: Timeline) -> list[Sale]:
 
 
 def _late_sales(timeline: Timeline) -> list[Sale]:
-    """Return a sale for each buyer who reads a seat, and finds her own name."""
+    """Return a sale for each buyer who reads a seat, and finds his or her own name."""
     found = []
     for position in timeline.postings("ReadAnswered"):
         it = timeline.event(position)

@@ -463,6 +463,7 @@ def test_a_step_shows_the_line_that_proves_it():
     reader.use("begins a slow write to disk")
 
     assert "slow fdatasync" in texts(reader, "raw")[-1]
+    assert [it[:8] for it in texts(reader, "event") if "n1 begins a slow write" in it] == ["07:24:42"]
 
 
 def test_a_message_with_unknown_entries_is_not_called_a_heartbeat():

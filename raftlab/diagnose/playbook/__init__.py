@@ -47,7 +47,7 @@ class Advice(Action, frozen=True):
 
     If this node works again later, the diagnosis leaves out such an action and all actions before it.
     If the files come from one of the system's `programs`, its entry in `commands` replaces `command`.
-    If an action `forbids_restart`, no advice to restart a node comes before it.
+    If an action has `forbids_restart`, no advice to restart a node comes before it.
     """
 
     wipes: bool = False

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 def unanswered_reads(timeline: Timeline, start: int) -> Iterator[tuple[str, str]]:
-    """Yield a sentence and a reason for each read that an action ends without a value, or leaves waiting.
+    """Yield a sentence and a reason for each read that gets no value during an action.
 
     The events of the action go from `start` to the end of the timeline.
     """

@@ -406,10 +406,16 @@ class Stepper:
         return self._with_hits(raw), _message_note(text)
 
     def _row(
-        self, position: int, go: Callable[[int], None], note: str = "", *, step: str = "", **attributes: object
+        self,
+        position: int,
+        go: Callable[[int], None],
+        note: str = "",
+        *,
+        step: Step | None = None,
+        **attributes: object,
     ) -> Element:
-        """Return an event's row. The text of a `step` of the diagnosis replaces the event's own sentence."""
-        words: Child = marked(screen_text(step)) if step else screen_text(self._now.words_at(position))
+        """Return an event's row. A `step` of the diagnosis replaces the event's own sentence and time."""
+        words: Child = marked(screen_text(step.text)) if step else screen_text(self._now.words_at(position))
         if not step and (quoted := self._quoted(position)):
             words = screen_text(quoted[0]), " ", tag("q", screen_text(quoted[1]))
         timeline, is_here = self.lane.timeline, position == self._marked
@@ -420,7 +426,7 @@ class Stepper:
         }  # fmt: skip
         return tag(
             ".".join(["button.event", *(name for name, is_so in looks.items() if is_so)]),
-            tag("time", (short_time if unit == "clock" else row_time)(event.at_us, unit)), " ",
+            tag("time", (short_time if unit == "clock" else row_time)((step or event).at_us, unit)), " ",
             tag("span", words, " ", tag("small", marked(screen_text(note)))), " ",
             tag("cite", self.place(position)),
             on_click=partial(go, position), aria_current=is_here and "true", data_centre=is_here and str(position),
@@ -432,14 +438,14 @@ class Stepper:
 
     def _why(self) -> Child:
         if self._is_named_by_step:  # The current event doesn't match the step, so its causes would mislead.
-            return self._list(self._row(self.proofs[it], self.seek, step=it.text) for it in self.findings()[0].steps)
+            return self._list(self._row(self.proofs[it], self.seek, step=it) for it in self.findings()[0].steps)
         explained, here = self._explained, self.lane.position
         effects = [self._row(it, self._visit) for it in explained.effects]
         causes, event = explained.causes, self.lane.timeline.event(here)
         asked = self.lane.timeline.event(self._asked)
         # A step can point to a later event than its proof. Show the step's text at the proof.
         chains = (
-            {self.proofs[it]: it.text for it in finding.steps}
+            {self.proofs[it]: it for it in finding.steps}
             for finding in self.findings()
             if any(it.event == self._asked for it in finding.steps)
         )
@@ -466,7 +472,7 @@ class Stepper:
         rows = self._list(
             remark and tag("p.muted", marked(remark)),
             (self._row(position, self._visit, words) for position, words in causes.items()),
-            (self._row(position, self._visit, step=words) for position, words in steps.items()),
+            (self._row(position, self._visit, step=step) for position, step in steps.items()),
             bool(effects) and tag("p.muted", tr("It led to")),
             effects,
         )
