@@ -375,7 +375,7 @@ def test_a_caption_says_that_the_votes_have_not_arrived_yet() -> None:
 
     assert beats[0][1].reason == "n2 votes for n1. n3 votes for n1. The votes are on their way."
     assert "'s vote is on its way." in beats[1][2].reason
-    assert beats[0][-1].reason == "n2 refuses to vote for n3. n3's message to n1 is lost."
+    assert beats[0][-1].reason == "n2 refuses to vote: n3's log is behind. n3's message to n1 is lost."
 
 
 def test_the_list_of_rules_names_no_guarantee() -> None:
@@ -460,6 +460,16 @@ def test_the_game_says_that_a_leader_waits_for_a_majority_before_a_read() -> Non
 def test_a_caption_tells_two_equal_refusals_only_once() -> None:
     captions = captions_after("vote-twice", "elect n1, cut n1, elect n2, heal all, read n1")
     assert " ".join(captions).count("n2 refuses n1's message") == 1
+
+
+def test_the_game_tells_that_a_refusal_with_a_higher_term_ends_an_election() -> None:
+    captions = captions_after("vote-twice", "cut n1, elect n1, elect n1, heal all, elect n2")
+    assert captions[-1].endswith("n2 is now a follower in term 2.")
+
+
+def test_the_game_says_if_a_node_refuses_to_vote_because_of_the_log() -> None:
+    captions = captions_after("vote-twice", "cut n3, elect n1, write n1, heal all, elect n3")
+    assert "n1 refuses to vote: n3's log is behind." in captions[-1]
 
 
 def test_the_game_says_why_a_leader_without_an_election_starts_no_election() -> None:
@@ -709,7 +719,7 @@ WITH_THE_RULE = {
     "count-vote-twice": "another copy of n2's vote. n1 counts n2 only once",
     "stand-without-raising-term": "n2 becomes the leader of term 2",
     "lead-on-in-higher-term": "n1 steps down",
-    "vote-without-comparing": "n3 refuses to vote for n2",
+    "vote-without-comparing": "n3 refuses to vote: n2's log is behind",
     "append-without-comparing": "n1 deletes `x=1`. n1 stores `x=2` as entry 1. n1 stores `x=3`",
     "truncate-without-conflict": "late message from n1. The message has only",
     "commit-past-message": "n1 steps down. n2's message to n3 is lost",

@@ -388,15 +388,17 @@ def _effects(step: NodeStep) -> Iterator[str]:
             name=name,
             leader=new.leader,
         )
+    if old.role is CANDIDATE and isinstance(message, m.RequestVoteReply) and new.current_term > old.current_term:
+        yield tr("{name} is now a follower in term {term}.", name=name, term=new.current_term)
     for vote in step.all(e.VoteGranted):
         yield tr("{name} votes for {candidate}.", name=name, candidate=vote.candidate)
         if isinstance(message, m.RequestVote) and _wins_by_term(message, old.log):
             yield tr("{candidate}'s last entry has a higher term than {name}'s.", name=name, candidate=vote.candidate)
     for refusal in step.all(e.VoteRefused):
-        if not steps_down:
-            yield tr("{name} refuses to vote for {candidate}.", name=name, candidate=refusal.candidate)
-        elif refusal.reason == "log":
+        if refusal.reason == "log":
             yield tr("{name} refuses to vote: {candidate}'s log is behind.", name=name, candidate=refusal.candidate)
+        elif not steps_down:
+            yield tr("{name} refuses to vote for {candidate}.", name=name, candidate=refusal.candidate)
     for refused in step.all(e.AppendRefused):
         is_checking = message and is_heartbeat(message)
         if refused.reason == "log" and is_checking and step.timeline.state(step.start).nodes[refused.leader].reads:
