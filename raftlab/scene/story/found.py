@@ -131,32 +131,23 @@ def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[s
     """
     nodes = timeline.state(position).nodes
     log = nodes[name].log
-    for other in [it for it in nodes.values() if it.log.entry(log.last_index) == log.entry(log.last_index)]:
-        for own in log.between(log.snapshot_index + 1, log.last_index - 1):
-            theirs = other.log.entry(own.index)
-            if theirs and own.kind == theirs.kind == "normal" and own.text != theirs.text:
-                yield tr(
-                    "The logs share entry {last}, but entry {index} is `{own}` on {name} and `{theirs}` on {other}.",
-                    name=name,
-                    other=other.name,
-                    last=log.last_index,
-                    index=own.index,
-                    own=own.text,
-                    theirs=theirs.text,
-                )
-    for own in log.between(log.snapshot_index + 1, log.last_index):
+    last = log.last_index
+    for own in log.between(log.snapshot_index + 1, last):
         for other in nodes.values():
             theirs = other.log.entry(own.index)
-            if theirs and own.term == theirs.term and own.kind == theirs.kind == "normal" and own.text != theirs.text:
-                yield tr(
-                    "Entry {index} of term {term} is `{own}` on {name}, but `{theirs}` on {other}.",
-                    name=name,
-                    other=other.name,
-                    term=own.term,
-                    index=own.index,
-                    own=own.text,
-                    theirs=theirs.text,
+            if not theirs or not own.kind == theirs.kind == "normal" or own.text == theirs.text:
+                continue
+            if other.log.entry(last) == log.entry(last):
+                text = tr(
+                    "The logs share entry {last}, but entry {index} is `{own}` on {name} and `{theirs}` on {other}."
                 )
+            elif own.term == theirs.term:
+                text = tr("Entry {index} of term {term} is `{own}` on {name}, but `{theirs}` on {other}.")
+            else:
+                continue
+            yield text.format(
+                name=name, other=other.name, last=last, term=own.term, index=own.index, own=own.text, theirs=theirs.text
+            )
 
 
 def step_beats(timeline: Timeline, start: int, stop: int) -> list[Beat]:
