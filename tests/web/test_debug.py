@@ -1193,7 +1193,7 @@ def test_a_note_explains_the_stripes_that_replace_the_bar_of_a_snapshot():
 
     assert "1–42 is a snapshot" in note((41, 42, 43))
     assert "stripes" not in note((41, 42, 43))
-    assert "stripes at the left of a log mean a snapshot" in note((43, 44, 45))
+    assert "stripes at the left of a log mark everything before index 43" in note((43, 44, 45))
 
 
 def test_a_short_id_does_not_look_like_a_number():

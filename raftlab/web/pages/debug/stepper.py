@@ -576,7 +576,10 @@ def _snapshot_note(shown: Picture) -> Child:
         text = tr("The bar `{entries}` is a snapshot. It replaces the old log entries with these numbers.")
         notes.append(text.format(entries=snapshot_text(bars[0])))
     if first > 1 and any(row.snapshot < first and (row.log or row.snapshot) for row in shown.rows):
-        text = tr("Thin stripes at the left of a log mean a snapshot or entries before index {index}.")
+        text = tr(
+            "Thin stripes at the left of a log mark everything before index {index}. "
+            "This can be older entries or a snapshot."
+        )
         notes.append(text.format(index=first))
     return bool(notes) and tag("p.muted.snapshot-note", marked(sentences(*notes)))
 
