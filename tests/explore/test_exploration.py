@@ -354,6 +354,10 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--limit step=message --limit terms=1 --limit depth=3", 0, "only one message at a time"),
         ("--off stand-without-raising-term --property state-machine-safety --limit commands=2", 1, "different command"),
         ("--off timeout-below-round-trip", 1, "`timeout-below-round-trip` means: "),
+        ("--off timeout-below-round-trip", 1, "but the election will end before the votes arrive."),
+        ("--off start-from-torn-disk", 1, "n1 crashes. The crash damages its disk."),
+        ("--off no-check-quorum", 1, "reaches all nodes. All messages between n1 and n3 are lost now."),
+        ("--off quorum-of-the-union", 1, "Entry 1 has both lists"),
         ("--off lease-without-drift", 1, "`clock-drift: 50%`"),
         ("--off vote-twice --property leader-completeness --limit terms=2 --limit commands=2", 1, "leads term 2, but"),
         (

@@ -131,6 +131,10 @@ CLAIMS: dict[str, Callable[..., object]] = {
     r"(n\d) sends (n\d) a snapshot": lambda m, who, to: m.sends(who, "InstallSnapshot", to=to),
     r"waits for its disk": lambda m: m.events("MessageHeld", 0, node=m.node.name),
     r"^(?!.* not )(.*) votes? for (n\d)": lambda m, who, to: names(who) <= m.votes(to),
+    r"(.*) sends? (?:its|their) votes?, but": lambda m, who: (
+        names(who) <= {it.node for it in m.events("VoteGranted", to_ms=2000, candidate=m.node.name, term=m.term)}
+        and not names(who) & m.votes(to_ms=2000)
+    ),
     r"(.*) not vote for": lambda m, who: not names(who) & m.votes(to_ms=2000),
     r"has (.* of .*) votes": lambda m, count: m.counts(count, m.votes()),
     r"(.*) votes are a majority": lambda m, count: m.counts(count, m.votes()) and m.is_majority(m.votes()),

@@ -74,6 +74,7 @@ class Elections:
         self._running: dict[str, Election] = {}
         # For each node, `_tries` has the position and the term of each election that it starts.
         self._tries: dict[str, list[tuple[int, int]]] = defaultdict(list)
+        self._voters: dict[tuple[str, int], list[str]] = defaultdict(list)  # The key is a candidate and its term.
         self._leads: dict[str, int] = {
             name: node.current_term for name, node in walk.cluster.nodes.items() if node.role is LEADER
         }
@@ -82,6 +83,7 @@ class Elections:
             e.BecamePreCandidate: self.start,
             e.MessageHeld: self.hold,
             e.HeldReleased: self.hold,
+            e.VoteGranted: self.grant,
             e.VoteCounted: self.count,
             e.VoteRefused: self.refuse,
             e.BecameLeader: self.win,
@@ -148,6 +150,11 @@ class Elections:
             if was_held and not election.is_held and is_late:  # A long wait gets its own beat.
                 self._note("elect.held", election.position, election)
                 election.position, election.at_us = self.walk.position, event.at_us
+
+    def grant(self, event: e.VoteGranted) -> None:
+        """Record a vote, even if the candidate never gets it."""
+        if not event.pre and self.walk.timeline.header.is_simulation:
+            self._voters[event.candidate, event.term].append(str(event.node))
 
     def count(self, event: e.VoteCounted) -> None:
         """Record a vote that a candidate has counted."""
@@ -436,7 +443,15 @@ class Elections:
         if self._is_open(election):
             then = tr("Requests or answers are still on their way.")
         because = sentences(needs if n > 1 else "", then)
-        self._note("elect.lost", position, election, text=text, because=because, voters=election.yes)
+        lost = self._note("elect.lost", position, election, text=text, because=because, voters=election.yes)
+        late = sorted({*self._voters[election.node, election.term]} - {*election.yes})
+        if late and election.end_us != _NEVER:
+            lost.reason = tr_count(
+                "{nodes} sends its vote, but the election will end before this vote arrives.",
+                "{nodes} send their votes, but the election will end before the votes arrive.",
+                len(late),
+                nodes=list_or_count(late),
+            )
 
     def _is_open(self, election: Election) -> bool:
         """Return whether the story ends before all messages of this election have arrived."""

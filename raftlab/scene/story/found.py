@@ -284,13 +284,15 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
         if entry.kind == "config" and step.all(e.CommandGiven):
             config = Config.parse(entry.text)
             sentence = tr("{name} stores a new list of voters: {voters}.", name=name, voters=", ".join(config.voters))
-            return sentence, *_voter_changes(step.before.config, config)
+            return sentence, *_voter_changes(step.before.config, config, entry.index)
     if any(it.reason == "own term" for it in step.all(e.ConfigRefused)):  # not for people
         why = tr("It has not committed an entry of its own term yet.")
         return tr("{name} refuses to change the voters.", name=name), why
     if step.all(e.NodeCrashed):
         lost = step.before.log.between(node.log.last_index + 1, step.before.log.last_index)
         notes = [tr("{name} loses {entries}.", name=name, entries=_named(lost))] if lost else []
+        if lost and lost[0].index <= step.before.durable_index:
+            notes.insert(0, tr("The crash damages its disk."))
         if step.before.voted_for not in (None, node.voted_for):
             notes.append(tr("Its vote for {voted_for} was not on disk yet.", voted_for=step.before.voted_for))
         return tr("{name} crashes.", name=name), *notes
@@ -320,10 +322,10 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
     return ()
 
 
-def _voter_changes(old: Config, new: Config) -> Iterator[str]:
-    """Yield sentences that say how a new list of voters differs from the old list."""
+def _voter_changes(old: Config, new: Config, index: int) -> Iterator[str]:
+    """Yield sentences that say how the new list of voters in entry `index` differs from the old list."""
     if new.outgoing:
-        yield tr("The old list is still valid, too.")
+        yield tr("Entry {index} has both lists: old and new.", index=index)
         return
     if removed := [it for it in voters_of(old) if it not in new.voters]:
         yield tr("This removes {nodes}.", nodes=list_or_count(removed, 9))
@@ -618,7 +620,7 @@ def _add_mistakes(steps: list[NodeStep], beats: list[Beat]) -> None:
                 tr("Here {name} makes a mistake, because a rule is off.", name=step.name),
                 {"node": step.name, "start": step.start},
             )
-            reason = tr("Without the rule: {sentence}", sentence=variant.sentence)
+            reason = tr("This is the mistake: {sentence}", sentence=variant.sentence)
             beats.insert(place, Beat("found.mistake", beat.position, beat.at_us, facts, 99, sentence, reason))
 
 
