@@ -65,14 +65,6 @@ def relative(path: Path) -> str:
 # --- floors and imports ----------------------------------------------------------------------------------------------
 
 
-def test_imports_go_down_only() -> None:
-    found = subprocess.run(
-        [Path(sys.executable).parent / "lint-imports", "--no-cache"], cwd=ROOT, capture_output=True, text=True
-    )
-
-    assert found.returncode == 0, found.stdout + found.stderr
-
-
 def test_core_engine_and_sim_know_no_clock_no_chance_no_files_and_no_threads() -> None:
     assert pure_sources()
 

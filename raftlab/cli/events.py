@@ -15,7 +15,7 @@ from raftlab.cli.output import json_time, open_to_read, print_json, say, shown_t
 from raftlab.core.errors import RaftlabError
 from raftlab.core.events import Event
 from raftlab.language import sentences, tr, tr_as
-from raftlab.session.time_of_day import known_events, parse_position, parse_time
+from raftlab.session.time_of_day import asked_range
 from raftlab.trace import Timeline
 from raftlab.trace.search import KeyMatcher, Matcher, TextMatcher, sweep
 from raftlab.trace.terms import event_terms
@@ -109,16 +109,6 @@ def _check_node(node: str, timeline: Timeline) -> None:
     raise RaftlabError(text.format(node=node, nodes=", ".join(known), close="".join(close)))
 
 
-def asked_range(timeline: Timeline, first: str | None, last: str | None) -> range:
-    """Return the numbers of the events from `--from` to `--to`. Raise RaftlabError if the range is empty."""
-    start = 0 if first is None else _first_of(first, timeline)
-    stop = len(timeline) if last is None else parse_position(last, timeline) + 1
-    asked = range(max(0, start), min(stop, len(timeline)))
-    if not asked:
-        raise RaftlabError(sentences(tr("there is no event in this range."), known_events(timeline)))
-    return asked
-
-
 def _matcher(
     timeline: Timeline, kinds: Sequence[str], nodes: Sequence[str], term: int | None, grep: str | None
 ) -> Matcher:
@@ -126,17 +116,6 @@ def _matcher(
     wanted = (tuple(kinds), tuple(f"node:{node}" for node in nodes), () if term is None else (f"term:{term}",))
     required = [keys for keys in wanted if keys]
     return KeyMatcher(*required) if grep is None else TextMatcher(grep, timeline.sentences(describe), *required)
-
-
-def _first_of(text: str, timeline: Timeline) -> int:
-    """Return the event number for `--from`. If `text` is a time, choose the first event at or after that time."""
-    if text.removeprefix("-").isdecimal() and len(text) < 20:
-        return int(text)
-    position = parse_position(text, timeline)
-    time_us = parse_time(text, timeline)
-    while position >= 0 and timeline.time_of(position) == time_us:
-        position -= 1
-    return position + 1
 
 
 def line(timeline: Timeline, position: int) -> str:

@@ -24,6 +24,7 @@ from raftlab.files import EXPORTED_PAGE, refuse_input, refuse_other_kind, whole_
 from raftlab.language import shown, tr
 from raftlab.session import Opened, open_scenario, open_traces
 from raftlab.session.opening import has_events, scenario_names
+from raftlab.session.time_of_day import asked_range
 from raftlab.view.modified import incomplete_note, modified_label, variants_of
 
 FORMS: Final = {
@@ -86,7 +87,7 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
     opened, scenario = _open(traces, kind)
     timeline = opened.timeline
     warn_of_source(timeline, "json")
-    asked = events.asked_range(timeline, first, last)
+    asked = asked_range(timeline, first, last)
     with whole_file(path, lambda it: refuse_other_kind(it, _BEGINNINGS[ending])) as file:
         whole_scenario = scenario if (first, last) == (None, None) else None
         for piece in _pieces(ending, opened, asked, whole_scenario):

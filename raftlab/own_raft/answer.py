@@ -10,6 +10,7 @@ from msgspec import Struct
 
 from raftlab.core.events import InvariantBroken
 from raftlab.core.invariants.recorded import Claim, Proof, Violation
+from raftlab.core.widths import cut
 from raftlab.importers.imported import without_collector
 from raftlab.importers.source import Source
 from raftlab.language import sentences, shown, tr
@@ -203,7 +204,7 @@ def _step(proof: Proof, event: int, index: int, recording: Recording) -> Step:
     fields = " ".join(_field(line, it) for it in ("node", "term", "role") if it != proof.field)
     marked = _field(line, proof.field) if proof.field in line else ""
     if proof.field == "log" and (entries := [it for it in state.added if it.index >= index]):
-        first = [f"[{it.index},{it.term},{json.dumps(_cut(it.text, 8), ensure_ascii=False)}]" for it in entries[:2]]
+        first = [f"[{it.index},{it.term},{json.dumps(cut(it.text, 8), ensure_ascii=False)}]" for it in entries[:2]]
         marked = f'"log":[{"…" * (len(line["log"]) > len(entries))}{",".join(first)}{"…" * (len(entries) > 2)}]'
     return Step(
         shown(proof.text), state.file, state.line, event, state.node, state.term, state.role.value, fields, marked
@@ -212,8 +213,4 @@ def _step(proof: Proof, event: int, index: int, recording: Recording) -> Step:
 
 def _field(line: dict[str, Any], name: str) -> str:
     text = f'"{name}":{json.dumps(line[name], separators=(",", ":"))}'
-    return _cut(text, 40)
-
-
-def _cut(text: str, most: int) -> str:
-    return text if len(text) <= most else f"{text[: most - 1]}…"
+    return cut(text, 40)

@@ -12,13 +12,13 @@ from raftlab.core.errors import RaftlabError, ScenarioError
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.lecture import read_lecture
 from raftlab.files import read_text_file
-from raftlab.language import sentences, tr
+from raftlab.language import tr
 from raftlab.scene.scene import Show
 from raftlab.session.lane import Lane
 from raftlab.session.opening import open_scenario, open_traces, scenario_names
 from raftlab.session.player import Player
 from raftlab.session.presenter import Part
-from raftlab.session.time_of_day import known_events, parse_position
+from raftlab.session.time_of_day import asked_range
 from raftlab.trace import Timeline
 
 if TYPE_CHECKING:
@@ -51,8 +51,8 @@ def scenario_part(name: str, first: str | None = None, last: str | None = None) 
         lane = recorded(scenario)
         if first is None and last is None:
             return Player(lane, Show(lane.timeline, scenario.topic, scenario.teaches, scenario.beats))
-        start, stop = _range(lane.timeline, first, last)
-        return Player(lane, Show(lane.timeline, scenario.topic, start=start, stop=stop))
+        asked = asked_range(lane.timeline, first, last)
+        return Player(lane, Show(lane.timeline, scenario.topic, start=asked.start, stop=asked.stop))
 
     return Part(scenario.name, scenario.title, begin)
 
@@ -73,8 +73,8 @@ def trace_part(paths: list[str], kind: str | None = None, first: str | None = No
 
     def find() -> Show:
         timeline.load()
-        start, stop = _range(timeline, first, last)
-        return Show(timeline, start=start, stop=stop)
+        asked = asked_range(timeline, first, last)
+        return Show(timeline, start=asked.start, stop=asked.stop)
 
     def begin() -> Player:
         lane = Lane(timeline, title=name)
@@ -84,21 +84,8 @@ def trace_part(paths: list[str], kind: str | None = None, first: str | None = No
 
     if first is not None or last is not None:
         timeline.load()
-        _range(timeline, first, last)  # Report a wrong range before a window opens.
+        asked_range(timeline, first, last)  # Report a wrong range before a window opens.
     return Part(name, name, begin)
-
-
-def _range(timeline: Timeline, first: str | None, last: str | None) -> tuple[int, int]:
-    """Return the positions (start, stop) of the events from `first` to `last`. Each text is a number or a time.
-
-    Raises:
-        RaftlabError: a text is neither an event's number nor a time, or the range has no event.
-    """
-    start = 0 if first is None else parse_position(first, timeline)
-    stop = len(timeline) if last is None else parse_position(last, timeline) + 1
-    if start >= min(stop, len(timeline)):
-        raise RaftlabError(sentences(tr("there is no event in this range."), known_events(timeline)))
-    return max(0, start), stop
 
 
 def lesson_parts(name: str) -> list[Part]:

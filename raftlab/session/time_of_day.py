@@ -1,4 +1,4 @@
-"""Parse a typed time: a full date and time, or only the time of day."""
+"""Parse typed times and ranges. A time can have a full date, or only the time of day."""
 
 from __future__ import annotations
 
@@ -42,6 +42,27 @@ def parse_position(text: str, timeline: Timeline) -> int:
     if text.removeprefix("-").isdecimal() and len(text) < 20:
         return int(text)
     return timeline.index_at(parse_time(text, timeline))
+
+
+def asked_range(timeline: Timeline, first: str | None, last: str | None) -> range:
+    """Return the numbers of the events from `--from` to `--to`. Raise RaftlabError if the range is empty."""
+    start = 0 if first is None else _first_of(first, timeline)
+    stop = len(timeline) if last is None else parse_position(last, timeline) + 1
+    asked = range(max(0, start), min(stop, len(timeline)))
+    if not asked:
+        raise RaftlabError(sentences(tr("there is no event in this range."), known_events(timeline)))
+    return asked
+
+
+def _first_of(text: str, timeline: Timeline) -> int:
+    """Return the event number for `--from`. If `text` is a time, choose the first event at or after that time."""
+    if text.removeprefix("-").isdecimal() and len(text) < 20:
+        return int(text)
+    position = parse_position(text, timeline)
+    time_us = parse_time(text, timeline)
+    while position >= 0 and timeline.time_of(position) == time_us:
+        position -= 1
+    return position + 1
 
 
 def known_events(timeline: Timeline) -> str:

@@ -97,3 +97,12 @@ def test_only_an_earlier_picture_is_replaced(option: str, tmp_path: Path, monkey
 
     assert "doesn't replace it" in raftlab(*arguments, code=2).output
     assert path.read_bytes() == b"%PDF my thesis"
+
+
+def test_a_range_begins_with_the_first_event_at_its_time() -> None:
+    (whole,) = find_parts("leader-crash", None, None, None, short=False)
+    win = next(it for it in whole.begin().show.beats if it.kind == "elect.win")
+
+    (part,) = find_parts("leader-crash", None, f"{win.at_us}us", None, short=False)
+
+    assert win.position in [it.position for it in part.begin().show.beats if it.kind == "elect.win"]
