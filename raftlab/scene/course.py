@@ -12,7 +12,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core import events as e
-from raftlab.scene.acts import ROUND_TRIP_MS, Act
+from raftlab.scene.acts import ROUND_TRIP_MS, Act, landed
 from raftlab.view.quorum import configuration
 
 if TYPE_CHECKING:
@@ -79,6 +79,11 @@ class Course:
         start = self._moved(act.start, earlier.shown) if act.start.position < earlier.shown else act.start
         if (number == 0 and beat.kind == "entry.commit") or (self._is_exact and "resumed" in beat.facts):
             act = _without_arrived(act, start)
+        for flight in act.flights:
+            # A node has answered before it crashed. The answer must not fly out of the crashed node.
+            if flight.kind == "vote" and (sender := start.row(flight.source)) and sender.status == "crashed":
+                start = landed(start, flight)
+                act = replace(act, flights=tuple(it for it in act.flights if it is not flight))
         last = max(earlier.last, director.after(max(beat.position, beat.facts.get("last", 0))))
         if beat.kind == "down.term" and following and following.kind == "log.drop" and following.facts["start"] <= last:
             # One message makes the leader step down and delete entries. The next beat shows the deletion.

@@ -370,7 +370,8 @@ class Painting:
             found.append(Text(f"{row.name} last", 1, x, y + 13, words, size, self.theme.muted))
             if row.is_role_unknown and self.row_height >= 100:
                 found.append(Text(f"{row.name} role", 1, x, y - 29, tr("role not known"), size, self.theme.muted))
-        if row.role != "follower" and not any(it.candidate == row.name for it in self.picture.arrows()):
+        has_logs = any(it.log or it.last or it.snapshot for it in self.picture.rows)
+        if has_logs and row.role != "follower" and not any(it.candidate == row.name for it in self.picture.arrows()):
             start = self.places.forward_x + self.size(row) + 26
             line = (start, y, self.places.line_x + self.radius, y)
             found.append(Path(f"{row.name} way", 1, line, self.theme.faint, 4, DOTTED))
@@ -379,7 +380,7 @@ class Painting:
             found.append(Path(f"{row.name} cut", 1, (end - 90, y, end, y), self.theme.bad, 5, DASHED))
         if row.name in self.picture.refused and all(it.voter != row.name for it in self.picture.arrows()):
             found += self._refusal(row, y)
-        found += self._deleted(row, y) + self._commit_index(row, y)
+        found += self._deleted(row, y) + self._commit_index(row, y) + self._group(row, y)
         found += self._node(row, self.x(row), y, self.size(row))
         found = found if opacity == 1 else self._faded(found, opacity)
         return found + self._time_left(row, y)
@@ -423,9 +424,16 @@ class Painting:
             return []
         used = max(sum(cell.index in self.columns for cell in it.log) for it in self.picture.rows)
         x, is_first = self.places.log_x + used * self.places.column + 8, row.runs_out_next
-        text, colour = tr("timer: {time}", time=row.time_left), self.theme.ink if is_first else self.theme.muted
+        text, colour = tr("timer: {time} left", time=row.time_left), self.theme.ink if is_first else self.theme.muted
         size = size_to_fit(text, 40, self.places.right - x, bold=is_first)
         return [Text(f"{row.name} time left", 1, x, y + size * 0.35, text, size, colour, bold=is_first)]
+
+    def _group(self, row: Row, y: float) -> list[Shape]:
+        """Write the node's group at the left of the followers. The words are above the dotted line and the votes."""
+        if not row.group:
+            return []
+        x = self.places.line_x - self.radius - 16
+        return [Text(f"{row.name} group", 1, x, y - 36, row.group, 32, self.theme.muted, "end")]
 
     def _mark(self, row: Row, cell: Cell, y: float) -> list[Shape]:
         """Draw a red frame around an entry. A thin gap keeps the frame visible beside an orange entry."""

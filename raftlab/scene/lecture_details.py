@@ -1,4 +1,4 @@
-"""Add the details that only a lecture's pictures have: election timers, buyers, and the term of each sale."""
+"""Add the details that only a lecture's pictures have: timers, buyers, groups of voters, and the term of each sale."""
 
 from __future__ import annotations
 
@@ -6,15 +6,17 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
-from raftlab.core.events import TimerFired
+from raftlab.core.commands import ChangeMembers
+from raftlab.core.events import CommandGiven, TimerFired
 from raftlab.language import tr, tr_as
 from raftlab.scene.picture import Client
 from raftlab.scene.reach import reached, runs
 from raftlab.scene.story.after_action import YOU
 from raftlab.scene.story.words import is_person
+from raftlab.view.quorum import configuration, voters_of
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
+    from collections.abc import Collection, Mapping, Sequence
 
     from raftlab.core.model import Cluster, Node
     from raftlab.scene.acts import Act
@@ -66,6 +68,22 @@ def _with_all_terms(row: Row) -> Row:
     return replace(row, log=tuple(replace(it, starts_term=True) if it.command else it for it in row.log))
 
 
+def voter_groups(timeline: Timeline) -> dict[str, str]:
+    """Return a label for each voter of the run's first membership change, such as "old voter"."""
+    for position in timeline.postings("CommandGiven"):
+        event = timeline.event(position)
+        if isinstance(event, CommandGiven) and isinstance(event.command, ChangeMembers):
+            old, new = voters_of(configuration(timeline.state(position))), event.command.voters
+            labels = dict.fromkeys(old, tr("old voter")) | dict.fromkeys(new, tr("new voter"))
+            return labels | {name: tr("old and new voter") for name in old if name in new}
+    return {}
+
+
+def with_groups(picture: Picture, groups: Mapping[str, str]) -> Picture:
+    """Return the picture with the labels from `voter_groups`."""
+    return replace(picture, rows=tuple(replace(row, group=groups.get(row.name, "")) for row in picture.rows))
+
+
 def with_buyers(picture: Picture, cluster: Cluster, sold: Sequence[Sale], untold: Sequence[Sale]) -> Picture:
     """Return the picture with the `sold` tickets, and with one buyer beside each leader.
 
@@ -87,8 +105,8 @@ def with_buyers(picture: Picture, cluster: Cluster, sold: Sequence[Sale], untold
             own = buyer  # The bar counts this buyer's entry, so the bar makes room for the buyer.
         elif own is None or own.node != row.name:
             others.append(buyer)
-        elif own.name == buyer.name and own.words == tr("has the answer") and index:
-            own = buyer
+    if own and own.words == tr("has the answer") and sold and sold[-1].client == own.name:
+        own = replace(own, words=tr_as("client", "has a ticket"))
     tickets = tuple(dict.fromkeys(it.command for it in sold))
     return replace(picture, client=own, waiting=tuple(others), tickets=tickets)
 

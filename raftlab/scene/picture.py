@@ -84,6 +84,7 @@ class Row(Struct, frozen=True):
         time_left: This text beside the log says when the election timer runs out, such as "40 ms".
         commit_index: If this isn't 0, the picture shows that the node knows of the commits up to this index.
         is_stopped: If true, this "crashed" node is down, but the log files show no crash.
+        group: In a lecture about a membership change, this text says whether the node is an old or a new voter.
     """
 
     name: str
@@ -107,6 +108,7 @@ class Row(Struct, frozen=True):
     time_left: str = ""
     commit_index: int = 0
     is_stopped: bool = False
+    group: str = ""
 
 
 class Check(Struct, frozen=True):

@@ -17,9 +17,11 @@ from raftlab.scene.acts import SOON_US, Act, Director, Flight, landed
 from raftlab.scene.course import ARRIVED_US, Course
 from raftlab.scene.lecture_details import (
     next_to_time_out,
+    voter_groups,
     with_buyers,
     with_cause_and_buyer,
     with_details,
+    with_groups,
     without_leader,
 )
 from raftlab.scene.picture import Picture, Stage
@@ -123,6 +125,7 @@ class Show:
         self.beats = list(beats) or story.beats
         self._director = Director(Stage(timeline, story.commits, is_steady=is_lecture))
         self._sales = sales_in(timeline) if is_lecture else []
+        self._groups = voter_groups(timeline) if is_lecture and not hidden else {}
         if timeline.header.is_simulation:
             self._course = Course(self._director, self.beats, start, is_exact=is_lecture)
         self._acts: dict[int, Act] = {}
@@ -281,6 +284,7 @@ class Show:
         if self.beats[number].kind == "fault" and all(len(it.counted) == len(it.voters) for it in picture.bars):
             picture = replace(picture, bars=())  # The leader reaches every voter, so there is nothing to count.
         picture = with_buyers(picture, cluster, [it for it in sales if it not in untold], untold)
+        picture = with_groups(picture, self._groups)
         if self.beats[number].facts.get("only_nodes"):
             picture = replace(picture, bars=(), lit=0, client=None, waiting=())
         if self.beats[number].has_timers:

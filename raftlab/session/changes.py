@@ -90,7 +90,7 @@ def parameter_change(parameters: Parameters, word: str, text: str) -> SetParamet
         document.finish()
     except ScenarioError as error:
         if word == "election-timeout":  # The field's label doesn't show the parameter's name.
-            raise CommandError(tr("write the election timeout like 1s-2s, with the shorter time first")) from None
+            raise CommandError(tr("write the election timeout like 300ms-600ms, with the shorter time first")) from None
         raise CommandError(error.message) from None
     changed = replace(parameters, **values)
     if word == "election-timeout" and changed.election_timeout_min_us <= changed.heartbeat_interval_us:

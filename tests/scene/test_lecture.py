@@ -91,7 +91,8 @@ def test_an_entry_disappears_only_in_a_beat_that_says_so(number: int) -> None:
 
 @pytest.mark.parametrize("number", [4, 9])
 def test_all_running_nodes_hear_a_request_for_votes_in_the_same_picture(number: int) -> None:
-    end = scene(number).act(steps(scene(number), "elect.start")[0]).end
+    show = scene(number)
+    end = show.act((steps(show, "elect.start") or steps(show, "elect.again"))[0]).end
     assert len({row.term for row in end.rows if row.name != "n1"}) == 1
 
 
@@ -285,7 +286,7 @@ def test_a_deleted_entry_stays_in_the_picture(number: int, nodes: list[str]) -> 
 @pytest.mark.parametrize("number", [5, 6, 10, 11])
 def test_no_caption_announces_a_sale_while_its_messages_still_fly(number: int) -> None:
     show = scene(number)
-    (step,) = steps(show, "entry.can")
+    step = steps(show, "entry.can")[0]
     frames = [show.scene(step, at_ms) for at_ms in range(0, show.duration_ms(step), 100)]
     assert {"waits until a majority" in it.sentence for it in frames if it.flying} == {True}
     assert {it.sentence for it in frames} == {show.lead_in(step), show.beats[step].sentence}
@@ -359,3 +360,26 @@ def test_a_repaired_network_has_no_bar() -> None:
 def test_an_entry_keeps_its_look_beside_two_partition_lines() -> None:
     (picture,) = [it for step in range(len(scene(8).beats)) if len((it := scene(8).act(step).end).cuts) == 2]
     assert [it.text for it in Drawing(DARK).painting(picture).shapes() if it.key == "n1 entry 1 1 term"] == ["term 1"]
+
+
+def test_the_second_try_after_the_crash_has_the_same_running_nodes_as_the_first() -> None:
+    ends = [show.act(steps(show, "fault")[-1] + 1).end for show in (scene(8), scene(9))]
+    assert [[row.name for row in end.rows if row.status == "crashed"] for end in ends] == [["n1"], ["n1"]]
+    assert len(steps(scene(9), "fault")) == 1
+
+
+def test_a_buyer_who_asks_again_has_a_ticket() -> None:
+    (step,) = steps(scene(9), "read.answer")
+    assert scene(9).act(step).end.client.words == "has a ticket"
+
+
+def test_the_live_scene_shows_a_sale_after_the_recovery() -> None:
+    assert steps(scene(5), "entry.can")[-1] > steps(scene(5), "elect.win")[-1]
+
+
+@pytest.mark.parametrize("number", [10, 11])
+def test_each_picture_of_a_membership_change_marks_old_and_new_voters(number: int) -> None:
+    for step in range(len(scene(number).beats)):
+        shapes = Drawing(DARK).painting(scene(number).act(step).end).shapes()
+        labels = {it.key[:2]: it.text for it in shapes if it.key.endswith(" group")}
+        assert [labels.get(it) for it in ("n3", "n4", "n5")] == ["old and new voter", "new voter", "new voter"]

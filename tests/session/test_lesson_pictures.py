@@ -462,3 +462,19 @@ def test_before_lesson_4_no_bar_counts_connections() -> None:
 
 def test_a_step_with_timers_explains_the_arc() -> None:
     assert "arc" in at("elections", 1).scene_with_timers(0).reason
+
+
+def test_a_timers_label_says_that_the_time_is_left() -> None:
+    shapes = Drawing(DARK).nodes(at("elections", 1).scene_with_timers(0)).still
+    assert "timer: 40 ms left" in [it.text for it in shapes if isinstance(it, Text)]
+
+
+@pytest.mark.parametrize(("name", "has_logs"), [("why-logs", True), ("elections", False)])
+def test_a_leader_has_a_dotted_line_only_if_the_picture_has_logs(name: str, has_logs: bool) -> None:
+    shapes = Drawing(DARK).nodes(at(name, 3).scene_with_timers(0)).still
+    assert ("n1 way" in [it.key for it in shapes]) == has_logs
+
+
+def test_the_right_options_of_the_first_lesson_have_different_places() -> None:
+    steps = open_lesson("why-logs")[0].steps
+    assert sorted(it.options.index(it.answer) for it in steps if it.answer) == [0, 1, 2]

@@ -548,3 +548,12 @@ def test_the_commit_of_an_older_entry_names_the_leaders_own_term() -> None:
     press(it, "w", "n", "n")
 
     assert "own term" in scene_of(it).reason
+
+
+def test_no_confirmation_flies_out_of_a_crashed_node() -> None:
+    it = at_first("ann-buys", "entry.send")
+    press(it, *"2c")
+    act = it.player.show.act(1)
+
+    assert [flight.source for flight in act.flights] == ["n3"]
+    assert act.start.bars[0].counted == ("n1", "n2")

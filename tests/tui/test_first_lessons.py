@@ -97,7 +97,7 @@ async def test_the_error_for_a_timeout_uses_the_words_of_its_field() -> None:
         await pilot.press("o", *"soon", "enter")
 
         shown = "".join(row.text for row in app.screen._compositor.render_strips())
-        assert "write the election timeout like" in shown
+        assert "write the election timeout like 300ms-600ms" in shown
 
 
 async def test_after_two_wrong_answers_the_last_line_offers_the_solution() -> None:
