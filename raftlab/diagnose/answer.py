@@ -31,6 +31,7 @@ from raftlab.diagnose.ending import (
     OUTSIDE,
     SAME_TERM,
     SENTENCES,
+    SPLIT,
     has_left,
     leader_changes_in_shutdown,
     leaders_of_one_term,
@@ -142,6 +143,13 @@ class Diagnosis(Struct, frozen=True):
     ending: str = ""
     cannot_write: bool = False
     """The files show that nobody can write at the end."""
+    endangers_data: bool = False
+    """At the end, the cluster seems to lack its old data, or there seem to be separate clusters."""
+
+    @property
+    def is_urgent(self) -> bool:
+        """Return whether the state at the end of the files needs action at once."""
+        return self.cannot_write or self.endangers_data
 
     @property
     def is_broken(self) -> bool:
@@ -197,6 +205,7 @@ def diagnose(
         return Diagnosis(
             False, findings[0].headline, findings, sentences(*remarks, cut), writer.surely_missing(),
             ending=writer.last_state(findings), cannot_write=writer.ending["too_few"] or writer.has_alarm(),
+            endangers_data=writer.ending["is_split"] or writer.lacks_old_data(),
         )  # fmt: skip
     return writer.without_findings()
 
@@ -702,6 +711,14 @@ class _Writer:
         lasts = {it.kind: it for it in self.outcomes if it.kind in _ALARMS}
         return any("back" not in it.marks and not self.outcomes[it].works_again for it in lasts.values())
 
+    def lacks_old_data(self) -> bool:
+        """Return whether a majority formed an empty cluster, and the files show no attempt to repair this."""
+        cases = (it for it in self.outcomes if it.kind == "empty-majority")
+        last = max(cases, key=lambda it: it.start_us, default=None)
+        if last is None or self.outcomes[last].state is not State.NO_SIGN_OF_AN_END:
+            return False
+        return not any(it.values.get("restored") for it in self.history.all("started", "", last.start_us))
+
     def _seems_over(self) -> bool:
         """Return whether all voters follow one leader at the end, and the files show the end of each trouble."""
         lasts = {(it.kind, *it.nodes): it for it in self.outcomes}.values()
@@ -721,6 +738,8 @@ class _Writer:
             ending = ending | {"down": sorted({*ending["down"], *stopped_by_removal(self.history)})}
         if ending["enough"] and self.has_alarm():
             writes = tr("Nobody can write, because an alarm is on.")
+        elif self.lacks_old_data():
+            writes = tr("The cluster still seems to lack its old data.")
         elif ending["has_majority"] and self._seems_over():
             writes = tr("The trouble seems to be over.")
         elif ending["shutdown"] and ending["leader"] and self._seems_over():
@@ -729,7 +748,8 @@ class _Writer:
             writes = tr("raftlab can't tell whether writes succeed.")
         if ending["has_majority"] and not ending["replaced"]:
             return sentences(fill(LEADS, ending), *(fill(it, ending) for it in OUTSIDE), writes)
-        state = fill(SENTENCES, ending)
+        # Always mention separate clusters, even if the first sentence is about something else.
+        state = sentences(*dict.fromkeys((fill(SENTENCES, ending), fill(SPLIT, ending))))
         changes = leader_changes_in_shutdown(self.history)
         return sentences(state, fill(LAST_LEADER, ending | {"is_first": not state, "changes": changes}), writes)
 

@@ -12,6 +12,7 @@ if TYPE_CHECKING:
 
 _NO_LONGER_LEADS: Final = ("down", "search", "follower", "removed", "removed-still-running")
 _CONNECTION_NEWS: Final = ("connected", "connection-broke", "unreachable")
+SPLIT: Final = tr("{?is_split}At the end of these files, there seem to be separate clusters, each with its own leader.")
 SENTENCES: Final = (
     tr(
         "{?too_few}{?shutdown}The files end with a shutdown. "
@@ -31,7 +32,7 @@ SENTENCES: Final = (
     tr("At the end of these files, a node of another cluster answers at {replaced}'s address."),
     tr("{?shutdown}The files end with a shutdown. Just before the shutdown, {down} <down:is|are> down."),
     tr("At the end of these files, {down} <down:is|are> down."),
-    tr("{?is_split}At the end of these files, there seem to be separate clusters, each with its own leader."),
+    SPLIT,
     tr("{?no_leader}raftlab can't tell whether the cluster has a leader at the end."),
     tr("{?shutdown}The files end with a shutdown."),
 )
@@ -135,6 +136,14 @@ def _is_from_before_a_restore(history: History, leader: Sign) -> bool:
     return any(it.peer != leader.node for start in starts for it in history.all("follows", start.node, start.at_us))
 
 
+def _has_lost_its_role(history: History, leader: Sign) -> bool:
+    """Return whether the leader later stops or steps down. With whole seconds, a later line can have the same time."""
+    if any(history.first(it, leader.node, leader.at_us + 1) for it in _NO_LONGER_LEADS):
+        return True
+    reasons = (history.last(it, leader.node) for it in ("lost-majority", "higher-term"))
+    return any(it and it.position > leader.position for it in reasons)
+
+
 def _has_left_its_term(history: History, leader: Sign) -> bool:
     """Return whether the leader later sends a message with a higher term, as when it asks for votes again."""
     terms = (it.values.get("term", 0) for it in history.all("higher-term", "", leader.at_us) if it.peer == leader.node)
@@ -191,7 +200,7 @@ def state_at_the_end(history: History) -> dict[str, Any]:
     searches = (history.period("search", name, history.end_us, 3 * SECOND) for name in nodes if name not in down)
     failed = (it for it in searches if it and "back" not in it.marks and it.values["tries"] > 2)
     searching = [it.node for it in failed if not history.first("follows", it.node, it.end_us + 1)]
-    if leader and any(history.first(it, leader.node, leader.at_us + 1) for it in _NO_LONGER_LEADS):
+    if leader and _has_lost_its_role(history, leader):
         leader = None
     if leader and (_is_from_before_a_restore(history, leader) or _has_left_its_term(history, leader)):
         leader = None

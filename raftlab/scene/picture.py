@@ -338,7 +338,8 @@ class Stage:
     def _row(self, cluster: Cluster, node: Node, top: int, newest: int, position: int, columns: tuple[int, ...]) -> Row:
         role = "follower"
         if node.role is LEADER and node.status is not CRASHED:
-            role = "leader" if node.current_term == top else "old"
+            has_no_rival = node.current_term is UNKNOWN and len(cluster.leaders()) == 1
+            role = "leader" if node.current_term == top or has_no_rival else "old"
         elif node.role is CANDIDATE and node.status is UP and node.current_term == newest > top:
             role = "candidate"
         status = "crashed" if node.status is CRASHED else "paused" if node.status is PAUSED else "up"
@@ -463,6 +464,8 @@ def short_name(name: str) -> str:
         return subnet[1] + f".{subnet[2]}"[-2:]
     if re.fullmatch(r"127\.0\.0\.1:\d\d+", name):  # On one machine, only the ports differ.
         return ":" + name[-2:]
+    if address := re.fullmatch(r"\d+\.\d+\.(\d\.\d)(:\d+)?", name):  # There is room for the subnet, too.
+        return address[1]
     if address := re.fullmatch(r"\d+\.\d+\.\d+(\.\d+)(:\d+)?", name):
         return address[1][-3:]
     if len(name) > 3 and name.endswith("+"):

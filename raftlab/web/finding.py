@@ -30,7 +30,7 @@ class Findings:
 
     def ending(self) -> Child:
         """Return the state of the cluster at the end of the files. It is the same for all findings."""
-        look = "p.ending.urgent" if self.diagnosis.cannot_write else "p.ending"
+        look = "p.ending.urgent" if self.diagnosis.is_urgent else "p.ending"
         return bool(self.diagnosis.ending) and tag(look, _words(self.diagnosis.ending))
 
     def view(self, position: int = -1) -> Element:

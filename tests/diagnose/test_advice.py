@@ -294,7 +294,7 @@ def test_if_the_files_show_no_leader_at_the_end_the_advice_is_to_look_for_one(tm
     first = diagnosed(tmp_path).findings[0].do_first[0]
 
     assert first.text == "Check whether the cluster has a leader now."
-    assert first.command == "consul operator raft list-peers"
+    assert first.command == "consul operator raft list-peers -stale=true"
 
 
 @pytest.mark.parametrize(

@@ -140,3 +140,11 @@ def test_a_failed_contact_before_a_step_down_is_a_step_and_gets_advice(tmp_path:
 
     assert [it.line for it in finding.steps] == [1, 2]
     assert finding.do_first[1].text == "Test the connection from the node in n1.log to b:1."
+
+
+def test_a_leader_that_steps_down_in_the_same_second_is_not_the_last_known_leader(tmp_path: Path) -> None:
+    lines = [f"{VAULT}Failed to contact quorum of nodes, stepping down", f"{VAULT}entering follower state"]
+
+    found = of_lines(tmp_path, [it.replace("SS", "00") for it in lines])
+
+    assert found.ending == "raftlab can't tell whether the cluster has a leader at the end."

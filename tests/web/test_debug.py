@@ -31,6 +31,7 @@ from raftlab.web.pages.debug import files, run, stepper
 from raftlab.web.pages.debug.run import RunView
 from raftlab.web.pages.debug.stepper import Stepper
 from raftlab.web.pages.debug.time_scale import TimeScale
+from tests.diagnose.test_other_systems import RABBIT, of_lines
 from tests.diagnose.test_short_outages import HUNG, write_logs
 from tests.web.reader import Reader
 
@@ -580,7 +581,8 @@ def test_the_label_of_a_long_id_is_its_start(name, label):
 
 
 @pytest.mark.parametrize(
-    ("name", "label"), [("10.9.2.16:8300", ".16"), ("10.0.0.9", ".9"), ("10.0.0.116", "116"), ("127.0.0.1:7002", ":02")]
+    ("name", "label"),
+    [("10.9.2.16:8300", ".16"), ("10.0.30.9", ".9"), ("10.0.0.116", "116"), ("127.0.0.1:7002", ":02")],
 )
 def test_the_label_of_an_address_is_its_end(name, label):
     assert short_name(name) == label
@@ -594,6 +596,7 @@ def test_the_label_of_an_address_is_its_end(name, label):
         ("127.0.0.1:50051 127.0.0.1:50052", ":51 :52"),
         ("10.0.1.10 10.0.2.10 10.0.2.11:8300", "110 210 211"),
         ("10.0.1.5 10.0.2.5", "1.5 2.5"),
+        ("10.7.0.3:8300 10.7.1.3:8300", "0.3 1.3"),
     ],
 )
 def test_the_usual_addresses_of_a_cluster_get_different_labels(names, labels):
@@ -968,7 +971,7 @@ def test_a_voter_that_starts_later_is_already_in_the_table(tmp_path):
     reader.use("Nodes")
 
     assert "d" in texts(reader, "th")
-    assert "perhaps not running" in texts(reader, "is-unknown")
+    assert "perhaps not running: its log file has no important line here" in texts(reader, "is-unknown")
 
 
 def test_a_risk_without_a_command_is_bold_too():
@@ -1274,3 +1277,95 @@ def test_only_a_crash_gets_a_red_cross_in_the_picture(name, is_stopped):
     reader = dropped(*sorted((OUTAGES / name).glob("n*")))
 
     assert ("A grey square" in reader.view.text) == is_stopped
+
+
+CONSUL = [
+    "2026/03/09 02:14:SS [WARN] raft: Failed to contact 10.7.1.3:8300 in 900ms",
+    "2026/03/09 02:14:SS [ERR] raft: peer 10.7.1.3:8300 has newer term, stopping replication",
+    "2026/03/09 02:14:SS [INFO] raft: Node at 10.7.2.3:8300 [Follower] entering Follower state",
+]
+
+
+def dropped_lines(folder, lines):
+    of_lines(folder, lines)
+    return dropped(folder / "n1.log")
+
+
+def test_a_line_that_only_a_leader_writes_gives_the_node_a_bar_and_a_role(tmp_path):
+    reader = dropped_lines(tmp_path, CONSUL)
+
+    assert "leader" in texts(reader, "is-leads")
+    reader.use("can't reach")
+    assert "role not known" not in reader.view.text
+
+
+def test_a_note_explains_the_short_name_in_the_picture(tmp_path):
+    assert "In the picture, 2.3 means 10.7.2.3." in dropped_lines(tmp_path, CONSUL).view.text
+    assert "In the picture," not in dropped(*LOGS).view.text
+
+
+def test_the_page_opens_in_the_group_that_the_picture_shows_and_names_this_group(tmp_path):
+    vote = RABBIT + "granting vote for {q,'rabbit@b'} with last indexterm {7,2} for term 4 previous term was 3"
+    reader = dropped_lines(tmp_path, [vote] * 3)
+    assert texts(reader, "sentence") == ["unnamed-1 votes for rabbit@b in term 4."]
+
+    reader.use("In queue 'q00'")
+
+    assert texts(reader, "sentence")[0].startswith("In queue 'q00'")
+    assert "The picture shows only one Raft group: queue 'q02' in vhost '/'." in reader.view.text
+
+
+@pytest.mark.parametrize(
+    ("name", "words"),
+    [
+        ("emptymajority-35", "lack its old data"),
+        ("cid-35", "separate clusters"),
+        ("emptyrestored-35", ""),
+        ("emptyrepair-35", ""),
+        ("dead-35", ""),
+    ],
+)
+def test_the_banner_is_red_while_the_cluster_lacks_its_data_or_is_split(name, words):
+    banner = "".join(texts(dropped(*sorted((OUTAGES / name).iterdir())), "urgent"))
+
+    assert words in banner if words else not banner
+
+
+def test_the_card_shows_the_text_of_a_step_instead_of_a_list_of_recorded_values():
+    reader = dropped(*sorted((OUTAGES / "emptymajority-35").iterdir()))
+
+    assert texts(reader, "sentence") == ["n1 and n2 start without data."]
+
+
+def test_the_labels_of_a_time_scale_without_times_have_room(tmp_path):
+    reader = dropped_lines(tmp_path, ["[ERR] raft: Failed to send snapshot to b:1: broken pipe"] * 9)
+
+    places = [it.attributes["x"] for it in reader.view.walk() if it.attributes.get("class") == "tick"]
+    assert min(right - left for left, right in pairwise(places)) >= 119
+
+
+@pytest.mark.parametrize(
+    ("name", "words"),
+    [
+        ("wipe-34", "Set --initial-cluster to the value that etcdctl member add printed."),
+        ("addtypo-35", "--initial-cluster must list"),
+        ("addtypo-35", "The cluster expects this node at"),
+    ],
+)
+def test_the_advice_for_an_added_node_names_its_settings(name, words):
+    assert words in dropped(*sorted((OUTAGES / name).iterdir())).view.text
+
+
+def test_the_command_that_looks_for_a_leader_also_works_without_one(tmp_path):
+    assert "consul operator raft list-peers -stale=true" in texts(dropped_lines(tmp_path, CONSUL), "pre")
+
+
+def test_a_leader_with_an_unknown_term_is_no_old_leader_and_has_a_colour_in_the_legend(tmp_path):
+    reader = dropped_lines(tmp_path, CONSUL)
+    timeline = open_traces([str(tmp_path / "n1.log")]).timeline
+    position = timeline.postings("SourceNoted")[0]
+
+    (row,) = Moments(timeline, []).scene(position, "", "", timeline.state(position)).after.rows
+
+    assert row.role == "leader"
+    assert all(it.attributes.get("style") for it in reader.view.walk() if it.attributes.get("class") == "is-leads")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from itertools import pairwise
 from typing import Final
 
@@ -232,6 +233,9 @@ def needs_the_new_voter(case: Case) -> bool:
     # This error shows the address of the new voter, which can have a typing mistake.
     errors = history.all("unreachable", case.node, added.at_us, case.end_us)
     case.mark("failed", next((it for it in errors if it.peer in new and it.values.get("error")), None))
+    addresses = (re.search(r"dial tcp (\S+:\d+):", it.values.get("error", "")) for it in errors if it.peer in new)
+    case.values["new_address"] = next((it[1] for it in addresses if it), "")
+    case.values["no_address"] = not case.values["new_address"]
     case.values["also"] = [name for name in silent if name in old]
     case.values |= {"reached": len(set(case.voters).difference(silent)), "needed": len(case.voters) // 2 + 1}
     downs = [history.period("down", name, case.start_us) for name in case.values["also"]]

@@ -253,6 +253,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         reason: "Risk: until {node} runs again, another failure can stop the cluster."
       - text: "{?enough}{?not_needed}{?several}Move {node}'s data directory `{directory}` to another place. Start {node} with an empty directory and `--initial-cluster-state=existing`."
         wipes: true
+        reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
     - text: "Find out why the data was missing. Common causes are a new machine, a wrong volume, or an old backup."
   old-data: *lost-data
   wiped:
@@ -392,7 +393,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   new-instead-of-join:
     - text: "Stop {node}, and move `{directory}` to another place. Start {node} with `--initial-cluster-state=existing`."
       wipes: true
-      reason: "Use the settings that `etcdctl member add` printed. Don't change {added}'s data."
+      reason: "Set `--initial-cluster` to the value that `etcdctl member add` printed. Don't change {added}'s data."
   cluster-id-mismatch: &two-clusters
     - text: Compare the data of the two clusters before you delete anything.
       command: etcdctl --endpoints=EACH_NODE endpoint status -w json
@@ -507,7 +508,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "If you still need {node}, add it again. Start it with an empty directory and `--initial-cluster-state=existing`."
       wipes: true
       command: "etcdctl member add {name} --peer-urls={peer_url}"
-      reason: Also use the settings that this command prints. If `etcdctl member list` already shows this peer URL, skip `etcdctl member add`.
+      reason: Set `--initial-cluster` to the value that this command prints. If `etcdctl member list` already shows this peer URL, skip `etcdctl member add`.
   majority-removed: &keep-data
     - text: "Keep the data of {nodes}, although etcd tells you to delete this data."
     - text: Look for `--force-new-cluster` in the flags of the other nodes. Also give raftlab their log files.
@@ -539,7 +540,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Remove each broken node from the cluster. If the cluster still lists {node}, remove it too. Then add {node}."
       wipes: true
       command: "etcdctl member add {name} --peer-urls={peer_url}"
-      reason: Start the node with the settings that this command prints. etcd can refuse the command while a voter is down or has just started.
+      reason: Start the node with the settings that this command prints, such as `--initial-cluster`. etcd can refuse the command while a voter is down or has just started.
   peer-url-mismatch:
     - text: List the nodes with the command below. Copy their names and peer URLs to `--initial-cluster` and `--initial-advertise-peer-urls`.
       command: etcdctl member list -w table
@@ -563,9 +564,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: If the node can't start, or runs but doesn't answer, give raftlab its log file.
     - text: "{?not_back}{?also}When the cluster has a leader again, remove {new} and skip the next steps."
       command: "etcdctl member remove {new_id}"
-    - text: "{?not_back}If there is still no leader and {new} isn't running, start this node with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."
+    - text: "{?not_back}If there is still no leader and {new} isn't running, start this node with `--initial-cluster-state=existing`. The cluster expects this node at `{new_address}`."
       is_fallback: true
-      reason: Without a majority, you can't remove this node or change its address.
+      reason: &all-urls "`--initial-cluster` must list the name and the peer URL of each node, including this node. Without a majority, you can't remove this node or change its address."
+    - text: "{?not_back}{?no_address}If there is still no leader and {new} isn't running, start this node with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."
+      is_fallback: true
+      reason: *all-urls
     - text: "{?not_back}Wait 5 minutes, and continue only if there is still no leader. Stop all nodes, and copy {node}'s data. Start {node} with `--force-new-cluster`. Use this flag for only one start."
       is_fallback: true
       wipes: true

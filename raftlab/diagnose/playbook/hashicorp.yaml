@@ -25,13 +25,13 @@ programs: {nomad: '\bnomad\b|:4647\b', vault: '\bvault\b|storage\.raft|:8201\b',
 advice:
   leader-unknown:
     - text: Check whether the cluster has a leader now.
-      command: consul operator raft list-peers
-      commands: {nomad: nomad operator raft list-peers, vault: vault operator raft list-peers}
-      reason: If there is a leader, its row has `leader` in the column `State`. Consul, Nomad and Vault all have `operator raft list-peers`.
-  one-way-network:
-    - text: "Check that {node} belongs to the cluster. If it doesn't, stop its process."
       command: &list consul operator raft list-peers -stale=true
       commands: &lists {nomad: nomad operator raft list-peers -stale=true, vault: vault operator raft list-peers}
+      reason: If the node that answers knows a leader, this leader's row has `leader` in the column `State`. Consul, Nomad and Vault all have `operator raft list-peers`.
+  one-way-network:
+    - text: "Check that {node} belongs to the cluster. If it doesn't, stop its process."
+      command: *list
+      commands: *lists
       reason: &others This command lists the nodes of the cluster. Consul, Nomad and Vault all have `operator raft list-peers`.
     - text: "If {node} belongs to the cluster, test the connection from the leader to {node}. Also read {node}'s log file."
   no-majority:

@@ -1256,9 +1256,9 @@ many-groups:
     - "{node} saw an election or found a leader in each of at least {groups} Raft groups."
   effect: "This happens from {time} to {end}. Each Raft group, such as a queue, elects its own leader. If one node fails or is cut off, all groups that it leads need a new leader. raftlab can't tell whether this happened here."
   steps:
+    own: ["{?own_vote}In {chosen}, {node} votes in an election.", "In {chosen}, {node} sees an election or finds a leader."]
     first: ["{?is_vote}In {group}, {node} votes in an election.", "In {group}, {node} logs this message: `{news}`."]
     last: ["{?last.is_vote}In {last.group}, {node} votes in an election.", "In {last.group}, {node} logs this message: `{last.news}`."]
-    own: ["{?own_vote}In {chosen}, {node} votes in an election.", "In {chosen}, {node} sees an election or finds a leader."]
 leader-missing:
   symptom: true
   unless: [any]

@@ -69,9 +69,15 @@ events:
   - match: '^[Rr]ejecting (?<pre>pre-)?vote%{CANDIDATE}'
     event: VoteRefused
     with: {reason: unknown}
+  # Only a leader writes these two lines. Other errors of replication can still come after it has stepped down.
   - match: '^[Ff]ailed to contact quorum'
-    event: SourceNoted
-    steps_down: no majority (quorum) answered it in time
+    event: NodeObserved
+    with: {role: leader}
+    then: {event: SourceNoted, steps_down: no majority (quorum) answered it in time}
+  - match: '^[Ff]ailed to contact'
+    event: NodeObserved
+    with: {role: leader}
+    then: {event: SourceNoted}
   - match: '^(?:(?=.*has newer term).*peer[ =]"?(?:\{\w+ )?(?!has )(?<peer>[^\s"{]+)|.*ewer term)'
     event: SourceNoted
     steps_down: '{peer} has a higher term'

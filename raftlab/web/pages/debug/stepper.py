@@ -29,7 +29,7 @@ from raftlab.diagnose.playbook import kinds
 from raftlab.language import sentences, tr
 from raftlab.scene.colours import term_line
 from raftlab.scene.moment import Moments
-from raftlab.scene.picture import UNTOLD, Picture, Row, snapshot_text
+from raftlab.scene.picture import UNTOLD, Picture, Row, short_name, snapshot_text
 from raftlab.scene.reach import members
 from raftlab.scene.scene import Scene
 from raftlab.session import Lane, Opened
@@ -41,6 +41,7 @@ from raftlab.session.scan import Scan
 from raftlab.session.search import Search
 from raftlab.session.time_of_day import typed_time_us
 from raftlab.session.workbench import Workbench
+from raftlab.trace import Timeline
 from raftlab.view.node_words import log_words, node_facts, unknown_fields
 from raftlab.view.quorum import majority
 from raftlab.web.elements import Child, Element, button, highlighted, marked, tag
@@ -64,6 +65,7 @@ _LEVELS: Final = {
     "fatal": tr("{node} stops with an error."),
 }
 _MESSAGE_NAMES: Final = {"MsgVote": "RequestVote", "MsgPreVote": "PreVote", "MsgApp": "AppendEntries"}
+_OTHER_GROUP: Final = re.compile(r"in another group \((?P<group>.+?); raftlab shows (?P<chosen>.+?)\): (?P<text>.*)")
 _TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")
 
 
@@ -116,6 +118,7 @@ class Stepper:
         self.nodes = tuple(dict.fromkeys((*lane.timeline.header.nodes, *overview.nodes)))
         self._workbench.move_to(lane.timeline, self.nodes)
         self._moments = Moments(lane.timeline, [it.position for it in overview.marks if it.kind == "partition"])
+        self._group = _shown_group(lane.timeline)
         self.seek(lane.position)
 
     def seek(self, position: int) -> None:
@@ -139,7 +142,8 @@ class Stepper:
             ended = {it.node for it, where in self.down if isinstance(it, NodeCrashed) and where.start == position}
             # This log line is only evidence that another node has stopped. The step's text says so.
             # A step also explains a quoted line, unless the step has a quotation itself.
-            if isinstance(event, SourceNoted) and (ended - {event.node} or (self._quote and "`" not in step.text)):
+            is_unclear = ended - {event.node} or (self._quote and "`" not in step.text)
+            if isinstance(event, NodeObserved) or (isinstance(event, SourceNoted) and is_unclear):
                 self._scene = replace(self._scene, sentence=screen_text(step.text))
             if event.node != proof.node or event.at_us < proof.at_us:
                 self._is_named_by_step, self._marked, self._quote = True, self.proofs[step], ""
@@ -192,6 +196,11 @@ class Stepper:
         event, origin = self.lane.timeline.event(position), self.lane.timeline.origin(position)
         if not (isinstance(event, SourceNoted) and event.node and origin and self._has_lines):
             return None
+        if other := _OTHER_GROUP.match(event.text):
+            title = tr(
+                "{node} logs a message about another Raft group: {group}.", node=event.node, group=other["group"]
+            )
+            return title, other["text"]
         level, _, text = event.text.partition(": ")
         if level in _LEVELS:
             return _LEVELS[level].format(node=event.node), text
@@ -347,7 +356,7 @@ class Stepper:
             self._step_line or quote,
             _snapshot_note(self._scene.after),
             picture,
-            _notes(self._scene.after),
+            _notes(self._scene.after, self._group),
         )
         moment = tag("div.card", content, data_reveal=self._reveals or None)
         if above:
@@ -593,9 +602,23 @@ def _message_note(line: str) -> Child:
     return tag("p.muted", marked(text.format(word=found[1], name=_MESSAGE_NAMES[found[1]])))
 
 
-def _notes(shown: Picture) -> Child:
-    """Return a note that explains the colours of the nodes, and the rare marks that the picture has."""
-    notes = [tr("A node's colour and number show its term. Only a leader has a crown.")]
+def _shown_group(timeline: Timeline) -> str:
+    """Return the name of the Raft group that the trace shows. Return "" if no note is about another group."""
+    notes = map(timeline.event, timeline.postings("SourceNoted"))
+    others = (_OTHER_GROUP.match(it.text) for it in notes if isinstance(it, SourceNoted))
+    return next((it["chosen"] for it in others if it), "")
+
+
+def _notes(shown: Picture, group: str) -> Child:
+    """Return a note that explains the names and the colours of the nodes, and the rare marks that the picture has."""
+    notes = []
+    if group:
+        notes.append(tr("The picture shows only one Raft group: {group}.", group=screen_text(group)))
+    # The diagnosis explains the short form of an ID, and a separate note explains a name such as "n1+".
+    names = (row.name for row in shown.rows if not is_etcd_id(row.name) and not row.name.endswith("+"))
+    if name := next((it for it in names if short_name(it) != it), ""):
+        notes.append(screen_text(tr("In the picture, `{short}` means {node}.", short=short_name(name), node=name)))
+    notes.append(tr("A node's colour and number show its term. Only a leader has a crown."))
     if any(row.last == UNTOLD for row in shown.rows):
         notes.append(tr("`?` means that the log files don't show this value."))
     if any(row.is_stopped for row in shown.rows):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
+from math import ceil
 from typing import Final
 
 from raftlab.core.widths import cells
@@ -28,7 +29,7 @@ _MOST_LANES: Final = 15
 _TWO_COLUMNS: Final = 1200
 """From this width of the window on, debug.css puts the diagnosis beside the time scale."""
 _KINDS: Final = {
-    "unknown": tr("perhaps not running"),
+    "unknown": tr("perhaps not running: its log file has no important line here"),
     "silent": tr("perhaps already down"),
     "leads": tr("leader"),
     "unsure": tr("perhaps the leader"),
@@ -137,7 +138,7 @@ class TimeScale:
         )  # fmt: skip
         kinds = dict.fromkeys(it.kind for it in shown)
         # A circle and a leader's bar have the colour of their term. The legend shows the first of these colours.
-        fills = {it.kind: f"--fill:{term_colour(it.term)}" for it in reversed(shown) if it.term}
+        fills = {it.kind: f"--fill:{term_colour(it.term)}" for it in reversed(shown) if it.term or it.kind == "leads"}
         words = self._words
         if has_numbers:
             words = words | {"lost": tr("tried to become the leader (the number is the term)")}
@@ -193,7 +194,7 @@ class TimeScale:
             yield tag("path" if self._lanes[name] else "path.no-file", d=f"M{left} {y}H{self._width - 14}")
 
     def _times(self) -> Iterator[Child]:
-        unit, least_us = self._timeline.header.unit, self._length_us * 120 // (self._width - self._left)
+        unit, least_us = self._timeline.header.unit, ceil(self._length_us * 120 / (self._width - self._left))
         times = round_times(self._start_us, self._start_us + self._length_us, least_us, unit)
         for time_us in times:
             words = scale_time(time_us, unit, times.step)
