@@ -676,7 +676,7 @@ class _Writer:
             if error := history.last("error"):
                 said.append(fill(tr("{node} logs this message: `{text}`."), {"node": error.node, **error.values}))
             if not history.simulated and not self.is_live:
-                said.append(tr("Collect the log files of all nodes. They must begin before the last election."))
+                said.append(tr("Collect the log files of all nodes. The files must begin before the last election."))
         elif error := history.last("error", start_us=leader.at_us):
             values = {"node": error.node, **error.values}
             said = [
@@ -743,7 +743,7 @@ class _Writer:
         elif ending["has_majority"] and self._seems_over():
             writes = tr("The trouble seems to be over.")
         elif ending["shutdown"] and ending["leader"] and self._seems_over():
-            writes = tr("Before the shutdown, the trouble seems to be over.")
+            writes = tr("The trouble seems to have ended before the shutdown.")
         elif ending["enough"] and not ending["shutdown"] and any(ending[it] for it in ("leader", "down")):
             writes = tr("raftlab can't tell whether writes succeed.")
         if ending["has_majority"] and not ending["replaced"]:

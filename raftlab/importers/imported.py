@@ -54,6 +54,7 @@ class FileReport(Struct):
     events: int = 0
     skipped: dict[str, int] = {}
     copy_of: str = ""
+    is_damaged: bool = False
 
     def skip(self, reason: str, lines: int = 1) -> None:
         """Count lines that gave no event."""

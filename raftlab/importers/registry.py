@@ -175,6 +175,11 @@ def _accounted(imported: Imported, sources: Sequence[Source], unread: list[Unrea
                 name=source.name,
                 line_count=source.line_count,
             )
+        elif report.is_damaged:
+            imported.cut_short = stored(
+                "the write-ahead log {name} is damaged. raftlab has read only the part before the damage",
+                name=report.file,
+            )
         elif source.skip_bytes:
             imported.cut_short = stored("raftlab has read only the end of each file")
         elif (count := report.skipped.get(INCOMPLETE, 0)) > 1:  # One incomplete line is normal for a running node.

@@ -217,7 +217,7 @@ def test_a_slow_request_is_logged_after_the_election_but_began_before_it(tmp_pat
 
     steps = diagnosed(tmp_path / "logs").findings[0].steps
 
-    assert any("a request took 2s. This request began before the election." in it.text for it in steps)
+    assert any("A request to b took 2s. It began before the election." in it.text for it in steps)
 
 
 @pytest.mark.parametrize("files", ["n2.*", "n[12].*"])

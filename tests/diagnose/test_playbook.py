@@ -145,7 +145,10 @@ def test_a_log_file_cannot_put_code_into_a_command(tmp_path: Path) -> None:
         ("removed-leader", "Nothing went wrong. n3 leads term 2. Somebody removed n1."),
         ("leader-crash", "Leader n4 crashed, and n5 replaced it."),
         ("symmetric-partition", "The network was cut between n1+n2 and n3+n4+n5."),
-        ("disruptive-server", "n5 returned and made the leader step down."),
+        (
+            "disruptive-server",
+            "n5 lost contact with the leader and started elections. Then n5 returned and made the leader step down.",
+        ),
         ("one-way-partition", "n3 had a higher term and made the leader step down."),
         ("transfer-aborted", "n3 was paused."),
     ],

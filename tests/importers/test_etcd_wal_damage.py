@@ -389,6 +389,7 @@ def test_a_damaged_wal_joined_with_its_log_tells_what_was_whole(tmp_path: Path) 
     assert _entries(imported) == list(range(1, 7))
     node = state_of(imported).nodes["a"]
     assert (node.commit_index, node.log.last_index, node.log.entry(6) is None) == (12, 12, False)
+    assert "a.wal is damaged" in imported.cut_short
     _accounted(imported)
 
 

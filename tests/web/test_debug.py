@@ -38,7 +38,7 @@ from tests.web.reader import Reader
 LOGS = sorted(data_path("lessons", "22-a-real-outage", "outage").glob("*.gz"))
 OUTAGES = Path(__file__).parents[1] / "data" / "outages"
 DROP = "Drop your log files here"
-HEADLINE = "n1 returned and made the leader step down."
+HEADLINE = "n1 lost contact with the leader and started elections. Then n1 returned and made the leader step down."
 
 
 def dropped(*paths):
@@ -70,7 +70,7 @@ def test_the_list_of_all_events_marks_the_line_of_the_step_on_the_card(tmp_path)
     reader.use("All events")
 
     rows = [it.text for it in reader.view.walk() if it.attributes.get("data-centre")]
-    assert texts(reader, "sentence") == ["c gets a signal and shuts down."]
+    assert texts(reader, "sentence") == ["c gets a signal and begins to shut down."]
     assert "signal" in rows[-1]
     assert "signal" in texts(reader, "raw")[0]
 
@@ -1220,7 +1220,7 @@ def test_a_note_gives_the_name_in_raft_for_the_message_in_a_log_line():
 
 
 def test_the_banner_says_that_the_trouble_is_over_before_a_shutdown():
-    assert "Before the shutdown, the trouble seems to be over." in texts(dropped(*LOGS), "ending")[0]
+    assert "The trouble seems to have ended before the shutdown." in texts(dropped(*LOGS), "ending")[0]
 
 
 def test_the_page_says_that_a_reload_closes_the_files():

@@ -28,7 +28,10 @@ def test_three_etcd_logs_that_are_dropped_on_the_home_page_get_their_diagnosis(v
     for step in ("dragEnter", "dragOver", "drop"):
         mouse.send("Input.dispatchDragEvent", {"type": step, "x": 300, "y": 300, "data": data})
 
-    assert page.inner_text(".finding h1:focus") == "n1 returned and made the leader step down."
+    assert (
+        page.inner_text(".finding h1:focus")
+        == "n1 lost contact with the leader and started elections. Then n1 returned and made the leader step down."
+    )
     assert page.url.endswith("#/debug")
     page.keyboard.press("4")
     assert "became leader at term 8" in page.inner_text(".raw:has-text('n2.log.zst:187')")

@@ -96,7 +96,7 @@ advice:
     - &network {text: "Test the connections between {node} and the other nodes, in both directions.", command: *connect, reason: "This command tests the connection to {node}. Run it on the other nodes. Then run it on {node}, with the address of each other node."}
     - text: "Look for changes of the firewall or the network at {time} or shortly before."
   all-cut-off:
-    - text: "Check what all nodes share: a switch, a firewall or a proxy. Look for changes at {time} or shortly before."
+    - text: "Check each switch, firewall or proxy that all nodes use. Look for changes at {time} or shortly before."
     - *network
   broken-link: [*network]
   mute-leader: [*network]

@@ -838,7 +838,7 @@ stopped:
     - "{?no_reserve}{node} starts to shut down at {time}. If one more node fails, nobody can write."
     - "The files don't show that {node} restarted after {time}."
   steps:
-    first: "{node} gets a signal and shuts down."
+    first: "{node} gets a signal and begins to shut down."
     handover: "{node} tries to transfer its leadership to {handover.peer}."
     new_leader: *leads
     next_leader: "{next_leader} leads term {next_leader.term}."
@@ -849,9 +849,9 @@ rolling-restart:  # chains.py makes this kind from several cases of `stopped`.
     - "{nodes} were restarted, one after the other."
   effect: "This lasted from {time} to {end}. The longest restart took {longest}."
   steps:
-    first: "{first} gets a signal and shuts down."
-    second: "{second} gets a signal and shuts down."
-    last: "{last} gets a signal and shuts down."
+    first: "{first} gets a signal and begins to shut down."
+    second: "{second} gets a signal and begins to shut down."
+    last: "{last} gets a signal and begins to shut down."
     back: "{back} restarts."
 
 # -- the network and elections -----------------------------------------------------------------------------------
@@ -897,7 +897,7 @@ returning-node:
   when: [term_has_no_leader, writer_leads, note_earlier_trouble]
   unless: [slow-disk, paused, paused-leader, paused-follower, majority-lost]
   headline:
-    - "{?away}{node} returned and made the leader step down."
+    - "{?away}{node} lost contact with the leader and started elections. Then {node} returned and made the leader step down."
     - "{?heard}{node} started elections although the cluster had a leader. {node}'s higher term made the leader step down."
     - "{node} had a higher term and made the leader step down."
   effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role as the leader at {first.time}."]
@@ -905,7 +905,7 @@ returning-node:
     first: ["{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
     asks: "{node} begins to ask for votes."
     heard: "{heard} ignores {node}'s request, because the cluster has a leader. But {node} keeps its higher term."
-    slow: "{node} is slow: a request took {slow.took}. This request began before the election. Perhaps the delay caused the election."
+    slow: "A request to {node} took {slow.took}. It began before the election. Perhaps {node} was slow, or it got no messages from the leader."
     gave_up: &gives-up "{node} steps down, because no majority answers."
     new_leader: *leads
     failed: "{failed} can't reach {node}."
@@ -988,7 +988,7 @@ new-voter-missing:
   steps:
     added: "{new} becomes a voter. The cluster now includes {new} when it calculates the majority."
     gave_up: ["{node} steps down: it reaches at most {reached} of the {size} voters, including itself.", *gives-up]
-    stopped: "{stopped} gets a signal and shuts down."
+    stopped: "{stopped} gets a signal and begins to shut down."
     restarted: "{restarted} restarts."
     failed: "{node}'s connection to {failed.peer} fails: `{failed.error}`."
     back: *follows
@@ -998,7 +998,7 @@ all-cut-off:
   each: sign
   when: [few_answer, all_are_alone, name_all_who_search]
   unless: [node, all-cut-off, majority-lost, all-ended, cut, pause]
-  headline: "All {size} nodes were running, but they got no answers from each other."
+  headline: "The {size} nodes got no answers from each other, although their processes were running."
   effect: *no-leader
   steps: *search-steps
 no-majority:

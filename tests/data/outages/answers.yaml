@@ -111,7 +111,7 @@ hostpause-34:
 slowfollowers-35:
 - The disks of n2 and n3 became slow at the same time.
 switch-35:
-- All 3 nodes were running, but they got no answers from each other.
+- The 3 nodes got no answers from each other, although their processes were running.
 pausef-34:
 - 'n1 was probably paused: it didn''t answer, and it started no election.'
 perm-34:

@@ -24,6 +24,7 @@ if TYPE_CHECKING:
 
 METADATA, ENTRY, HARD_STATE, CRC, SNAPSHOT = 1, 2, 3, 4, 5
 GAP: Final = stored("segments are missing")
+TORN: Final = stored("incomplete last record")
 
 _SEGMENT_BYTES: Final = 64 << 20
 _CHUNK_BYTES: Final = 1 << 20
@@ -91,7 +92,7 @@ class Frames:
                 "normal after a crash",
                 **place,
             )
-            return Trouble(stored("incomplete last record"), text)
+            return Trouble(TORN, text)
         text = stored(
             "{file}: record {number} at offset {offset} is damaged ({why}). raftlab ignores this record and all "
             "later records",

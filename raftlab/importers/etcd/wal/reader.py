@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import TraceError
-from raftlab.importers.etcd.wal.frames import CRC, Frames, Trouble, sequence_of
+from raftlab.importers.etcd.wal.frames import CRC, TORN, Frames, Trouble, sequence_of
 from raftlab.importers.etcd.wal.proto import integer, message
 from raftlab.importers.etcd.wal.records import Reading
 from raftlab.importers.fact import Stream
@@ -52,6 +52,7 @@ def gather(
         trouble = error if isinstance(error, Trouble) else frames.damage(str(error))
         why = trouble.text
         reading.take(trouble)
+        report.is_damaged = trouble.reason != TORN
         if frames.unread:
             one = stored("raftlab skips 1 later segment of the WAL")
             many = stored("raftlab skips {unread} later segments of the WAL", unread=frames.unread)
