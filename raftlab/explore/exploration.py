@@ -197,7 +197,7 @@ class AllRuns(SearchedRuns):
                 "In a search, a new leader stores an empty entry only if a read or a membership change needs this "
                 "entry."
             )
-            if self.limits.restarts:
+            if self.limits.restarts and not self.limits.torn:
                 yield tr("In a search, a node that crashes always restarts in the same step.")
         elif self.guarantee:
             yield tr("No run within the limits breaks {guarantee}.", guarantee=shown(self.guarantee))

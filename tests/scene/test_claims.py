@@ -131,7 +131,10 @@ CLAIMS: dict[str, Callable[..., object]] = {
     r"(n\d) sends (n\d) a snapshot": lambda m, who, to: m.sends(who, "InstallSnapshot", to=to),
     r"waits for its disk": lambda m: m.events("MessageHeld", 0, node=m.node.name),
     r"^(?!.* not )(.*) votes? for (n\d)": lambda m, who, to: names(who) <= m.votes(to),
-    r"(.*) sends? (?:its|their) votes?, but": lambda m, who: (
+    r"(.*) will send .* before": lambda m, who: (
+        names(who) <= {it.node for it in m.events("MessageSent", 0, 2000, to=m.node.name, fate="deliver")}
+    ),
+    r"(.*) will send (?:its|their) votes?, but": lambda m, who: (
         names(who) <= {it.node for it in m.events("VoteGranted", to_ms=2000, candidate=m.node.name, term=m.term)}
         and not names(who) & m.votes(to_ms=2000)
     ),
@@ -168,7 +171,7 @@ CLAIMS: dict[str, Callable[..., object]] = {
     r"(n\d) writes `(.*)` to its disk": lambda m, who, text: any(
         it.text == text and it.index > m.node.durable_index for it in m.node.log
     ),
-    r"timer has run out|timeout was the first to end": lambda m: m.events("TimerFired", node=m.node.name),
+    r"timer has run out|timeout ended first": lambda m: m.events("TimerFired", node=m.node.name),
     r"No majority has answered": lambda m: (
         not m.is_majority(
             {

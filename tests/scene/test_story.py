@@ -58,7 +58,7 @@ def test_a_split_vote_has_no_winner_until_the_next_term() -> None:
         "elect.two", "elect.pair", "elect.split", "elect.start", "elect.start", "elect.votes", "elect.win", "stays",
     ]  # fmt: skip
     assert [beat.reason.partition(". ")[0] for beat in beats[3:5]] == [
-        "Its random timeout was the first to end",
+        "Its random timeout ended first, so it starts term 2",
         "Its election timer has run out",
     ]
 

@@ -74,7 +74,7 @@ class Elections:
         self._running: dict[str, Election] = {}
         # For each node, `_tries` has the position and the term of each election that it starts.
         self._tries: dict[str, list[tuple[int, int]]] = defaultdict(list)
-        self._voters: dict[tuple[str, int], list[str]] = defaultdict(list)  # The key is a candidate and its term.
+        self._votes: dict[tuple[str, int], list[e.MessageSent]] = defaultdict(list)  # by candidate and term
         self._leads: dict[str, int] = {
             name: node.current_term for name, node in walk.cluster.nodes.items() if node.role is LEADER
         }
@@ -83,7 +83,7 @@ class Elections:
             e.BecamePreCandidate: self.start,
             e.MessageHeld: self.hold,
             e.HeldReleased: self.hold,
-            e.VoteGranted: self.grant,
+            e.MessageSent: self.send,
             e.VoteCounted: self.count,
             e.VoteRefused: self.refuse,
             e.BecameLeader: self.win,
@@ -151,10 +151,10 @@ class Elections:
                 self._note("elect.held", election.position, election)
                 election.position, election.at_us = self.walk.position, event.at_us
 
-    def grant(self, event: e.VoteGranted) -> None:
+    def send(self, event: e.MessageSent) -> None:
         """Record a vote, even if the candidate never gets it."""
-        if not event.pre and self.walk.timeline.header.is_simulation:
-            self._voters[event.candidate, event.term].append(str(event.node))
+        if isinstance(vote := event.message, RequestVoteReply) and vote.granted:
+            self._votes[event.to, vote.term].append(event)
 
     def count(self, event: e.VoteCounted) -> None:
         """Record a vote that a candidate has counted."""
@@ -305,9 +305,9 @@ class Elections:
                 is_first = split and election.term == split + 1 and election is terms[election.term][0]
                 if is_first and election.cause != _BY_HAND:
                     election.cause = (
-                        tr("Its random timeout was the first to end.")
+                        tr("Its random timeout ended first, so it starts term {term}.", term=election.term)
                         if self._is_random
-                        else tr("Its timeout was the first to end.")
+                        else tr("Its timeout ended first, so it starts term {term}.", term=election.term)
                     )
                 tries[election.node] = self._alone(election, rivals)
                 if election.won:
@@ -444,14 +444,26 @@ class Elections:
             then = tr("Requests or answers are still on their way.")
         because = sentences(needs if n > 1 else "", then)
         lost = self._note("elect.lost", position, election, text=text, because=because, voters=election.yes)
-        late = sorted({*self._voters[election.node, election.term]} - {*election.yes})
-        if late and election.end_us != _NEVER:
-            lost.reason = tr_count(
-                "{nodes} sends its vote, but the election will end before this vote arrives.",
-                "{nodes} send their votes, but the election will end before the votes arrive.",
+        lost.reason = self._missing_votes(election)
+
+    def _missing_votes(self, election: Election) -> str:
+        """Return a sentence about the votes that the network loses or delays too long, or "" if there are none."""
+        votes = self._votes[election.node, election.term]
+        if lost := sorted({str(it.node) for it in votes if it.fate != "deliver"} - {*election.yes}):
+            return tr_count(
+                "{nodes} will send its vote, but the network will lose it.",
+                "{nodes} will send their votes, but the network will lose them.",
+                len(lost),
+                nodes=list_or_count(lost),
+            )
+        if late := sorted({str(it.node) for it in votes if (it.due_us or 0) > election.end_us} - {*election.yes}):
+            return tr_count(
+                "{nodes} will send its vote, but the election will end before it arrives.",
+                "{nodes} will send their votes, but the election will end before they arrive.",
                 len(late),
                 nodes=list_or_count(late),
             )
+        return ""
 
     def _is_open(self, election: Election) -> bool:
         """Return whether the story ends before all messages of this election have arrived."""
