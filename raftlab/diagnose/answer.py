@@ -702,9 +702,7 @@ class _Writer:
         said.append(fill(tr("raftlab can't tell why {nodes} restarted."), {"nodes": restarted}))
         if broke := history.last("connection-broke"):
             said.append(self._lost_connections(broke))
-        if history.shutdown:
-            said.append(tr("A shutdown begins at {time}.", time=self._time(history.shutdown.at_us)))
-        return Diagnosis(healthy, sentences(*said, self.remarks()), missing=self.surely_missing())
+        return Diagnosis(healthy, sentences(*said, self._last_stop(), self.remarks()), missing=self.surely_missing())
 
     def has_alarm(self) -> bool:
         """Return whether an alarm of etcd stops all writes at the end of the files."""
@@ -765,7 +763,8 @@ class _Writer:
         broke = history.last("connection-broke", start_us=history.end_us - SECOND // 2)
         loss = self._lost_connections(broke) if broke and broke.peer not in named else ""
         same_term = fill(SAME_TERM, leaders_of_one_term(history))
-        return sentences(same_term, self._last_transfer(), self._last_stop(), loss, removal)
+        stop = self._last_stop() if self.surely_missing() else ""  # Voters without log files can still be running.
+        return sentences(same_term, self._last_transfer(), stop, loss, removal)
 
     def _lost_connections(self, last: Sign) -> str:
         """Return a sentence that names all nodes which lose their connection to one node at the end."""
@@ -787,9 +786,9 @@ class _Writer:
         return ""
 
     def _last_stop(self) -> str:
-        """Return sentences about a shutdown at the end, if other voters have no log files and can still run."""
+        """Return sentences about a shutdown at the end of the files, or "" if there is none."""
         history, shutdown = self.history, self.history.shutdown
-        if not shutdown or not self.surely_missing():
+        if not shutdown:
             return ""
         nodes = sorted({it.node for it in history.signs if it.name == "signal" and it.position >= shutdown.position})
         text = tr(

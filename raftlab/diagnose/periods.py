@@ -187,7 +187,8 @@ def shown_at(step: Step, history: History, timeline: Timeline) -> int:
     for down in history.all("down", "", step.at_us, step.at_us):
         if down.position == step.event and down.values["how"] == "signal":
             return min(_end_of_process(history, down).position, len(timeline) - 1)
-    if isinstance(event, MessageReceived | TermAdvanced) or event.rule == "check_quorum":
+    sees_term = any(it.position == step.event for it in history.all("higher-term", "", step.at_us, step.at_us))
+    if sees_term or isinstance(event, MessageReceived | TermAdvanced) or event.rule == "check_quorum":
         for position in range(step.event, min(step.event + 4, len(timeline))):
             later = timeline.event(position)
             if isinstance(later, BecameFollower) and later.node == event.node:

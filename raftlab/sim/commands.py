@@ -90,7 +90,7 @@ _NOT_RUNNING = {
     REMOVED: stored("this command needs a running node, but {node} is removed"),
 }
 _WRONG_STATUS = {
-    Crash: {it: _NOT_RUNNING[it] for it in (CRASHED, REMOVED)},
+    Crash: {CRASHED: stored("{node} has already crashed"), REMOVED: _NOT_RUNNING[REMOVED]},
     Restart: {
         UP: stored("this command needs a node that is crashed, but {node} is up"),
         PAUSED: stored("this command needs a node that is crashed, but {node} is paused"),

@@ -47,7 +47,7 @@ def test_the_text_is_the_one_in_the_documentation(monkeypatch: pytest.MonkeyPatc
 def test_markdown() -> None:
     text = raftlab("diagnose", *LOGS, "--format", "markdown").stdout
     assert text.startswith(
-        "# n1 lost contact with the leader and started elections. Then n1 returned and made the leader step down.\n"
+        "# Leader n1 lost contact with the majority. Later, n1 returned and made the new leader step down.\n"
     )
     assert "\n4. 19:50:42 n2 leads term 8. (`n2.log:187`)\n\n**Do this first:** Turn on PreVote" in text
 

@@ -182,7 +182,7 @@ def test_a_clock_jump_or_one_wrong_stamp_invents_no_outage(
     text = diagnosis(with_wrong_times(tmp_path, lines, old, new))
 
     assert text.startswith(
-        "n1 lost contact with the leader and started elections. Then n1 returned and made the leader step down."
+        "Leader n1 lost contact with the majority. Later, n1 returned and made the new leader step down."
     )
     assert "step down. At 19:50:40" in text
     assert "Nobody could write for 2.1 s" in text

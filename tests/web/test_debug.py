@@ -38,7 +38,7 @@ from tests.web.reader import Reader
 LOGS = sorted(data_path("lessons", "22-a-real-outage", "outage").glob("*.gz"))
 OUTAGES = Path(__file__).parents[1] / "data" / "outages"
 DROP = "Drop your log files here"
-HEADLINE = "n1 lost contact with the leader and started elections. Then n1 returned and made the leader step down."
+HEADLINE = "Leader n1 lost contact with the majority. Later, n1 returned and made the new leader step down."
 
 
 def dropped(*paths):
@@ -1369,3 +1369,9 @@ def test_a_leader_with_an_unknown_term_is_no_old_leader_and_has_a_colour_in_the_
 
     assert row.role == "leader"
     assert all(it.attributes.get("style") for it in reader.view.walk() if it.attributes.get("class") == "is-leads")
+
+
+def test_a_leader_has_no_crown_at_the_step_in_which_it_steps_down(tmp_path):
+    reader = dropped_lines(tmp_path, CONSUL)
+
+    assert "becomes a follower" in texts(reader, "sentence")[0]

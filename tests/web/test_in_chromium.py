@@ -30,7 +30,7 @@ def test_three_etcd_logs_that_are_dropped_on_the_home_page_get_their_diagnosis(v
 
     assert (
         page.inner_text(".finding h1:focus")
-        == "n1 lost contact with the leader and started elections. Then n1 returned and made the leader step down."
+        == "Leader n1 lost contact with the majority. Later, n1 returned and made the new leader step down."
     )
     assert page.url.endswith("#/debug")
     page.keyboard.press("4")

@@ -897,6 +897,7 @@ returning-node:
   when: [term_has_no_leader, writer_leads, note_earlier_trouble]
   unless: [slow-disk, paused, paused-leader, paused-follower, majority-lost]
   headline:
+    - "{?away}{?gave_up}Leader {node} lost contact with the majority. Later, {node} returned and made the new leader step down."
     - "{?away}{node} lost contact with the leader and started elections. Then {node} returned and made the leader step down."
     - "{?heard}{node} started elections although the cluster had a leader. {node}'s higher term made the leader step down."
     - "{node} had a higher term and made the leader step down."
