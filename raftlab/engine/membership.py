@@ -154,7 +154,7 @@ def commit_before_change(step: Step) -> bool:
     could have no node in common. That was a bug in the dissertation (raft-dev mailing list, July 2015).
     """
     node = step.node
-    return node.log.term_at(node.commit_index) == node.current_term
+    return node.commit_index > 0 and node.log.term_at(node.commit_index) == node.current_term
 
 
 def one_at_a_time(step: Step, changed: set[str]) -> bool:

@@ -103,7 +103,7 @@ def _has_lease(step: Step) -> bool | None:
 def read_after_own_commit(step: Step) -> bool:
     """Return whether the leader has committed an entry of its term (dissertation 6.4). Until then, reads must wait."""
     node = step.node
-    return node.log.term_at(node.commit_index) == node.current_term
+    return node.commit_index > 0 and node.log.term_at(node.commit_index) == node.current_term
 
 
 def lease_holds(step: Step) -> bool:

@@ -187,6 +187,8 @@ class AllRuns(SearchedRuns):
             yield tr("No run within the limits reaches `{text}` at the end of a step.", text=self.reach.text)
             yield from self._doubts(self.reach)
             yield from self._needed_limits(self.reach)
+            if self.reach.fields & {"term", "current_term"}:
+                yield tr("The limit `terms={terms}` allows no higher term than {terms}.", terms=self.limits.terms)
             if self.limits.step == "round":
                 yield tr(
                     "One step includes a node's messages and the answers to them. To check the states in the middle "
@@ -208,8 +210,8 @@ class AllRuns(SearchedRuns):
             yield tr("With larger limits, the result can be different.")
         if self.model.nodes.stuck:
             yield tr(
-                "Because of the broken rule, some steps gave a node an impossible state. The search ignored these "
-                "steps."
+                "With the broken rule, raftlab's Raft code stops with an error in some steps. The search skipped these "
+                "steps. So the result says nothing about runs that have such a step."
             )
         for variant in () if self.reach else self.off:
             has_default_limits = self.limits == default_limits((variant,))

@@ -309,6 +309,9 @@ class Elections:
                         if self._is_random
                         else tr("Its timeout ended first, so it starts term {term}.", term=election.term)
                     )
+                    if (failed := _failed_terms(terms, split)) > 2:  # The story tells only the first failures.
+                        text = tr("{count} terms in a row had no winner. Term {term} begins.")
+                        election.cause = text.format(count=failed, term=election.term)
                 tries[election.node] = self._alone(election, rivals)
                 if election.won:
                     del tries[election.node]  # The winner's next election won't count as a repetition.
@@ -487,6 +490,14 @@ class Elections:
             position = max(it.position for it in same)
             if because := (same[0].logs if len(who) == 1 else "") or _why_refused(reason, who, election):
                 self._note("elect.no", position, election, **subject(who), because=because, refusal=reason)
+
+
+def _failed_terms(terms: dict[int, list[Election]], last: int) -> int:
+    """Return how many terms in a row had an election but no winner. Count backwards from the term `last`."""
+    first = last
+    while terms.get(first) and not any(it.won for it in terms[first]):
+        first -= 1
+    return last - first
 
 
 def _compare(voter: Node, candidate: Node) -> str:
