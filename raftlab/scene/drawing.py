@@ -371,7 +371,8 @@ class Painting:
             if row.is_role_unknown and self.row_height >= 100:
                 found.append(Text(f"{row.name} role", 1, x, y - 29, tr("role not known"), size, self.theme.muted))
         has_logs = any(it.log or it.last or it.snapshot for it in self.picture.rows)
-        if has_logs and row.role != "follower" and not any(it.candidate == row.name for it in self.picture.arrows()):
+        has_arrows = any(it.candidate == row.name for it in self.picture.arrows())
+        if (has_logs or row.time_left) and row.role != "follower" and not has_arrows:
             start = self.places.forward_x + self.size(row) + 26
             line = (start, y, self.places.line_x + self.radius, y)
             found.append(Path(f"{row.name} way", 1, line, self.theme.faint, 4, DOTTED))
@@ -419,10 +420,10 @@ class Painting:
         return PILL[0] / 2 if self.has_pills else self.size(row)
 
     def _time_left(self, row: Row, y: float) -> list[Shape]:
-        """Write the time on a node's election timer into its row, after the longest log."""
+        """Write the time on a node's election timer into its row, after the longest log or the node's empty log."""
         if not row.time_left:
             return []
-        used = max(sum(cell.index in self.columns for cell in it.log) for it in self.picture.rows)
+        used = max(sum(cell.index in self.columns for cell in it.log) for it in self.picture.rows) if row.log else 0
         x, is_first = self.places.log_x + used * self.places.column + 8, row.runs_out_next
         text, colour = tr("timer: {time} left", time=row.time_left), self.theme.ink if is_first else self.theme.muted
         size = size_to_fit(text, 40, self.places.right - x, bold=is_first)

@@ -12,7 +12,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.widths import words_to_read
-from raftlab.language import listed, tr
+from raftlab.language import listed, sentences, tr
 from raftlab.scene.acts import SOON_US, Act, Director, Flight, landed
 from raftlab.scene.course import ARRIVED_US, Course
 from raftlab.scene.lecture_details import (
@@ -169,6 +169,9 @@ class Show:
                 beat.reason = tr("A ring without a crown marks a candidate: a node that wants to become the leader.")
             elif tr("term") in beat.reason:
                 beat.reason = ""
+            if beat.kind == "elect.win" and (old := self.timeline.state(beat.position).leaders()[1:]):
+                text = tr("The grey crown marks the old leader, {node}. It doesn't know about this election.")
+                beat.reason = sentences(beat.reason, text.format(node=old[0].name))
 
     def explain_filled_copies(self) -> None:
         """If a commit fills an entry on a node that has taken no part in it, say why."""

@@ -13,7 +13,7 @@ from raftlab.core.commands import Propose
 from raftlab.language import tr, tr_as, typed
 from raftlab.session.actions import present
 from raftlab.tui.modal import Window
-from raftlab.view.looks import word_for
+from raftlab.view.looks import to_the_leader, word_for
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster
@@ -33,7 +33,7 @@ class ProposeScreen(Window[Propose]):
         text = tr("to {name} ({role})") if with_roles else tr("to {name}")
         self._targets: list[str | None] = [None, *nodes]
         self._words = [
-            tr("to the leader"),
+            to_the_leader(cluster),
             *(text.format(name=name, role=word_for(cluster, node)) for name, node in nodes.items()),
         ]
         self._place = 0

@@ -73,6 +73,12 @@ def state_word(state: Look | Role | Status) -> str:
     return _WORDS[state.name]
 
 
+def to_the_leader(cluster: Cluster) -> str:
+    """Return the label for a request to the leader. With several leaders, the label names the one that gets it."""
+    leaders = cluster.leaders()
+    return tr("to the leader {name}", name=leaders[0].name) if len(leaders) > 1 else tr("to the leader")
+
+
 def word_for(cluster: Cluster, node: Node) -> str:
     """Return the label under a node, such as "leader", "voted n2" or "leader → n3"."""
     look = look_of(cluster, node)

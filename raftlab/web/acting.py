@@ -16,6 +16,7 @@ from raftlab.session.actions import ACTIONS, present
 from raftlab.session.changes import set_label
 from raftlab.session.drafts import Cut, Membership
 from raftlab.session.menus import Choice, Field, Menus, Question, Writing
+from raftlab.view.looks import to_the_leader
 from raftlab.web.elements import Child, Element, button, marked, tag
 from raftlab.web.stage import Stage
 
@@ -255,7 +256,7 @@ def _field(field: Field) -> Child:
 
 
 def _writing(writing: Writing, cluster: Cluster) -> Child:
-    targets = {None: tr("to the leader")} | {name: tr("to {name}", name=name) for name in present(cluster)}
+    targets = {None: to_the_leader(cluster)} | {name: tr("to {name}", name=name) for name in present(cluster)}
     nodes = (switch(label, it == writing.node, partial(setattr, writing, "node", it)) for it, label in targets.items())
     field = _input(writing, tr("Your command"), tr("Send"), lambda text: writing.then(Propose(text, writing.node)))
     return field, tag("div.row", nodes)

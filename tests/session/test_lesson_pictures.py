@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 import pytest
 from msgspec.structs import replace
 
+from raftlab.content import data_path
 from raftlab.core import messages as m
 from raftlab.core.commands import Crash, Partition, Propose, Restart
 from raftlab.core.log import Log
@@ -22,6 +23,7 @@ from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
 from raftlab.tutor import Progress
 from raftlab.tutor.library import lesson_names, open_lesson
+from raftlab.view.looks import to_the_leader
 from tests.scene import shows
 
 if TYPE_CHECKING:
@@ -192,7 +194,8 @@ def test_a_question_about_a_message_shows_its_check(step: int, label: str, check
 
     assert [it.flight.text for it in asked.flying] == [label]
     assert all(check in it and f"{check} {result}" not in it for it in texts_in(asked))
-    assert all(f"{check} {result}" in it for it in texts_in(last_scenes("log-replication", step)[0]))
+    next(results(show := at("log-replication", step)))
+    assert all(f"{check} {result}" in it for it in texts_in(show.players[0].scene()))
 
 
 def test_the_check_goes_back_until_an_entry_matches() -> None:
@@ -478,3 +481,49 @@ def test_a_leader_has_a_dotted_line_only_if_the_picture_has_logs(name: str, has_
 def test_the_right_options_of_the_first_lesson_have_different_places() -> None:
     steps = open_lesson("why-logs")[0].steps
     assert sorted(it.options.index(it.answer) for it in steps if it.answer) == [0, 1, 2]
+
+
+@pytest.mark.parametrize(("name", "step"), [("elections", 8), ("split-votes", 3)])
+def test_a_candidate_has_no_arc_so_the_caption_and_a_line_explain_its_timer(name: str, step: int) -> None:
+    scene = at(name, step).scene_with_timers(0)
+    shapes = {it.key: it for it in Drawing(DARK).nodes(scene).still}
+
+    assert scene.reason.startswith("A candidate has a timer, too.")
+    assert 0 < shapes["n3 time left"].x - shapes["n3 way"].points[2] < 60
+
+
+def test_before_lesson_4_a_new_leader_comes_with_a_word_about_the_old_leader() -> None:
+    show = at("quorum-math", 4)
+    for command in Crash("n5"), Partition((("n1",), ("n2", "n3", "n4", "n5"))):
+        show.do(command)
+        show.finish()
+
+    assert "The grey crown marks the old leader, n1." in show.players[0].scene().reason
+    assert to_the_leader(show.play.session.state()) == "to the leader n3"
+
+
+def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
+    assert "n3's timer ran out" in last_scenes("elections", 9)[0].reason
+
+
+def test_the_entry_from_the_wrong_term_goes_away() -> None:
+    assert [it.text for it in last_scenes("log-replication", 4)[0].after.rows[2].log][3:] == ["y=d", "y=e"]
+
+
+@pytest.mark.parametrize(
+    ("lesson", "fact", "before"),
+    [
+        ("01-why-logs", "table below the logs", "## break-one"),
+        ("02-quorum-math", "`x=2` sets the value `x` to 2", "Both entries are committed"),
+        ("02-quorum-math", "A client has sent `x=5`", "so `x=5` waits"),
+        ("04-elections", '"Pause a node" stops', "## is-a-rule-broken"),
+        ("04-elections", '"Start an election" makes', "## is-a-rule-broken"),
+        ("04-elections", "n2's timer had 210 ms left", "n2's timer kept running"),
+        ("05-split-votes", "In a new term, every node can vote again", "## narrow-or-wide"),
+        ("05-split-votes", "every timer takes exactly 300 ms", "choose a better range"),
+        ("06-log-replication", "n3 led term 2", "What does n3 do with this message?"),
+        ("06-log-replication", "n1 leads term 4", "What does n3 do with this message?"),
+    ],
+)
+def test_a_lesson_tells_a_fact_before_it_relies_on_it(lesson: str, fact: str, before: str) -> None:
+    assert fact in data_path("lessons", lesson, "text.en.md").read_text(encoding="utf-8").partition(before)[0]

@@ -502,7 +502,7 @@ def test_a_win_says_that_a_vote_counts_after_its_voter_has_crashed() -> None:
     show.do(Crash("n3"))
 
     (win,) = (it for it in show.players[0].show.beats if it.kind == "elect.win")
-    assert win.reason == "n3 had voted before the failure, so this vote still counts."
+    assert win.reason.startswith("n3 had voted before the failure, so this vote still counts.")
 
 
 def test_the_picture_goes_on_after_a_refused_command() -> None:
