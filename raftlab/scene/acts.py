@@ -334,12 +334,12 @@ class Director:
         earlier = {row.name: "follower" for row in start.rows if row.role == "candidate"}
         start = _with(start, earlier | dict.fromkeys(counted, "candidate"))
         if beat.kind == "elect.two":
-            others = [name for name in voters_of(config_of(cluster, next(iter(counted)))) if name not in counted]
+            voters = voters_of(config_of(cluster, next(iter(counted))))
             flights = [
                 Flight("ask", node, name, ASK, term)
                 for node in counted
-                for name in others
-                if not cluster.is_cut(node, name)
+                for name in voters
+                if name != node and not cluster.is_cut(node, name)
             ]
             return Act(start, _asked(start, flights), tuple(flights))
         end = replace(start, bars=full)

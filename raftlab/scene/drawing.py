@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from itertools import pairwise
+from itertools import pairwise, permutations
 from math import cos, radians, sin
 from typing import TYPE_CHECKING, Final
 
@@ -124,7 +124,10 @@ class Drawing:
         theme, room = self.theme, 1920 - 144
         size = size_to_fit(scene.sentence, 60, room, bold=True)
         found: list[Shape] = [Text("sentence", 1, 72, 114, scene.sentence, size, theme.ink, bold=True)]
-        if scene.reason:
+        if scene.question and scene.lit is not None and not scene.is_revealed:  # The reason calls for a show of hands.
+            size = size_to_fit(scene.reason, 54, room, bold=True)
+            found.append(Text("reason", 1, 72, 180, scene.reason, size, theme.gold, bold=True))
+        elif scene.reason:
             size = size_to_fit(scene.reason, 38, room)
             found.append(Text("reason", 1, 72, 172, scene.reason, size, theme.muted))
         return found
@@ -277,7 +280,7 @@ class Painting:
                 found.append(Text("cut words", 1, right, y + 13, tr("no connection"), 36, self.theme.bad, "end"))
                 right -= width_of(tr("no connection"), 36) + 20
             found.append(Path(f"cut {place}", 1, (left, y, right, y), self.theme.bad, 5, DASHED))
-        found += self._arrows()
+        found += self._rival_requests() + self._arrows()
         for row in self.picture.rows:
             found += self._row(row)
         if self.picture.check is not None and self.picture.check.index in self.columns:
@@ -410,9 +413,27 @@ class Painting:
         left, right = (left, x + back) if arrow.text == ASK else (x + back, right)
         way = (left, one, left + (right - left) * 0.7, one, left + (right - left) * 0.3, other, right, other)
         key = f"arrow {arrow.candidate} {arrow.voter} {arrow.text}"  # not for people
+        return _arrow_shapes(key, way, (x, y), back, colour)
+
+    def _rival_requests(self) -> list[Shape]:
+        """Draw the vote requests between candidates. The two arrows of a pair form one line with two heads."""
+        rivals = [bar for bar in self.picture.bars if bar.asked and bar.node in self.y]
+        pairs = ((bar, other.node) for bar, other in permutations(rivals, 2) if other.node in bar.asked)
+        return [shape for bar, name in pairs for shape in self._rival_request(bar, name)]
+
+    def _rival_request(self, bar: Bar, name: str) -> list[Shape]:
+        """Draw a straight arrow from one candidate to another. If there is no room between them, draw an arc."""
+        key, colour = f"rival {bar.node} {name}", term_line(bar.term, self.theme)  # not for people
+        x, one, other = self.places.forward_x, self.y[bar.node], self.y[name]
+        reach, down = max(self._reach(self.rows[it]) for it in (bar.node, name)) + 18, 1 if one < other else -1
+        forward = (self.y[it.name] for it in self.picture.rows if it.role != "follower")
+        if abs(other - one) < 2 * reach + 56 or any(min(one, other) < y < max(one, other) for y in forward):
+            x, start, end = x + reach, one + 28 * down, other - 28 * down
+            return _arrow_shapes(key, (x + 20, start, x + 64, start, x + 64, end, x + 20, end), (x, end), 20, colour)
+        tip, base = other - reach * down, other - (reach + 20) * down
         return [
-            Path(key, 1, tuple(it for step in range(25) for it in _point(way, step / 24)), colour, 5),
-            Path(f"{key} head", 1, (x, y, x + back, y - 12, x + back, y + 12, x, y), colour, 3, fill=colour),
+            Path(key, 1, (x, one + (reach + 20) * down, x, base), colour, 5),
+            Path(f"{key} head", 1, (x, tip, x - 12, base, x + 12, base, x, tip), colour, 3, fill=colour),
         ]
 
     def _reach(self, row: Row) -> float:
@@ -430,11 +451,17 @@ class Painting:
         return [Text(f"{row.name} time left", 1, x, y + size * 0.35, text, size, colour, bold=is_first)]
 
     def _group(self, row: Row, y: float) -> list[Shape]:
-        """Write the node's group at the left of the followers. The words are above the dotted line and the votes."""
-        if not row.group:
+        """Write the node's group at the left of the followers, unless votes or deleted entries need this room."""
+        spans = (sorted((self.y[it.candidate], self.y[it.voter])) for it in self.picture.arrows())
+        has_votes = row.name in self.picture.refused or any(top <= y <= bottom for top, bottom in spans)
+        has_deleted = any(name == row.name for name, _ in self.picture.deleted)
+        if not row.group or has_votes or has_deleted or self.picture.is_cut(row):
             return []
-        x = self.places.line_x - self.radius - 16
-        return [Text(f"{row.name} group", 1, x, y - 36, row.group, 32, self.theme.muted, "end")]
+        x, width = self.places.line_x - self.radius - 16, width_of(row.group, 32)
+        return [
+            Box(f"{row.name} group gap", 1, x - width - 12, y - 5, width + 20, 10, 0, self.theme.ground),  # Hides dots.
+            Text(f"{row.name} group", 1, x, y + 11, row.group, 32, self.theme.muted, "end"),
+        ]
 
     def _mark(self, row: Row, cell: Cell, y: float) -> list[Shape]:
         """Draw a red frame around an entry. A thin gap keeps the frame visible beside an orange entry."""
@@ -745,7 +772,7 @@ class Painting:
     def _bars(self) -> list[Shape]:
         """Draw all majority bars.
 
-        They are thinner if two bars are close, or if the picture has a client and a partition.
+        They are thinner if two bars are close, or if the picture has a client and a partition or a second bar.
         """
         bars, found = self.picture.bars, list[Shape]()
         if self.places.bars_on_top and len(bars) > 2:
@@ -763,14 +790,15 @@ class Painting:
         middles = [self._bar_y(bar) for bar in bars]
         if len({bar.node for bar in bars}) == 1:
             middles.sort()  # The bar of the old voters goes above the bar of the new voters.
-            if len(bars) == 2 and self.picture.cuts:  # Both bars can be at one row, but each needs room for its label.
+            if len(bars) == 2 and self.picture.cuts and not self.picture.client:
+                # Both bars can be at one row, but each needs room for its label.
                 top = min(middles[0], self.places.bottom - 230)
                 middles = [top, max(middles[1], top + 170)]
         order = sorted(range(len(bars)), key=lambda place: middles[place])
         for one, other in pairwise(order):
             middles[other] = max(middles[other], middles[one] + 118)
         apart = min((abs(a - b) for a in middles for b in middles if a != b), default=400)
-        is_tight = bool(self.picture.client and self.picture.cuts)
+        is_tight = bool(self.picture.client and (self.picture.cuts or len(bars) > 1))
         height = 84.0 if apart >= 210 and not is_tight else 56.0
         for rank, place in enumerate(order):
             bar = bars[place]
@@ -784,17 +812,20 @@ class Painting:
 
         Voters behind a partition line don't count, so that the bars stay on their node's side.
         """
-        if sum(other.node == bar.node for other in self.picture.bars) > 1:
+        own = [it for it in self.picture.bars if it.node == bar.node]
+        y = self.y.get(bar.node, self.places.top + 67)
+        if self.picture.client is not None and self.picture.client.node == bar.node:
+            # The client is already beside the node, so the bars must go above or below it.
+            if len(own) > 1:
+                return (y + 110 if y < 680 else y - 280) + 136 * own.index(bar)
+            if self.picture.cuts and y < 800:
+                return y + 110
+            return y + 170 if y < 650 else y - 180
+        if len(own) > 1:
             side = {name: sum(cut <= place for cut in self.picture.cuts) for place, name in enumerate(self.y)}
             rows = [self.y[name] for name in bar.voters if name in side and side[name] == side.get(bar.node, 0)]
             if rows:
                 return sum(rows) / len(rows)
-        y = self.y.get(bar.node, self.places.top + 67)
-        if self.picture.client is not None and self.picture.client.node == bar.node:
-            # The client is already beside the node, so the bar must go above or below it.
-            if self.picture.cuts and y < 800:
-                return y + 110
-            return y + 170 if y < 650 else y - 180
         return y
 
     def _bar(self, bar: Bar, number: int, y: float, height: float, title: str, beside: int = 0) -> list[Shape]:
@@ -870,15 +901,17 @@ class Painting:
             way = (x, places.top - 100, x, y - self.size(row) - 60)
             y = places.top - 150
         else:
-            way = (max(430, 190 + width_of(client.words, _SMALLEST)), y, x - self.size(row) - 26, y)
+            label = width_of(row.group, 32) + 8 if row.group and row.role == "follower" else 0
+            way = (max(430, 190 + width_of(client.words, _SMALLEST)), y, x - self.size(row) - 26 - label, y)
         body = (79, y + 31, 82, y + 14, 92, y + 4, 112, y, 132, y + 4, 142, y + 14, 145, y + 31, 79, y + 31)
         key = f"client {client.name}"  # not for people
+        colour = theme.bad if client.name in self.picture.marked else theme.muted
         return [
             Path(f"{key} way", 1, way, theme.muted, 4, DOTTED),
             Circle(f"{key} head", 1, 112, y - 24, 16.5, "", theme.ink, 5),
             Path(f"{key} body", 1, body, theme.ink, 5),
             Text(f"{key} name", 1, 166, y - 10, client.name, 38, theme.ink, bold=True),
-            Text(f"{key} words", 1, 166, y + 34, client.words, _SMALLEST, theme.muted),
+            Text(f"{key} words", 1, 166, y + 34, client.words, _SMALLEST, colour),
         ]
 
     def way(self, source: str, target: str, *, back: bool) -> tuple[float, ...]:
@@ -911,6 +944,15 @@ class Painting:
 def _label(key: str, x: float, y: float, text: str, size: float, colour: str) -> Text:
     """Return a bold text whose middle is at x."""
     return Text(key, 1, x, y, text, size, colour, "middle", bold=True)
+
+
+def _arrow_shapes(key: str, way: tuple[float, ...], tip: tuple[float, float], back: float, colour: str) -> list[Shape]:
+    """Draw a Bézier curve and an arrow's head. The base of the head is `back` units to the right of its `tip`."""
+    x, y = tip
+    return [
+        Path(key, 1, tuple(it for step in range(25) for it in _point(way, step / 24)), colour, 5),
+        Path(f"{key} head", 1, (x, y, x + back, y - 12, x + back, y + 12, x, y), colour, 3, fill=colour),
+    ]
 
 
 def _tag_width(text: str) -> float:

@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Node
     from raftlab.scene.acts import Act
     from raftlab.scene.picture import Picture, Row
+    from raftlab.scene.story import Beat
     from raftlab.scene.tickets import Sale
     from raftlab.trace import Timeline
 
@@ -96,12 +97,8 @@ def with_buyers(picture: Picture, cluster: Cluster, sold: Sequence[Sale], untold
         index, buyer = _buyer(cluster.nodes[row.name], picture.lit, sold, untold)
         if buyer is None:
             continue
-        if (
-            own is None
-            and index == picture.lit
-            and not picture.is_asked
-            and [it.node for it in picture.bars] == [row.name]
-        ):
+        has_bar = {it.node for it in picture.bars} == {row.name}
+        if own is None and index == picture.lit and not picture.is_asked and has_bar:
             own = buyer  # The bar counts this buyer's entry, so the bar makes room for the buyer.
         elif own is None or own.node != row.name:
             others.append(buyer)
@@ -111,12 +108,29 @@ def with_buyers(picture: Picture, cluster: Cluster, sold: Sequence[Sale], untold
     return replace(picture, client=own, waiting=tuple(others), tickets=tickets)
 
 
+def with_answer(picture: Picture, beat: Beat) -> Picture:
+    """Return the picture of an answer to a read. The reader's words say who owns the seat."""
+    if picture.client is None or picture.client.words != tr("has the answer"):
+        return picture
+    seat, owner = beat.facts["key"], beat.facts["value"].replace("`", "")
+    is_free = owner == tr("no {key}", key=seat)
+    words = tr("hears: {seat} is free", seat=seat) if is_free else tr("hears: {person}", person=owner)
+    return replace(picture, client=replace(picture.client, words=words))
+
+
 def with_cause_and_buyer(act: Act, leader: str) -> Act:
     """Return the animation of a leader that steps down. The message and the waiting buyer stay in the picture."""
+    # The message stops at the place of the voter's label.
+    rows = tuple(replace(row, group="") if row.name == leader else row for row in act.end.rows)
+    flights = tuple(replace(it, stays=True) for it in act.flights)
+    return with_buyers_of(replace(act, end=replace(act.end, rows=rows), flights=flights), [leader])
+
+
+def with_buyers_of(act: Act, leaders: Collection[str]) -> Act:
+    """Return the animation of `leaders` that crash or step down. Their waiting buyers stay, and must ask again."""
     waits, must_ask = tr_as("client", "waits"), tr("must ask again")
-    left = (replace(it, words=must_ask) for it in act.start.waiting if (it.node, it.words) == (leader, waits))
-    end = replace(act.end, waiting=(*act.end.waiting, *left))
-    return replace(act, end=end, flights=tuple(replace(it, stays=True) for it in act.flights))
+    left = (replace(it, words=must_ask) for it in act.start.waiting if it.node in leaders and it.words == waits)
+    return replace(act, end=replace(act.end, waiting=(*act.end.waiting, *left)))
 
 
 def _buyer(leader: Node, lit: int, sold: Sequence[Sale], untold: Sequence[Sale]) -> tuple[int, Client | None]:

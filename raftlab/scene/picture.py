@@ -187,7 +187,7 @@ class Picture(Struct, frozen=True):
         longest: This is the length of the longest command among the last entries of the run.
         only_ends: If true, a row shows no entries. It only says where the log ends.
         refused: These nodes have refused to vote for the candidate.
-        marked: The entries with these commands get a red frame.
+        marked: The entries with these commands get a red frame. A client with such a name gets red words.
         deleted: Each pair is a node and an entry that this node has just deleted.
         check: This check appears at the entry that the follower compares.
         waiting: These clients wait for an answer or have got it, although the beat isn't about them.

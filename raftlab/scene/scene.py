@@ -18,7 +18,9 @@ from raftlab.scene.course import ARRIVED_US, Course
 from raftlab.scene.lecture_details import (
     next_to_time_out,
     voter_groups,
+    with_answer,
     with_buyers,
+    with_buyers_of,
     with_cause_and_buyer,
     with_details,
     with_groups,
@@ -229,6 +231,8 @@ class Show:
             act = self._whole_act(number)
             if self.is_lecture and self.beats[number].kind == "down.term":
                 act = with_cause_and_buyer(act, self.beats[number].facts["node"])
+            if self.is_lecture and self._follows_action and self.beats[number].kind == "fault":
+                act = with_buyers_of(act, [row.name for row in act.end.rows if row.status == "crashed"])
             if self.hidden:
                 act = Act(act.start.without(self.hidden), act.end.without(self.hidden), act.flights)
             if self._hides_terms:
@@ -288,6 +292,9 @@ class Show:
             picture = replace(picture, bars=())  # The leader reaches every voter, so there is nothing to count.
         picture = with_buyers(picture, cluster, [it for it in sales if it not in untold], untold)
         picture = with_groups(picture, self._groups)
+        shown = self.beats[number].facts.get("of") or self.beats[number]
+        if self._sales and shown.kind == "read.answer":
+            picture = with_answer(picture, shown)
         if self.beats[number].facts.get("only_nodes"):
             picture = replace(picture, bars=(), lit=0, client=None, waiting=())
         if self.beats[number].has_timers:

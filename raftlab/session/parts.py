@@ -154,7 +154,8 @@ def _scene(scene: LectureScene, folder: Path) -> Part:
         else None
     )
     return Part(
-        scene.scenario or scene.trace, scene.title, begin, scene.rule, scene.notes, without, is_live=scene.is_live
+        scene.scenario or scene.trace, scene.title, begin, scene.rule, scene.notes, without, is_live=scene.is_live,
+        minutes=scene.minutes,
     )  # fmt: skip
 
 

@@ -70,6 +70,7 @@ class Part(Struct):
     player: Player | None = None
     is_live: bool = False
     lecture: tuple[str, str] | None = None
+    minutes: float = 0  # The author has planned this time for the scene.
 
     def begin(self) -> Player:
         """Return the part's player. Create the player at the first call."""

@@ -11,7 +11,7 @@ from raftlab.core.events import ClientAsked
 from raftlab.scene.colours import DARK, term_colour
 from raftlab.scene.drawing import Drawing
 from raftlab.scene.scene import Show
-from raftlab.scene.shapes import Box, Text
+from raftlab.scene.shapes import Box, Shape, Text
 from raftlab.session.parts import lecture_parts
 from tests.scene.test_drawing import box
 
@@ -320,7 +320,7 @@ def test_the_entry_with_both_lists_has_large_letters() -> None:
 
 
 def test_the_hall_hears_why_ann_leaves_and_later_sees_her_ticket() -> None:
-    assert "Ann" in scene(8).beats[steps(scene(8), "elect.win")[2]].reason
+    assert "Ann" in scene(8).beats[steps(scene(8), "down.term")[0]].reason
     assert scene(9).act(len(scene(9).beats) - 1).end.tickets == ("y=Eva", "x=Ann")
 
 
@@ -378,8 +378,55 @@ def test_the_live_scene_shows_a_sale_after_the_recovery() -> None:
 
 
 @pytest.mark.parametrize("number", [10, 11])
-def test_each_picture_of_a_membership_change_marks_old_and_new_voters(number: int) -> None:
-    for step in range(len(scene(number).beats)):
-        shapes = Drawing(DARK).painting(scene(number).act(step).end).shapes()
-        labels = {it.key[:2]: it.text for it in shapes if it.key.endswith(" group")}
-        assert [labels.get(it) for it in ("n3", "n4", "n5")] == ["old and new voter", "new voter", "new voter"]
+def test_a_voters_label_is_in_the_middle_of_its_row_unless_the_room_is_taken(number: int) -> None:
+    groups = {"n1": "old voter", "n2": "old voter", "n3": "old and new voter", "n4": "new voter", "n5": "new voter"}
+    for step, beat in enumerate(scene(number).beats):
+        shapes = drawn(scene(number), step)
+        for name, group in groups.items():
+            if f"{name} vote" in shapes or f"{name} deleted" in shapes:
+                assert f"{name} group" not in shapes
+            elif beat.kind not in ("elect.win", "down.term") and f"{name} name" in shapes:
+                assert shapes[f"{name} group"].text == group
+                assert abs(shapes[f"{name} group"].y - shapes[f"{name} name"].y) < 10
+
+
+def drawn(show: Show, step: int) -> dict[str, Shape]:
+    return {it.key: it for it in Drawing(DARK).painting(show.act(step).end).shapes()}
+
+
+def test_a_wrong_answer_is_red_beside_its_reader() -> None:
+    show = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[6].without.begin().show
+    shapes = drawn(show, 2)
+    assert (shapes["client Dan words"].text, shapes["client Dan words"].colour) == ("hears: y is free", DARK.bad)
+    assert nodes_with("mark", show, 2) == ["n3", "n4", "n5"]
+
+
+def test_two_bars_leave_room_for_the_buyer_of_their_entry() -> None:
+    shapes = drawn(scene(11), *steps(scene(11), "entry.wait"))
+    assert shapes["client Bob words"].y < shapes["bar n3 0 slot 0"].y < shapes["bar n3 1 slot 0"].y
+
+
+@pytest.mark.parametrize(("number", "buyer", "then"), [(8, "Ann", "elect.win"), (11, "Bob", "log.drop")])
+def test_a_leader_steps_down_in_a_step_of_its_own(number: int, buyer: str, then: str) -> None:
+    (step,) = steps(scene(number), "down.term")
+    assert [it.kind for it in scene(number).beats[step - 1 : step + 2]] == ["fault", "down.term", then]
+    assert drawn(scene(number), step)[f"client {buyer} words"].text == "must ask again"
+
+
+def test_two_candidates_also_ask_each_other() -> None:
+    (step,) = steps(scene(2), "elect.two")
+    assert {("n1", "n5"), ("n5", "n1")} <= {(it.source, it.target) for it in scene(2).act(step).flights}
+    assert {"rival n1 n5", "rival n5 n1"} <= set(drawn(scene(2), step))
+
+
+def test_the_call_for_hands_is_larger_than_a_reason() -> None:
+    (step,) = steps(scene(1), "ask")
+    frames = (Drawing(DARK).frame(scene(1).scene(step, 0, lit=0, is_revealed=it)) for it in (False, True))
+    call, reason = (next(it for it in frame.moving if it.key == "reason") for frame in frames)
+    assert (call.text, call.colour) == ("Hands up for A!", DARK.gold)
+    assert call.size > reason.size
+
+
+def test_a_deleted_list_of_voters_is_crossed_out_too() -> None:
+    (step,) = steps(scene(11), "log.drop")
+    assert [cell.text for name, cell in scene(11).act(step).end.deleted if name == "n3"] == ["old+new", "x=Bob"]

@@ -557,3 +557,9 @@ def test_no_confirmation_flies_out_of_a_crashed_node() -> None:
 
     assert [flight.source for flight in act.flights] == ["n3"]
     assert act.start.bars[0].counted == ("n1", "n2")
+
+
+def test_a_buyer_stays_in_the_picture_when_her_leader_crashes() -> None:
+    it = at_first("ann-buys", "entry.yes")
+    press(it, "1", "c")
+    assert [(client.name, client.words) for client in it.player.show.act(0).end.waiting] == [("Ann", "must ask again")]

@@ -197,6 +197,12 @@ def test_the_hall_tells_a_screen_reader_the_right_answer():
     assert "The right answer is C." in hall.view.text
 
 
+def test_the_saved_notes_give_the_minutes_of_each_scene():
+    hall = Reader("#/present/lecture")
+    hall.use("Save the notes")
+    assert "2. Which node leads?\nPlanned time: 4.5 min\n" in hall.now["downloads"]["raftlab-notes.txt"]
+
+
 def test_the_hall_does_not_repair_a_healthy_network():
     hall = Reader("#/present/scenario/leader-crash?step=4")
     press(hall, "x")
@@ -284,7 +290,7 @@ def test_the_link_of_the_hall_keeps_a_rule_turned_off():
 
 
 def test_the_link_of_the_hall_keeps_the_answer_to_a_question():
-    hall = Reader("#/present/lecture?scene=8&step=9")
+    hall = Reader("#/present/lecture?scene=8&step=10")
     press(hall, "pagedown pagedown pagedown")
 
     assert "The right answer is B." in follow(hall.now["address"]).view.text

@@ -45,6 +45,7 @@ class Refusal(Struct, frozen=True):
     reason: str
     position: int
     logs: str
+    is_longer: bool  # If true, the logs end with the same term, so their lengths decide.
 
 
 class Election(Struct):
@@ -180,7 +181,8 @@ class Elections:
             if reason == "lease" and (voter.role is LEADER or (voter.heard_us is None and voter.leader is None)):
                 reason = "leads" if voter.role is LEADER else "restarted"
             logs = _compare(voter, candidate) if reason == "log" else ""
-            election.no.append(Refusal(voter.name, reason, self.walk.position, logs))
+            is_longer = bool(logs) and voter.log.last_term == candidate.log.last_term
+            election.no.append(Refusal(voter.name, reason, self.walk.position, logs, is_longer))
 
     def win(self, event: e.BecameLeader) -> None:
         """Record that a node has become the leader."""
@@ -488,7 +490,8 @@ class Elections:
             same = [it for it in no if it.reason == reason]
             who = [it.node for it in same]
             position = max(it.position for it in same)
-            if because := (same[0].logs if len(who) == 1 else "") or _why_refused(reason, who, election):
+            detail = "longer" if all(it.is_longer for it in same) else reason
+            if because := (same[0].logs if len(who) == 1 else "") or _why_refused(detail, who, election):
                 self._note("elect.no", position, election, **subject(who), because=because, refusal=reason)
 
 
@@ -544,6 +547,11 @@ def _why_refused(reason: str, who: list[str], election: Election) -> str:
             "{nodes} has a newer log than {node}.",
             "{nodes} have newer logs than {node}.",
             count,
+            nodes=nodes,
+            node=election.node,
+        ),
+        "longer": tr(
+            "The last entries have the same term, but {nodes} have longer logs than {node}.",
             nodes=nodes,
             node=election.node,
         ),

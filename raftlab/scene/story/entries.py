@@ -384,9 +384,10 @@ class Entries:
                 "No leader has committed the deleted entry.", "No leader has committed the deleted entries.", len(lost)
             )
             because = sentences(was, tr("But {leader} has another copy of {what}.", leader=leader, what=copies))
+        crossed_out = [entry for entry in deleted if entry.kind in ("normal", "config")]
         beat = walk.note(
             "log.drop", who=name, nodes=[name], what=what, because=because, node=leader, start=walk.position,
-            index=event.from_index, lost=[(entry.index, entry.term, entry.text) for entry in lost],
+            index=event.from_index, lost=[(entry.index, entry.term, entry.text) for entry in crossed_out],
         )  # fmt: skip
         if walk.cluster.off:  # Perhaps there are two leaders. So say only whether the entries were committed.
             beat.reason = was

@@ -128,7 +128,10 @@ class Lecture(Page):
         self._click()
 
     def _save_notes(self) -> None:
-        notes = (f"{number}. {part.title}\n{part.notes}\n" for number, part in enumerate(self._parts, 1))
+        notes = []
+        for number, part in enumerate(self._parts, 1):
+            time = tr("Planned time: {minutes:g} min", minutes=part.minutes) + "\n" if part.minutes else ""
+            notes.append(f"{number}. {part.title}\n{time}{part.notes}\n")
         self._browser.downloads["raftlab-notes.txt"] = "\n".join(notes)
         self._click()
 
