@@ -162,7 +162,7 @@ class AllRuns(SearchedRuns):
             terms = [node.current_term for node in nodes if node.role is LEADER]
             if len(set(terms)) == len(terms) > 1 and not self.off:
                 sentences.append(
-                    tr("The leaders are in different terms. This is safe: Raft allows one leader in each term.")
+                    tr("Several nodes now lead, in different terms. This is safe: Raft allows one leader in each term.")
                 )
             return timeline, sentences
         texts = [it.text for it in broken if it.invariant == name]
@@ -182,7 +182,7 @@ class AllRuns(SearchedRuns):
         if not self.done:
             yield tr("The answer is partial: the search stopped early. It has found nothing so far.")
             yield tr("The search has checked all runs up to step {count}.", count=len(self.search.levels) - 1)
-            yield from self._needed_limits(self.reach) if self.reach else ()
+            yield from self._needed_limits(self.reach) if self.reach else self._needed_clients()
         elif self.reach:
             yield tr("No run within the limits reaches `{text}` at the end of a step.", text=self.reach.text)
             yield from self._doubts(self.reach)
@@ -250,6 +250,13 @@ class AllRuns(SearchedRuns):
                 if getattr(self.limits, name) == getattr(Limits(), name):
                     yield tr("Your condition uses `{field}`, so add `--limit {limit}`.", field=field, limit=limit)
 
+    def _needed_clients(self) -> Iterator[str]:
+        """Yield a warning if the guarantee is about something that no client does within the limits."""
+        if self.guarantee == "Linearizable Read" and not self.limits.reads:
+            yield tr("In these runs, no client reads. Add `--limit reads=1`.")
+        if self.guarantee == "At Most Once" and not self.limits.retries:
+            yield tr("In these runs, no client repeats a command. Add `--limit retries=1`.")
+
     def _never_happened(self) -> Iterator[str]:
         """Yield warnings if the limits were too small to test much, for example if no node became the leader."""
         nodes, limits = self.model.nodes.nodes, self.limits
@@ -258,10 +265,7 @@ class AllRuns(SearchedRuns):
             return
         if not any(node.commit_index for node in nodes):
             yield tr("In these runs, no entry is committed.")
-        if self.guarantee == "Linearizable Read" and not limits.reads:
-            yield tr("In these runs, no client reads. Add `--limit reads=1`.")
-        if self.guarantee == "At Most Once" and not limits.retries:
-            yield tr("In these runs, no client repeats a command. Add `--limit retries=1`.")
+        yield from self._needed_clients()
         used = {fact.limit for past in self.model.pasts.key for fact in past if type(fact) is Used}
         for name in ("commands", "retries", "reads", "restarts", "torn", "snapshots", "changes"):
             if getattr(limits, name) and name not in used:

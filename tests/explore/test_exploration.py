@@ -362,6 +362,8 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
             0,
             "No run",
         ),
+        ("--off match-on-rejection", 1, "n2 sends nothing to n3: it still waits for an answer."),
+        ("--property linearizable-read --limit terms=5 --max-seconds 1", 0, "no client reads"),
         ("--off no-pre-vote", 1, "n1 and n2 will send their votes, but the network will lose them."),
         ("--off listen-to-anybody", 1, "n1 deletes `x=13`. No leader has committed it."),
         ("--off start-from-torn-disk", 1, "n1 crashes. The crash damages its disk."),

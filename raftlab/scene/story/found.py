@@ -349,6 +349,9 @@ def _missing(step: NodeStep) -> Iterator[str]:
             yield tr("The message to {to} is slow.", to=it.to)
     if step.all(e.MessageHeld):
         yield tr("Its messages wait for the disk.")
+    elif step.all(e.ClientAsked) and step.new_entries():
+        for peer in sorted(step.after.progress.keys() - {step.name, *(it.to for it in sent)}):
+            yield tr("{name} sends nothing to {peer}: it still waits for an answer.", name=step.name, peer=peer)
 
 
 def _arrival(event: e.MessageReceived, *, is_copy: bool, is_late: bool) -> str:
