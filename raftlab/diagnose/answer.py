@@ -693,7 +693,7 @@ class _Writer:
             said = [sure if healthy else unsure]
             is_lost = any(it.peer == leader.node for it in history.all("connection-broke", start_us=leader.at_us))
             leads = tr("{node} leads term {term}."), tr("{node} leads.")
-            words = LAST_LEADER if is_lost or leader.node not in history.files else leads
+            words = LAST_LEADER if is_lost or history.shutdown or leader.node not in history.files else leads
             said.append(fill(words, {**leader.values, "node": leader.node, "leader": leader.node, "enough": True}))
         said.append(self._last_transfer())
         removed = sorted({it.node for it in history.all("removed") + history.all("removed-still-running")})

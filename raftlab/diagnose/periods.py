@@ -396,8 +396,11 @@ def _stops(history: History, findings: Sequence[Finding], end_us: int) -> Iterat
         back = history.end_of_pause(pause)
         yield Period("paused", pause.node, pause.at_us, back.at_us if back else end_us)
     if history.shutdown:
+        # After its signal, a node still runs for a while. So it stops at its last line.
         last = {it.node: it.at_us for it in history.signs if it.name in ("signal", "ended")}
-        yield from (Period("stopped", node, at_us, end_us) for node, at_us in last.items() if at_us >= history.end_us)
+        for node, at_us in last.items():
+            if at_us >= history.end_us:
+                yield Period("stopped", node, max(at_us, history.last_us.get(node, 0)), end_us)
 
 
 def _cut_off(history: History, findings: Sequence[Finding]) -> Iterator[Period]:

@@ -164,7 +164,7 @@ class Show:
         self._hides_terms = True
         self._acts.clear()
         self._landings.clear()
-        for beat in self.beats:
+        for number, beat in enumerate(self.beats):
             if beat.kind in WITHOUT_TERM:
                 beat.sentence = WITHOUT_TERM[beat.kind].format(**beat.facts)
             if beat.kind in ("elect.start", "elect.two") and beat.reason not in self._own_reasons:
@@ -174,6 +174,10 @@ class Show:
             if beat.kind == "elect.win" and (old := self.timeline.state(beat.position).leaders()[1:]):
                 text = tr("The grey crown marks the old leader, {node}. It doesn't know about this election.")
                 beat.reason = sentences(beat.reason, text.format(node=old[0].name))
+            # The story can skip elections. Then nothing has explained the candidate's ring.
+            if not beat.is_about("elect.") and any(row.role == "candidate" for row in self.act(number).end.rows):
+                ring = tr("A ring without a crown marks a candidate. It is asking for votes.")
+                beat.reason = beat.reason if ring in beat.reason else sentences(beat.reason, ring)
 
     def explain_filled_copies(self) -> None:
         """If a commit fills an entry on a node that has taken no part in it, say why."""
@@ -241,7 +245,7 @@ class Show:
                     for it in act.flights
                     if it.kind != "term"
                 )
-                start, end = (_for_beginners(it, self.beats[number]) for it in (act.start, act.end))
+                start, end = (_for_beginners(it) for it in (act.start, act.end))
                 act = Act(start, end, tuple(flights))
             if self._cuts:
                 act = self._with_cuts(act, number)
@@ -474,16 +478,12 @@ class Show:
         )  # fmt: skip
 
 
-def _for_beginners(picture: Picture, beat: Beat) -> Picture:
-    """Return a beat's picture for people who don't know elections yet.
+def _for_beginners(picture: Picture) -> Picture:
+    """Return a picture for people who don't know elections yet.
 
-    A candidate has its ring only in a beat about an election, because the story can skip elections.
     The bars without a title count connections. They look too much like the bars that count confirmations.
     """
-    rows = picture.rows
-    if not beat.is_about("elect."):
-        rows = tuple(replace(row, role="follower") if row.role == "candidate" else row for row in rows)
-    return replace(picture, rows=rows, bars=tuple(bar for bar in picture.bars if bar.title)).in_one_term()
+    return replace(picture, bars=tuple(bar for bar in picture.bars if bar.title)).in_one_term()
 
 
 def _not_before(picture: Picture, before: Picture, end: Picture) -> Picture:

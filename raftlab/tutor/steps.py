@@ -242,7 +242,7 @@ class PredictStep(AskStep, frozen=True, kw_only=True):
 
     kind = "predict"
     wanted = tr("First predict what will happen.")
-    verdicts = (tr("Right."), tr("Another answer is right."))
+    verdicts = (tr("Right."), tr("Not quite."))
     required = ("options", "answer", "shows")
     optional = ("then", "hints", "within", "holds-for", "taught-in")
 

@@ -35,7 +35,7 @@ def test_each_placeholder_in_a_command_is_explained(source: str, directory: str)
         ("torn-35", "Otherwise: If only n3 has good data"),
         ("torn-35", "its Raft log on disk (the WAL), a record has an impossible length"),
         ("emptymajority-35", "Otherwise: Stop all nodes."),
-        ("torn-35", "Then: The cluster has another problem: data is missing on n1. Look for this data."),
+        ("torn-35", "Then: The cluster has another problem: data is missing on n1. Look for the old"),
         ("forcenew-35", "If other nodes are down, start them with their old data."),
     ],
 )

@@ -436,20 +436,22 @@ def test_seven_nodes_without_terms_are_circles() -> None:
     assert [type(it) for it in shapes if it.key.endswith(" disc")] == [Circle] * 7
 
 
-def test_before_lesson_4_no_ring_comes_from_an_election_that_the_task_has_skipped() -> None:
+def test_before_lesson_4_the_ring_of_a_skipped_election_is_explained() -> None:
     show = at("odd-node-sizing", 3)
     for command in Partition((("n1", "n3"), ("n2", "n4"))), Propose("x=2"):
         show.do(command)
         show.finish()
 
-        assert "candidate" not in [row.role for row in show.players[0].scene().after.rows]
+        scene = show.players[0].scene()
+
+        assert "candidate" in [row.role for row in scene.after.rows]
+        assert "marks a candidate" in scene.reason
 
 
-def test_both_halves_end_with_the_refusal_and_without_a_new_candidate() -> None:
+def test_both_halves_end_with_the_refusal() -> None:
     scene = last_scenes("odd-node-sizing", 4)[0]
 
     assert scene.sentence == "A client sends `x=3` to n3, but n3 refuses it."
-    assert "candidate" not in [row.role for row in scene.after.rows]
 
 
 @pytest.mark.parametrize(

@@ -90,7 +90,7 @@ async def test_after_a_wrong_prediction_the_right_answer_is_marked() -> None:
         await pilot.press("1", "enter")
         await told(app, pilot)
 
-        assert "Another answer is right." in words_in(app, "#text")
+        assert "Not quite." in words_in(app, "#text")
         assert any("← right" in line and "2" in line for line in words_in(app, "#text").splitlines())
 
 

@@ -1375,3 +1375,12 @@ def test_a_leader_has_no_crown_at_the_step_in_which_it_steps_down(tmp_path):
     reader = dropped_lines(tmp_path, CONSUL)
 
     assert "becomes a follower" in texts(reader, "sentence")[0]
+
+
+def test_a_node_of_the_last_shutdown_stops_at_its_last_line():
+    reader = dropped(*sorted((OUTAGES.parent / "etcd" / "move_leader-capnslog").glob("n*.log*")))
+
+    marks = [it.attributes.get("d", "") for it in reader.view.walk() if it.attributes.get("class") == "sign"]
+    tries = [it.attributes["cx"] for it in reader.view.walk() if it.tag == "circle" and "cx" in it.attributes]
+
+    assert max(int(it[1:].split()[0]) for it in marks) >= max(tries)

@@ -211,7 +211,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   empty-disk: &lost-data
     - text: &undo-directory "If {node}'s data is still in the old place, undo the change of `--{directory_flag}`. Start {node}, and skip the next steps."
     - &repair
-      - text: "{?too_few}The cluster has another problem: data is missing on {misplaced}. Look for this data. If you find it, correct `--data-dir` or the mount."
+      - text: "{?too_few}The cluster has another problem: data is missing on {misplaced}. Look for the old data directory, with its folder `member/wal`. If you find it, correct `--data-dir` or the mount."
         reason: "With this data, the cluster can have a majority again. This step deletes nothing."
       - text: "{?too_few}The cluster needs a majority, so it needs {to_repair}. First follow the advice for this finding: {other_trouble}"
         reason: "Without this repair, the next start can fail again."

@@ -618,6 +618,13 @@ def _notes(shown: Picture, group: str) -> Child:
     names = (row.name for row in shown.rows if not is_etcd_id(row.name) and not row.name.endswith("+"))
     if name := next((it for it in names if short_name(it) != it), ""):
         notes.append(screen_text(tr("In the picture, `{short}` means {node}.", short=short_name(name), node=name)))
+    drawn = [row.name for row in shown.rows]
+    if new := next((it for it in drawn if it != original_name(it) and original_name(it) in drawn), ""):
+        text = tr(
+            "{new} is {old} with a new ID. The diagnosis calls both {old}. "
+            "A restored node can use the new IDs of other nodes before these nodes restart."
+        )
+        notes.append(screen_text(text.format(new=new, old=original_name(new))))
     notes.append(tr("A node's colour and number show its term. Only a leader has a crown."))
     if any(row.last == UNTOLD for row in shown.rows):
         notes.append(tr("`?` means that the log files don't show this value."))

@@ -266,10 +266,6 @@ class TimeScale:
             case "down" if begins:
                 shapes = line, tag("text", "?", x=x + 3, y=y)
             case "stopped" if begins:
-                # A leader can lead for a while after its signal. Then the line must not cut through its bar.
-                bars = (it for it in self._periods if it.kind == "leads" and it.node == period.node)
-                end = max([x, *(self._x(it.to_us) for it in bars if it.from_us <= period.from_us)])
-                line = tag("path", d=f"M{end} {y}h{max(0, x + width - end)}")
                 shapes = line, tag("path.sign", d=f"M{x} {y - 8}v16")
         style = f"--fill:{term_colour(term)};--on:{text_on_term(term)};--line:{term_line(term, self._browser.theme)}"
         if kind == "lost" and not term:
