@@ -29,14 +29,16 @@ harms:
   Linearizable Read: The client can't tell that the value is old, and can make a wrong decision.
 
 # How a second guarantee can break. Each key has the guarantee that the rule protects, and the user's prediction.
+# If a rule needs an example of its own, the key has the rule's name instead of the guarantee.
 examples:
-  Election Safety, Leader Completeness: One leader of a term commits an entry. The other leader lacks it, and wins the next election.
+  Election Safety, Leader Completeness: One leader of a term commits an entry. The other leader has a different entry with the same index and term. So its log looks new enough, and it wins the next election.
   Election Safety, Log Matching: Both leaders of a term create entries. So the same index and term no longer mean the same entry.
   Election Safety, State Machine Safety: Both leaders of a term commit their own command at the same index.
   Election Safety, Linearizable Read: One leader commits a new value. The other leader still answers with the old value.
   Leader Completeness, State Machine Safety: A node has applied the committed entry. The new leader commits another command at this index.
   Leader Completeness, Linearizable Read: The new leader lacks the committed value. So it answers with an older value.
   Leader Completeness, Election Safety: A crash deletes a vote that isn't on disk yet. Then the node votes again in the same term.
+  change-before-own-commit, Election Safety: Two nodes use different lists of voters. In the same term, each gets a majority of its own list.
   Leader Completeness, Log Matching: A crash deletes a vote. Then a term gets two leaders, and they create different entries.
   Log Matching, State Machine Safety: The leader commits the shared entry. Then each node applies its own earlier entries.
   Log Matching, Leader Completeness: The follower with the wrong earlier entry wins the next election.
@@ -163,10 +165,11 @@ rules:
     title: Commit before a membership change
     sentence: A new leader commits an entry of its term before it adds or removes a voter.
     protects: Leader Completeness
+    also_breaks: [Election Safety]
     why: Here, n2 misses n1's change, and makes another change. So n1 and n3 are a majority of one list, and n2 and n4 of the other. With the rule, n2 must first commit an entry of term 2. Then no leader can commit n1's change.
     with_rule: n1 and n2 have committed no entry, so they refuse both changes. The list still has 4 voters. So n1 would also need the vote of n2 or n4, but these requests get lost here.
     on_limits: [commands=1, depth=6]
-    on_note: This search adds one command, so that a leader can commit and then change the voters. It tries only short runs.
+    on_note: This search adds one command, so that a leader can commit and then change the voters. It tries only short runs, so it can miss rival changes.
   read-at-once:
     title: Ask before a read
     sentence: A leader answers a read only if a majority still follows it.

@@ -347,6 +347,16 @@ def test_a_search_finds_different_logs_if_a_node_answers_before_it_saves() -> No
     assert finished(explore(off, default_limits(off).changed(["terms=1", "commands=2"]), "Log Matching")).found
 
 
+def test_the_room_credits_two_leaders_for_the_membership_bug() -> None:
+    off = ("change-before-own-commit",)
+    trial = Room(off[0]).trial
+    assert trial is not None
+    trial._guess, trial._broken = "Election Safety", "Leader Completeness"
+
+    assert "different lists of voters" in trial._judged("")
+    assert finished(explore(off, default_limits(off), "Election Safety")).found
+
+
 def test_the_room_credits_two_leaders_if_a_node_answers_before_it_saves() -> None:
     trial = Room("acknowledge-before-fsync").trial
     assert trial is not None
@@ -704,7 +714,7 @@ def test_each_other_problem_that_can_happen_has_an_example() -> None:
         & content().symptoms.keys() - {rule.protects, "Liveness"}
     }
 
-    assert pairs == content().examples.keys()
+    assert pairs == content().examples.keys() - {"change-before-own-commit, Election Safety"}
 
 
 def story_of(room: Room) -> list[str]:

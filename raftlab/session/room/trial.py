@@ -194,7 +194,8 @@ class Trial:
         if self._guess == "Liveness":  # not for people
             verdict = tr("**No, the data doesn't always stay correct.** Without this rule, clients can get wrong data.")
         elif self._guess in (*VARIANTS[self._variant].breaks, *self._rule.also_breaks):
-            example = content().examples[f"{self._rule.protects}, {self._guess}"]
+            examples, guess = content().examples, self._guess
+            example = examples.get(f"{self._variant}, {guess}") or examples[f"{self._rule.protects}, {guess}"]
             verdict = tr("**That can happen, too.** An example: {example}", example=example)
         for it in content().safe:
             if self._variant in it.rules and self._guess in it.guarantees:
