@@ -568,7 +568,7 @@ class Director:
         term = cluster.nodes[node].current_term
         who, already = facts.get("nodes", ()), (*facts.get("own", (node,)), *facts.get("counted", ()))
         about = (node, *already, *who) if confirmed else ()
-        start = self.show(position, index, about=about, bars=_bars(cluster, node, already, term, coming=who))
+        start = self.show(position, index, about=about, bars=_bars(cluster, node, already, term, "confirmed", who))
         if not confirmed:
             voters = dict.fromkeys((*facts["old"], *facts["new"]))
             others = [name for name in voters if name != node and not cluster.is_cut(node, name)]
@@ -576,7 +576,7 @@ class Director:
             have = [name for name in others if name in soon and soon[name].log.term_at(index) == term]
             flights = tuple(Flight("entry", node, name, JOINT, term, is_late=name not in have) for name in others)
             return Act(start, _given(start, node, have), flights)
-        full = _bars(cluster, node, (*already, *who), term)
+        full = _bars(cluster, node, (*already, *who), term, "confirmed")
         return Act(start, replace(start, bars=full), _answers([it for it in who if it != node], node, term))
 
     def new_members(self, beat: Beat) -> Act:
@@ -589,7 +589,7 @@ class Director:
             tuple(facts["voters"]),
             (facts["node"],) if facts["node"] in facts["voters"] else (),
             term,
-            tr("needs {need} of {n}", need=facts["need"], n=facts["n"]),
+            tr("{need} of {n} must confirm", need=facts["need"], n=facts["n"]),
         )
         start = self.show(self.before(beat.position), facts["index"])
         return Act(start, self.show(position, facts["index"], about=(facts["node"], *facts["voters"]), bars=(bar,)))
@@ -733,7 +733,7 @@ def _bars(
     found = []
     for title, group in groups(config_of(cluster, node)):
         have = tuple(name for name in counted if name in group)
-        kind = f"{what}-{title}" if title and what == "reaches" else title or what
+        kind = f"{what}-{title}" if title and what in ("reaches", "confirmed") else title or what
         label = share_of(len(have), len(group), kind, node=node, term=term)
         on_the_way = sum(name in group for name in coming)
         found.append(Bar(node, group, have, term, label, on_the_way, has_votes=what == "votes"))

@@ -16,9 +16,8 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PAUSED, UP, Config, original_name
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr, tr_as
-from raftlab.scene.reach import config_of, members, runs, sides
+from raftlab.scene.reach import is_voter, members, runs, sides
 from raftlab.scene.short_commands import ShortCommands
-from raftlab.view.quorum import configuration, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Sequence
@@ -357,14 +356,11 @@ class Stage:
                 command = self._short(_command(entry))
                 text = _change(cluster, node, entry) if entry.kind == "config" else shortened(command) or "–"
                 cells.append(Cell(entry.index, entry.term, text, state, starts, command))
-        # A leader's new list of voters can't reach a node that is cut off. So this node keeps its own list.
-        deciders = [node if cluster.is_cut(it.name, node.name) else it for it in cluster.leaders()]
-        lists = [config_of(cluster, it.name) for it in deciders] or [configuration(cluster)]
         is_shown = cells or log.last_index in (UNKNOWN, 0) or (bool(columns) and log.snapshot_index >= columns[0])
         last = tr("{last_index} (term {last_term})", last_index=log.last_index, last_term=log.last_term)
         return Row(
             node.name, role, status, None if node.current_term is UNKNOWN else node.current_term, tuple(cells),
-            log.snapshot_index, not any(node.name in voters_of(config) for config in lists),
+            log.snapshot_index, not is_voter(cluster, node),
             last="" if is_shown else last, never_ran=node.never_ran,
             is_role_unknown=node.role is UNKNOWN and status == "up",
         )  # fmt: skip

@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CRASHED, LEADER, REMOVED, UP
 from raftlab.language import tr_as
-from raftlab.view.quorum import configuration, is_quorum, majority
+from raftlab.view.quorum import configuration, is_quorum, majority, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
-    from raftlab.core.model import Cluster, Config, Link
+    from raftlab.core.model import Cluster, Config, Link, Node
 
 _SHARES: Final = {
     "": tr_as("share", "{count} of {total}"),
@@ -22,6 +22,8 @@ _SHARES: Final = {
     "votes": tr_as("share", "{count} of {total} votes"),
     "pre-votes": tr_as("share", "{count} of {total} pre-votes"),
     "confirmed": tr_as("share", "{count} of {total} confirmed"),
+    "confirmed-old": tr_as("share", "{count} of {total} old voters confirmed"),
+    "confirmed-new": tr_as("share", "{count} of {total} new voters confirmed"),
     "have": tr_as("share", "{count} of {total} have entry {index}"),
     "confirmed-entry": tr_as("share", "{count} of {total} confirmed entry {index}"),
     "follow": tr_as("share", "{count} of {total} follow {node}"),
@@ -67,6 +69,23 @@ def config_of(cluster: Cluster, name: str) -> Config:
     """Return the configuration that a node uses to count votes and confirmations."""
     config = cluster.nodes[name].config
     return config if config is not UNKNOWN and config.voters else configuration(cluster)
+
+
+def is_voter(cluster: Cluster, node: Node) -> bool:
+    """Return whether a picture shows a node as a voter.
+
+    The leaders' lists of voters decide. Without a leader, the list from `configuration` decides.
+    But a node keeps its own list if it is cut off, or if its list comes later in the log.
+    """
+
+    def keeps_own_list(other: Node) -> bool:
+        is_later = UNKNOWN not in (node.config_index, other.config_index) and node.config_index > other.config_index
+        return is_later or cluster.is_cut(other.name, node.name)
+
+    common = configuration(cluster)
+    deciders = cluster.leaders() or [it for it in cluster.nodes.values() if it.config == common]
+    lists = [config_of(cluster, node.name if keeps_own_list(it) else it.name) for it in deciders]
+    return any(node.name in voters_of(config) for config in lists or [common])
 
 
 def groups(config: Config) -> list[tuple[str, tuple[str, ...]]]:

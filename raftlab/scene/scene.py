@@ -237,6 +237,9 @@ class Show:
                 act = with_cause_and_buyer(act, self.beats[number].facts["node"])
             if self.is_lecture and self._follows_action and self.beats[number].kind == "fault":
                 act = with_buyers_of(act, [row.name for row in act.end.rows if row.status == "crashed"])
+            if self.is_lecture and not self._follows_action and self.beats[number].kind == "entry.send":
+                # A slow message that vanishes would look like a lost message.
+                act = replace(act, flights=tuple(replace(it, stays=it.is_late) for it in act.flights))
             if self.hidden:
                 act = Act(act.start.without(self.hidden), act.end.without(self.hidden), act.flights)
             if self._hides_terms:

@@ -97,7 +97,7 @@ def test_all_running_nodes_hear_a_request_for_votes_in_the_same_picture(number: 
 
 
 def test_each_of_the_two_owners_gets_the_seat_from_a_majority_that_the_hall_can_count() -> None:
-    bars = [scene(10).act(step).end.bars for step in (6, 7)]
+    bars = [scene(10).act(step).end.bars for step in (7, 8)]
     assert [bar.counted for (bar,) in bars] == [("n1", "n2"), ("n3", "n4")]
 
 
@@ -197,7 +197,7 @@ def overlap(one: Box | Text, other: Box | Text) -> bool:
 
 @pytest.mark.parametrize(
     ("number", "step", "one", "other"),
-    [(10, 7, "lit", "cut words"), (11, 3, "lit", "cut words"), (10, 8, "n1 mark", "n1 entry 1")],
+    [(10, 8, "lit", "cut words"), (11, 3, "lit", "cut words"), (10, 9, "n1 mark", "n1 entry 1")],
 )
 def test_neighbouring_shapes_do_not_overlap(number: int, step: int, one: str, other: str) -> None:
     shapes = [it for it in Drawing(DARK).painting(scene(number).act(step).end).shapes() if isinstance(it, Box | Text)]

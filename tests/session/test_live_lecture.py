@@ -563,3 +563,48 @@ def test_a_buyer_stays_in_the_picture_when_her_leader_crashes() -> None:
     it = at_first("ann-buys", "entry.yes")
     press(it, "1", "c")
     assert [(client.name, client.words) for client in it.player.show.act(0).end.waiting] == [("Ann", "must ask again")]
+
+
+@pytest.mark.parametrize(
+    ("name", "kind", "keys"),
+    [
+        ("members-both", "own", "1 c n x n"),
+        ("members-both", "fault", "n"),
+        ("members-at-once", "conf.new", "n 3 c"),
+    ],
+)
+def test_no_node_loses_its_vote_just_because_a_leader_has_gone(name: str, kind: str, keys: str) -> None:
+    it = at_first(name, kind)
+    press(it, *keys.split())
+
+    assert it.player.show.beats[it.player.beat].is_about("down.term", "fault")
+    assert not any(row.is_learner for row in it.player.show.act(it.player.beat).end.rows)
+
+
+def test_the_caption_says_that_a_higher_term_came_in_an_answer() -> None:
+    it = at_first("members-both", "own")
+    press(it, "1", "c", "n", "x", "n")
+
+    assert scene_of(it).sentence == "n2 answers n3's message with term 3, so n3 steps down."
+
+
+@pytest.mark.parametrize(
+    ("name", "kind", "labels"),
+    [
+        ("members-at-once", "conf.new", ["2 of 3 must confirm"]),
+        ("members-both", "conf.joint", ["1 of 3 old voters confirmed", "1 of 3 new voters confirmed"]),
+    ],
+)
+def test_the_bars_of_a_membership_change_say_what_they_count(name: str, kind: str, labels: list[str]) -> None:
+    assert [bar.label for bar in scene_of(at_first(name, kind)).after.bars] == labels
+
+
+def test_the_commit_of_the_new_list_is_a_step_of_its_own() -> None:
+    it = at_first("members-at-once", "conf.new")
+    press(it, "n")
+
+    assert 'commits "new"' in scene_of(it).sentence
+
+
+def test_slow_messages_stay_in_the_picture() -> None:
+    assert [it.flight.target for it in scene_of(at_first("ann-buys", "entry.send")).flying] == ["n4", "n5"]

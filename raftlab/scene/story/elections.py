@@ -10,7 +10,14 @@ from msgspec import Struct
 from raftlab.core import events as e
 from raftlab.core.commands import SetTimer
 from raftlab.core.log import UNKNOWN
-from raftlab.core.messages import RequestVote, RequestVoteReply, TimeoutNow
+from raftlab.core.messages import (
+    AppendEntriesReply,
+    HeartbeatReply,
+    InstallSnapshotReply,
+    RequestVote,
+    RequestVoteReply,
+    TimeoutNow,
+)
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.language import sentences, tr, tr_count
@@ -24,6 +31,7 @@ if TYPE_CHECKING:
     from raftlab.scene.story.walk import Walk
 
 _NEVER: Final = 1 << 62
+_ANSWERS_TO_A_LEADER: Final = (AppendEntriesReply, HeartbeatReply, InstallSnapshotReply)
 _BY_HAND: Final = tr("We have forced this election.")
 _SPLIT: Final = {
     "": tr("Each candidate needs {need} votes, but has only {yes}."),
@@ -226,9 +234,17 @@ class Elections:
         kind = {"check_quorum": "down.quorum", "leave_cluster": "down.left"}.get(event.rule or "", "down.term")
         if kind == "down.term" and self._leads.get(name) == term:
             kind = "down.seen" if walk.cluster.off or walk.timeline.header.source == OWN_RAFT else "down.quorum"
-        sender = self._sender(event)
+        received = self._received(event)
+        sender = received.sender if received else None
         text = tr("{name} sees term {term} and steps down.", name=name, term=term)
-        if sender:
+        if received and isinstance(received.message, _ANSWERS_TO_A_LEADER):
+            text = tr(
+                "{sender} answers {name}'s message with term {term}, so {name} steps down.",
+                name=name,
+                term=term,
+                sender=sender,
+            )
+        elif sender:
             text = tr(
                 "{name} sees term {term} in {sender}'s message and steps down.", name=name, term=term, sender=sender
             )
@@ -247,13 +263,13 @@ class Elections:
         if before.role is not FOLLOWER or before.current_term != term:
             walk.note("down.follow", node=name, leader=event.leader, term=term)
 
-    def _sender(self, event: e.Event) -> str | None:
-        """Return the sender of the message that caused an event, or None if no message caused it."""
+    def _received(self, event: e.Event) -> e.MessageReceived | None:
+        """Return the arrival of the message that caused an event, or None if no message caused it."""
         cause = event.cause
         while cause is not None:
             before = self.walk.timeline.event(cause)
             if isinstance(before, e.MessageReceived):
-                return before.sender
+                return before
             cause = before.cause
         return None
 
