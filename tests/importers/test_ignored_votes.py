@@ -50,3 +50,19 @@ def test_without_the_candidates_log_its_term_isnt_known(tmp_path: Path) -> None:
     (arrival,) = [event for event in events if isinstance(event, MessageReceived)]
     assert refused.term is UNKNOWN
     assert arrival.message is None
+
+
+def test_a_paused_voter_reads_the_requests_in_their_order(tmp_path: Path) -> None:
+    asks = (
+        zap34(100 * term, text)
+        for term in (3, 4, 5)
+        for text in (
+            f"{B} became candidate at term {term}",
+            f"{B} [logterm: 2, index: 28] sent MsgVote request to {A} at term {term}",
+        )
+    )
+    voter = write(tmp_path / "n1.log", zap34(0, f"{A} became follower at term 2"), *[zap34(900, IGNORED)] * 3)
+
+    events = read([voter, write(tmp_path / "n2.log", *asks)]).events
+
+    assert [event.term for event in events if isinstance(event, VoteRefused)] == [3, 4, 5]

@@ -784,7 +784,9 @@ not-listening:
   unless: [node]
   headline: ["{node} listened at {new_address}, but the cluster still had its old address.", "{node} was running, but its address refused connections."]
   together: ["{?new_address}{nodes} listened at new addresses, but the cluster still had their old addresses.", "{nodes} were running, but their addresses refused connections."]
-  effect: "{others} could not connect to {node}."
+  effect:
+    - "{?connected}{others} could not open a connection to {node}. But {node} opened a connection itself, so some messages could still pass."
+    - "{others} could not connect to {node}."
   steps: {first: *no-connection, runs: "{node} writes to its log file, so it is running.", connected: "{connected} has a connection with {node}, so {node} is running.", stop: *stops}
 crashed:
   sign: down

@@ -90,14 +90,22 @@ def _link_ignored(arrival: Fact, asked: dict[tuple[str, str], list[Fact]]) -> No
     """Link a voter's line about an ignored vote request to the candidate's line about sending that request."""
     _, _, _, word, candidate, log_term, index, own = arrival.args
     requests = asked.get((candidate, arrival.node), ())
+    taken: list[Fact] = []
     for sending in reversed(requests):
         its_log_term, its_index, its_word, _, term = sending.args
         fits = (its_log_term, its_index, kind_of_request(its_word)) == (log_term, index, kind_of_request(word))
         in_time = sending.at_us <= arrival.at_us + SLACK_US
-        if fits and in_time and sending.arrival is None and int(term) > int(own):
-            sending.arrival, arrival.sending = arrival, sending
-            arrival.needs = (*arrival.needs, sending)
+        if not (fits and in_time and int(term) > int(own)):
+            continue
+        if sending.arrival is None:
+            # A paused voter reads several requests at once, in their order. So the earlier lines get older requests.
+            arrivals = [*(it.arrival for it in taken if it.arrival), arrival]
+            for request, line in zip([sending, *taken], arrivals, strict=True):
+                line.needs = (*(it for it in line.needs if it is not line.sending), request)
+                request.arrival, line.sending = line, request
             return
+        if sending.arrival.form == arrival.form:
+            taken.insert(0, sending)
 
 
 def _follow_leader(fact: Fact, leaders: dict[str, Fact | str]) -> None:

@@ -627,7 +627,7 @@ def _notes(shown: Picture, group: str) -> Child:
         notes.append(screen_text(text.format(new=new, old=original_name(new))))
     notes.append(tr("A node's colour and number show its term. Only a leader has a crown."))
     if any(row.last == UNTOLD for row in shown.rows):
-        notes.append(tr("`?` means that the log files don't show this value."))
+        notes.append(tr("`?` means that raftlab doesn't know this value."))
     if any(row.is_stopped for row in shown.rows):
         notes.append(tr("A grey square marks a node that has stopped, or that is still starting."))
     candidates = {row.name for row in shown.rows if row.role == "candidate"}
