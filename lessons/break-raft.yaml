@@ -11,6 +11,7 @@ words:
   - A **run** is one order of events. A **guarantee** must hold in every run.
   - A leader's crown is yellow. An old leader's crown is grey. The number beside a node's name is its term.
   - An entry's colour and number show its term. When a leader commits the entry, all its copies change from dashed to filled at the same time.
+  - The bar below a picture has one piece for each picture of the run. The seconds show the simulated time.
 
 symptoms:
   Election Safety: One term gets two leaders.

@@ -175,8 +175,9 @@ class Show:
                 text = tr("The grey crown marks the old leader, {node}. It doesn't know about this election.")
                 beat.reason = sentences(beat.reason, text.format(node=old[0].name))
             # The story can skip elections. Then nothing has explained the candidate's ring.
-            if not beat.is_about("elect.") and any(row.role == "candidate" for row in self.act(number).end.rows):
-                ring = tr("A ring without a crown marks a candidate. It is asking for votes.")
+            rows = () if beat.is_about("elect.") else self.act(number).end.rows
+            if candidate := next((row.name for row in rows if row.role == "candidate"), ""):
+                ring = tr("{node} has a ring, because {node} is a candidate and asks for votes.", node=candidate)
                 beat.reason = beat.reason if ring in beat.reason else sentences(beat.reason, ring)
 
     def explain_filled_copies(self) -> None:

@@ -495,7 +495,7 @@ def test_after_a_repair_the_game_says_what_makes_two_leaders_talk(secret: str, c
     for it in (SetTimer("n1", 0), Partition((("n1",), ("n2", "n3"))), SetTimer("n2", 0), Heal()):
         room.game.give(it)
     assert "the timers are off" in room.panel().note
-    assert room.game.run.player.show.beats[-1].reason.endswith("send a command to a leader.")
+    assert room.game.run.player.show.beats[-1].reason.endswith("when it gets a command.")
 
     room.game.give(command)
 
