@@ -184,9 +184,6 @@ def shown_at(step: Step, history: History, timeline: Timeline) -> int:
     event = timeline.event(step.event)
     if step.at_us < event.at_us:
         return _first_at(timeline, step.at_us)
-    for down in history.all("down", "", step.at_us, step.at_us):
-        if down.position == step.event and down.values["how"] == "signal":
-            return min(_end_of_process(history, down).position, len(timeline) - 1)
     sees_term = any(it.position == step.event for it in history.all("higher-term", "", step.at_us, step.at_us))
     if sees_term or isinstance(event, MessageReceived | TermAdvanced) or event.rule == "check_quorum":
         for position in range(step.event, min(step.event + 4, len(timeline))):

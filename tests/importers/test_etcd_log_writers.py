@@ -286,3 +286,19 @@ def test_a_second_leader_of_a_term_is_caught(tmp_path: Path) -> None:
     )
 
     assert broken(read([path])) == ["Election Safety"]
+
+
+def test_a_late_setting_of_the_old_process_does_not_begin_the_new_id(tmp_path: Path) -> None:
+    path = write(
+        tmp_path / "n1.log",
+        f"2026-03-09 02:00:00.100000 I | raft: {A} became follower at term 1\n",
+        "2026-03-09 02:00:00.500000 I | embed: listening for peers on 127.0.0.1:2380\n",
+        "2026-03-09 02:00:08.000000 N | pkg/osutil: received terminated signal, shutting down...\n",
+        "2026-03-09 02:00:09.000000 I | embed: name = one\n",
+        f"2026-03-09 02:00:09.100000 I | raft: {B} became follower at term 2\n",
+    )
+
+    events = read([path]).events
+
+    first, second = (it.node for it in events if isinstance(it, BecameFollower))
+    assert [it.node for it in events if isinstance(it, SourceNoted) and "signal" in it.text] == [first] != [second]

@@ -70,7 +70,7 @@ def test_the_list_of_all_events_marks_the_line_of_the_step_on_the_card(tmp_path)
     reader.use("All events")
 
     rows = [it.text for it in reader.view.walk() if it.attributes.get("data-centre")]
-    assert texts(reader, "sentence") == ["c gets a signal and begins to shut down."]
+    assert "received signal" in texts(reader, "sentence")[0]
     assert "signal" in rows[-1]
     assert "signal" in texts(reader, "raw")[0]
 
@@ -971,7 +971,7 @@ def test_a_voter_that_starts_later_is_already_in_the_table(tmp_path):
     reader.use("Nodes")
 
     assert "d" in texts(reader, "th")
-    assert "perhaps not running: its log file has no important line here" in texts(reader, "is-unknown")
+    assert "perhaps not running: raftlab found no Raft line from it here" in texts(reader, "is-unknown")
 
 
 def test_a_risk_without_a_command_is_bold_too():

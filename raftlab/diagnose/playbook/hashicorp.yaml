@@ -46,4 +46,4 @@ advice:
       reason: "ADDRESS is the address of a node in the cluster. Nomad has `server join`, and Vault has `operator raft join`. Risk: if the new node has `bootstrap_expect`, it can start a second cluster instead."
   snapshot-fails:
     - text: Read the log file of the node that should get the snapshot.
-      reason: If the leader logs `no such file`, its snapshot is missing. In that case, make another node the leader.
+      reason: If the leader's log file has the error text `no such file`, the leader's snapshot is missing. In that case, make another node the leader.

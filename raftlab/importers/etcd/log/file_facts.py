@@ -227,7 +227,9 @@ def _fill_gaps(facts: Sequence[Fact]) -> None:
         if not fact.node:
             gap.append(fact)
             continue
-        starts = [place for place, each in enumerate(gap) if each.form in _STARTS]
+        # The old process can log a setting late, such as its peer address. This line is not the next start.
+        begins_us = next((each.at_us - SECOND_US for each in gap if each.form == "process_started"), 0)
+        starts = [place for place, each in enumerate(gap) if each.form in _STARTS and each.at_us >= begins_us]
         # A start that fails before it logs an id doesn't show a new id. So its lines stay with the old id.
         failed = max((place for place, each in enumerate(gap) if each.form == "fatal"), default=-1)
         started = next((place for place in starts if place > failed), starts[0] if starts else None)
