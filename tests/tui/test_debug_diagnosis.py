@@ -22,7 +22,7 @@ async def test_the_first_screen_says_what_went_wrong_and_what_to_do() -> None:
     async with showing(etcd, WIDE) as (app, _):
         words = words_in(app, "#detail")
 
-        assert words.split("\n")[0].strip().startswith("n1 ")
+        assert words.split("\n")[0].strip().startswith("Leader n1 ")
         assert "Do this first" in words
         assert "n1.log:146" in words
         assert "n3.log:183" in words_in(app, "#scene"), "the picture shows the most important step"
@@ -42,7 +42,7 @@ async def test_a_digit_goes_to_a_step_of_the_diagnosis() -> None:
 
 async def test_in_a_narrow_window_the_diagnosis_is_seen_first() -> None:
     async with showing(etcd, SMALL) as (app, _):
-        assert "made the leader step down" in words_on(app)
+        assert "lost contact with the majority" in words_on(app)
         assert "Do this first" in words_on(app)
 
 
