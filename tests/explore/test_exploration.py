@@ -354,7 +354,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--limit step=message --limit terms=1 --limit depth=3", 0, "only one message at a time"),
         ("--off stand-without-raising-term --property state-machine-safety --limit commands=2", 1, "different command"),
         ("--off timeout-below-round-trip", 1, "`timeout-below-round-trip` means: "),
-        ("--off timeout-below-round-trip", 1, "but the election will end before they arrive."),
+        ("--off timeout-below-round-trip", 1, "the votes will arrive after the election has ended."),
         ("--off timeout-below-round-trip", 1, "83 terms in a row had no winner. Term 84 begins."),
         ("--reach n1.term==5 --limit terms=1", 0, "The limit `terms=1` allows no higher term than 1."),
         (

@@ -971,7 +971,7 @@ def test_a_voter_that_starts_later_is_already_in_the_table(tmp_path):
     reader.use("Nodes")
 
     assert "d" in texts(reader, "th")
-    assert "perhaps not running: raftlab found no Raft line from it here" in texts(reader, "is-unknown")
+    assert "perhaps not running: raftlab found no Raft line for this time" in texts(reader, "is-unknown")
 
 
 def test_a_risk_without_a_command_is_bold_too():

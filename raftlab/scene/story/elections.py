@@ -479,8 +479,8 @@ class Elections:
             )
         if late := sorted({str(it.node) for it in votes if (it.due_us or 0) > election.end_us} - {*election.yes}):
             return tr_count(
-                "{nodes} will send its vote, but the election will end before it arrives.",
-                "{nodes} will send their votes, but the election will end before they arrive.",
+                "{nodes} will send its vote, but the vote will arrive after the election has ended.",
+                "{nodes} will send their votes, but the votes will arrive after the election has ended.",
                 len(late),
                 nodes=list_or_count(late),
             )

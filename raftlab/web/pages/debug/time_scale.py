@@ -29,7 +29,7 @@ _MOST_LANES: Final = 15
 _TWO_COLUMNS: Final = 1200
 """From this width of the window on, debug.css puts the diagnosis beside the time scale."""
 _KINDS: Final = {
-    "unknown": tr("perhaps not running: raftlab found no Raft line from it here"),
+    "unknown": tr("perhaps not running: raftlab found no Raft line for this time"),
     "silent": tr("perhaps already down"),
     "leads": tr("leader"),
     "unsure": tr("perhaps the leader"),
