@@ -17,7 +17,7 @@ from raftlab.language import sentences, shown, tr
 from raftlab.own_raft import timers
 from raftlab.own_raft.reader import trace_of
 from raftlab.own_raft.recording import Recording, read_recording
-from raftlab.own_raft.rules import RULES, Rule
+from raftlab.own_raft.rules import RULES, RuleTexts
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -70,7 +70,7 @@ class Finding(Struct, frozen=True):
     event: int
     line: int
     text: str
-    rule: Rule
+    rule: RuleTexts
     steps: tuple[Step, ...]
     votes: dict[str, tuple[str, ...]] = {}
 

@@ -9,7 +9,7 @@ from msgspec import Struct
 from raftlab.language import tr
 
 
-class Rule(Struct, frozen=True):
+class RuleTexts(Struct, frozen=True):
     """The texts for one rule. `section` is from the Raft paper, and `effect` says what can happen without the rule."""
 
     section: str
@@ -30,7 +30,7 @@ _DIFFERENT: Final = tr("So two nodes can apply different commands at the same in
 _FORGETS: Final = tr("So after a crash, a node can vote twice or lose a committed entry.")
 
 RULES: Final = {
-    "Vote Once": Rule(
+    "Vote Once": RuleTexts(
         "5.2",
         tr("A node votes for only one candidate in a term."),
         _TWO_LEADERS,
@@ -40,7 +40,7 @@ RULES: Final = {
             "only when a new term begins."
         ),
     ),
-    "Vote Up To Date": Rule(
+    "Vote Up To Date": RuleTexts(
         "5.4.1",
         tr("A node refuses to vote for a candidate whose log is behind the node's own log."),
         _LOSS,
@@ -50,7 +50,7 @@ RULES: Final = {
             " the node must compare the indices of these entries."
         ),
     ),
-    "Monotonic Term": Rule(
+    "Monotonic Term": RuleTexts(
         "5.1",
         tr("The term of a node never decreases."),
         _TWO_LEADERS,
@@ -60,21 +60,21 @@ RULES: Final = {
             "restarted here, your recorder must write a higher number in the field `boot`."
         ),
     ),
-    "Candidate Term": Rule(
+    "Candidate Term": RuleTexts(
         "5.2",
         tr("A node starts each election in a new term."),
         _TWO_LEADERS,
         tr("Look at the code that starts an election."),
         tr("The node must add 1 to its term before it asks for votes."),
     ),
-    "Step Down": Rule(
+    "Step Down": RuleTexts(
         "5.1",
         tr("A leader that sees a higher term becomes a follower."),
         _TWO_LEADERS,
         tr("Look at the code that handles a higher term."),
         tr("This code must also make the node a follower. The higher term can come in a request or in an answer."),
     ),
-    "Election Quorum": Rule(
+    "Election Quorum": RuleTexts(
         "5.2",
         tr("A leader needs votes from a majority in its own term."),
         _TWO_LEADERS,
@@ -84,7 +84,7 @@ RULES: Final = {
             "changed since the request. Count each voter only once."
         ),
     ),
-    "Election Safety": Rule(
+    "Election Safety": RuleTexts(
         "5.2",
         tr("A term has at most one leader."),
         _DIFFERENT,
@@ -94,7 +94,7 @@ RULES: Final = {
             "sees a higher term."
         ),
     ),
-    "Leader Append-Only": Rule(
+    "Leader Append-Only": RuleTexts(
         "5.3",
         tr("A leader never deletes or changes its own entries."),
         _LOSS,
@@ -104,7 +104,7 @@ RULES: Final = {
             " leader must step down."
         ),
     ),
-    "Needless Truncation": Rule(
+    "Needless Truncation": RuleTexts(
         "5.3",
         tr("A follower deletes entries only if they conflict with the leader's entries."),
         _LOSS,
@@ -115,7 +115,7 @@ RULES: Final = {
             "differs, and all entries after it."
         ),
     ),
-    "Commit Is Final": Rule(
+    "Commit Is Final": RuleTexts(
         "5.3",
         tr("A node never deletes an entry that it has committed."),
         _DIFFERENT,
@@ -126,7 +126,7 @@ RULES: Final = {
             " and all entries after it."
         ),
     ),
-    "Log Matching": Rule(
+    "Log Matching": RuleTexts(
         "5.3",
         tr("If two logs have an entry with the same index and term, the logs match up to this entry."),
         _DIFFERENT,
@@ -137,7 +137,7 @@ RULES: Final = {
             "entries after it."
         ),
     ),
-    "Leader Completeness": Rule(
+    "Leader Completeness": RuleTexts(
         "5.4",
         tr("A leader has all entries that were committed in lower terms."),
         _LOSS,
@@ -147,7 +147,7 @@ RULES: Final = {
             "already does this, check whether a leader committed the entry too early."
         ),
     ),
-    "Own Term": Rule(
+    "Own Term": RuleTexts(
         "5.4.2",
         tr("A leader commits entries from older terms only together with an entry from its own term."),
         _LOSS,
@@ -158,7 +158,7 @@ RULES: Final = {
             "can't know that from the number of nodes that have the entry."
         ),
     ),
-    "Quorum Commit": Rule(
+    "Quorum Commit": RuleTexts(
         "5.3",
         tr("A leader commits an entry only when a majority has stored it."),
         _LOSS,
@@ -168,7 +168,7 @@ RULES: Final = {
             "values from that request. Ignore answers from older terms, and reset `matchIndex` after each election."
         ),
     ),
-    "State Machine Safety": Rule(
+    "State Machine Safety": RuleTexts(
         "5.4.3",
         tr("All nodes commit the same entry at each index."),
         _DIFFERENT,
@@ -179,7 +179,7 @@ RULES: Final = {
             "`prevLogIndex + len(entries)`."
         ),
     ),
-    "Commit Within Log": Rule(
+    "Commit Within Log": RuleTexts(
         "5.3",
         tr("A node commits only entries that are in its log."),
         _DIFFERENT,
@@ -189,7 +189,7 @@ RULES: Final = {
             "the new commit index. But the commit index must never decrease."
         ),
     ),
-    "Monotonic Commit": Rule(
+    "Monotonic Commit": RuleTexts(
         "5.3",
         tr("The commit index of a running node never decreases."),
         tr("So the node forgets that some entries are safe."),
@@ -200,7 +200,7 @@ RULES: Final = {
             "`boot`."
         ),
     ),
-    "Snapshot Term": Rule(
+    "Snapshot Term": RuleTexts(
         "7",
         tr("A snapshot keeps the index and the term of its last entry."),
         tr("So the node can give wrong answers to RequestVote and AppendEntries."),
@@ -210,7 +210,7 @@ RULES: Final = {
             "not the node's current term."
         ),
     ),
-    "Saved Before Seen": Rule(
+    "Saved Before Seen": RuleTexts(
         "5",
         tr("A node saves its term, its vote and its log before it answers."),
         _FORGETS,
@@ -220,7 +220,7 @@ RULES: Final = {
             "usually changes in the code that answers AppendEntries."
         ),
     ),
-    "Persistent State": Rule(
+    "Persistent State": RuleTexts(
         "5",
         tr("A node keeps its term, its vote and its log when it restarts."),
         _FORGETS,

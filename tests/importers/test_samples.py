@@ -39,7 +39,7 @@ def test_each_pattern_of_a_format_has_a_line_with_expected_events(file: registry
     lines = [line for it in paths if file.recognises(it.read_bytes()) for line in it.read_text("utf-8").splitlines()]
     texts = [found["text"] for line in lines for it in file.format().lines if (found := it.search(line))]
 
-    assert [it.match.pattern for it in file.format().rules if not any(map(it.match.search, texts))] == []
+    assert [it.match.pattern for it in file.format().patterns if not any(map(it.match.search, texts))] == []
 
 
 def test_one_line_shows_the_format() -> None:

@@ -16,8 +16,8 @@ from msgspec import UNSET, UnsetType
 
 from raftlab.core.linearizability import explanations, nearby, unique_values
 from raftlab.core.linearizability.operation import READ, WRITE, Operation, Outcome, Value, Verdict
-from raftlab.core.linearizability.rules import compile_rule, initial_state, value_in
 from raftlab.core.linearizability.search import Search
+from raftlab.core.linearizability.transitions import initial_state, transition_of, value_in
 
 STEPS = 2_000_000
 """The search tries at most this many choices for each group of keys. This takes about ten seconds."""
@@ -81,9 +81,9 @@ def _check(
     if len(keys) == 1 and unique_values.names_its_writers(telling, initial.get(keys[0])):
         return _check_unique(keys, members, telling, initial.get(keys[0]), when)
     places = {key: place for place, key in enumerate(keys)}
-    rules = [compile_rule(it, places) for it in telling]
+    transitions = [transition_of(it, places) for it in telling]
     asked, answered = [it.invoke for it in telling], [it.complete for it in telling]
-    search = Search(asked, answered, rules, places, [initial_state(initial, keys)])
+    search = Search(asked, answered, transitions, places, [initial_state(initial, keys)])
     patience = PATIENCE
     found = search.run(steps, patience)
     while found.place is not None and not found.proved and found.steps < steps:

@@ -12,7 +12,7 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from msgspec import UNSET
 
-from raftlab.core.linearizability.rules import ANY, Rule
+from raftlab.core.linearizability.transitions import ANY, Transition
 
 What = tuple[str, object]
 """A key and a value."""
@@ -21,8 +21,8 @@ What = tuple[str, object]
 class Demand:
     """A lookup table. For each key and value, it lists where in the history the value is read and written."""
 
-    def __init__(self, moments: Sequence[int], rules: Sequence[Rule]) -> None:
-        self.rules = rules
+    def __init__(self, moments: Sequence[int], transitions: Sequence[Transition]) -> None:
+        self.transitions = transitions
         self.answers = {moment >> 1: place for place, moment in enumerate(moments) if moment & 1}
         self.looks: dict[What, tuple[list[int], list[int]]] = {}
         self.brought: dict[What, list[int]] = {}
@@ -30,12 +30,12 @@ class Demand:
             if moment & 1:
                 continue
             number = moment >> 1
-            for what in rules[number].uses:
+            for what in transitions[number].uses:
                 if what[1] is not ANY and number in self.answers:
                     asked, answered = self.looks.setdefault(what, ([], []))
                     asked.append(place)
                     answered.append(self.answers[number])
-            for what in rules[number].leaves:
+            for what in transitions[number].leaves:
                 self.brought.setdefault(what, []).append(place)
 
     def of(self, waiting: Iterable[int], lost: Iterable[int]) -> tuple[dict[What, int], dict[What, int]]:
@@ -49,13 +49,13 @@ class Demand:
         due: dict[What, int] = {}
         supply: dict[What, int] = {}
         for number in waiting:
-            for what in self.rules[number].uses:
+            for what in self.transitions[number].uses:
                 if what[1] is not ANY:
                     due.setdefault(what, self.answers[number])
-            for what in self.rules[number].leaves:
+            for what in self.transitions[number].leaves:
                 supply[what] = supply.get(what, 0) + 1
         for number in lost:
-            for what in self.rules[number].leaves:
+            for what in self.transitions[number].leaves:
                 supply[what] = supply.get(what, 0) + 1
         return due, supply
 

@@ -17,8 +17,8 @@ from msgspec import UNSET
 
 from raftlab.core.linearizability.evidence import held, left
 from raftlab.core.linearizability.operation import ADD, Operation, Value
-from raftlab.core.linearizability.rules import State
 from raftlab.core.linearizability.search import Found, Search
+from raftlab.core.linearizability.transitions import State
 from raftlab.core.operations import as_integer
 
 WINDOW = 8
@@ -64,13 +64,15 @@ def _from(
     answered = {moment >> 1: place for place, moment in enumerate(search.moments[: search.farthest + 1]) if moment & 1}
     before = [number for number, place in asked.items() if place < begin]
     states = _states(before, asked, answered, begin, operations, keys, initial)
-    flying = [it for it in before if answered.get(it, begin) >= begin and not search.rules[it].observer]
-    recent = [it for it, place in asked.items() if place >= begin and (it in answered or not search.rules[it].observer)]
+    flying = [it for it in before if answered.get(it, begin) >= begin and not search.transitions[it].observer]
+    recent = [
+        it for it, place in asked.items() if place >= begin and (it in answered or not search.transitions[it].observer)
+    ]
     numbers = flying + recent
     nearby = Search(
         [begin] * len(flying) + [asked[it] for it in recent],
         [None] * len(flying) + [answered.get(it) for it in recent],
-        [search.rules[it] for it in numbers],
+        [search.transitions[it] for it in numbers],
         search.places,
         states,
         # There can be hundreds of open operations, and it is slow to track which ones took effect.

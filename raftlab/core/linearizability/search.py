@@ -9,7 +9,7 @@ The search goes through the sorted list of all requests and answers. A *place* i
 that have already taken effect.
 
 An operation must take effect before the search passes its answer. At each answer, the search must choose which other
-open operations take effect first. Four rules reduce the choices without missing a valid order:
+open operations take effect first. Four shortcuts reduce the choices without missing a valid order:
 
 - A read-only operation takes effect as soon as the state matches its answer. Reading disturbs no other operation.
 - When a write takes effect, other open writes to the same key become *covered*. Perhaps the covered writes came just
@@ -28,7 +28,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from msgspec import Struct
 
 from raftlab.core.linearizability.lookahead import Demand, What
-from raftlab.core.linearizability.rules import ANY, IMPOSSIBLE, Rule, State, value_in
+from raftlab.core.linearizability.transitions import ANY, IMPOSSIBLE, State, Transition, value_in
 
 _Configuration = tuple[int, State, int, int]
 """A tuple of the place, the state, the operations that took effect (as bits) and the covered writes (as bits)."""
@@ -51,28 +51,28 @@ class Found(Struct, frozen=True):
 class Search:
     """A search that can stop and continue.
 
-    `asked`, `answered` and `rules` have one item for each operation. `asked` and `answered` are moments, and None means
-    no answer. `places` has the position of each key in a state. The search starts from each of the `initial` states.
-    The operations in `endless` can take effect several times.
+    `asked`, `answered` and `transitions` have one item for each operation. `asked` and `answered` are moments.
+    None means no answer. `places` has the position of each key in a state.
+    The search starts from each of the `initial` states. The operations in `endless` can take effect several times.
     """
 
     def __init__(
         self,
         asked: Sequence[int],
         answered: Sequence[int | None],
-        rules: Sequence[Rule],
+        transitions: Sequence[Transition],
         places: Mapping[str, int],
         initial: Iterable[State],
         endless: Iterable[int] = (),
     ) -> None:
-        self.rules = rules
+        self.transitions = transitions
         self.answers = answered
         self.moments = _moments(asked, answered)
         self.bits = _bits(self.moments, answered)
         for number in endless:
             # An endless operation gets no bit. So it never counts as done, and can take effect again.
             self.bits[number] = 0
-        self.demand = Demand(self.moments, rules)
+        self.demand = Demand(self.moments, transitions)
         self.places = places
         self.lost = [moment >> 1 for moment in self.moments if not moment & 1 and answered[moment >> 1] is None]
         # Every path to a place has the same open operations, so a configuration doesn't store them.
@@ -137,7 +137,13 @@ class Search:
 
     def walk(self, place: int, state: State, done: int, covered: int) -> _Configuration:
         """Move forward to the next answer whose operation has not taken effect yet, or to the end of the history."""
-        rules, bits, moments, answers, flying = self.rules, self.bits, self.moments, self.answers, self.flying
+        transitions, bits, moments, answers, flying = (
+            self.transitions,
+            self.bits,
+            self.moments,
+            self.answers,
+            self.flying,
+        )
         end = len(moments)
         while place < end:
             moment = moments[place]
@@ -152,15 +158,15 @@ class Search:
                 self.lost_count += 1
             else:
                 flying[number] = None
-                rule = rules[number]
-                if rule.observer and rule.apply(state) is not IMPOSSIBLE:
+                transition = transitions[number]
+                if transition.observer and transition.apply(state) is not IMPOSSIBLE:
                     done |= bits[number]
             place += 1
         return place, state, done, covered
 
     def choose(self, place: int, state: State, done: int, covered: int) -> None:
         """Push the possible next configurations onto the stack. The best choice goes on top, so it comes first."""
-        rules, bits, demand = self.rules, self.bits, self.demand
+        transitions, bits, demand = self.transitions, self.bits, self.demand
         asked = self.moments[place] >> 1
         bit = bits[asked]
         if place not in self.noted:
@@ -171,7 +177,7 @@ class Search:
         due, supply = demand.of(waiting, lost)
         good: list[_Configuration] = []
         for number in self.candidates(asked, waiting, lost):
-            after = rules[number].apply(state)
+            after = transitions[number].apply(state)
             if after is IMPOSSIBLE:
                 continue
             configuration = self.after(number, waiting, (place, after, done, covered))
@@ -183,7 +189,7 @@ class Search:
                 self.stack.append(configuration)
         self.stack.extend(good)
         if covered & bit:
-            what = rules[asked].leaves[0]
+            what = transitions[asked].leaves[0]
             supply[what] -= 1
             missed = demand.is_missed(what, place, due.get(what), supply)
             passed_over = (place, state, done | bit, covered & ~bit)
@@ -192,15 +198,15 @@ class Search:
     def after(self, number: int, waiting: list[int], configuration: _Configuration) -> _Configuration:
         """Mark operation `number` as done. Also mark each open read-only operation that matches the new state."""
         place, state, done, covered = configuration
-        rules, bits = self.rules, self.bits
+        transitions, bits = self.transitions, self.bits
         done |= bits[number]
-        blind = rules[number].blind
+        blind = transitions[number].blind
         for other in waiting:
-            rule = rules[other]
-            if rule.observer:
-                if rule.apply(state) is not IMPOSSIBLE:
+            transition = transitions[other]
+            if transition.observer:
+                if transition.apply(state) is not IMPOSSIBLE:
                     done |= bits[other]
-            elif blind is not None and rule.blind is not None and rule.blind[0] == blind[0]:
+            elif blind is not None and transition.blind is not None and transition.blind[0] == blind[0]:
                 covered |= bits[other]
         return place, state, done, covered & ~done
 
@@ -208,7 +214,7 @@ class Search:
         """Return whether an operation overwrites a value that a later read needs and that no operation writes again."""
         if before == after:
             return False
-        for key, _ in self.rules[number].leaves:
+        for key, _ in self.transitions[number].leaves:
             what = (key, value_in(before, self.places, key))
             if value_in(after, self.places, key) != what[1]:
                 return self.demand.is_missed(what, place, None, supply)
@@ -216,31 +222,31 @@ class Search:
 
     def candidates(self, asked: int, waiting: list[int], lost: list[int]) -> Iterator[int]:
         """Yield the operations that could take effect next, without duplicates. The operation `asked` comes last."""
-        rules = self.rules
+        transitions = self.transitions
         used: set[What] = set()
         for number in (*waiting, *lost):
-            used.update(rules[number].uses)
-        signatures = {rules[asked].signature}
+            used.update(transitions[number].uses)
+        signatures = {transitions[asked].signature}
         for number in (*waiting, *lost):
-            rule = rules[number]
-            if rule.observer or rule.signature in signatures:
+            transition = transitions[number]
+            if transition.observer or transition.signature in signatures:
                 continue
-            blind = rule.blind
+            blind = transition.blind
             if blind is None or blind in used or (blind[0], ANY) in used:
-                signatures.add(rule.signature)
+                signatures.add(transition.signature)
                 yield number
-        if not rules[asked].observer:
+        if not transitions[asked].observer:
             yield asked
 
     def found(self, *, proved: bool) -> Found:
         """Return the result of a search that found no order."""
         states: dict[State, None] = {}
-        blind = [number for number in self.begun(self.farthest) if self.rules[number].blind is not None]
+        blind = [number for number in self.begun(self.farthest) if self.transitions[number].blind is not None]
         for state, done, _ in self.tried:
             states[state] = None
             for number in blind:
                 if not done & self.bits[number]:
-                    states[self.rules[number].apply(state)] = None
+                    states[self.transitions[number].apply(state)] = None
         return Found(self.farthest, tuple(states), proved, self.steps)
 
     def begun(self, place: int) -> list[int]:

@@ -27,7 +27,7 @@ from raftlab.language import listed, stored, tr
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
-    from raftlab.importers.patterns.format_file import Format, Rule, Step
+    from raftlab.importers.patterns.format_file import Format, LinePattern, Step
     from raftlab.importers.source import Progress, Source
 
 _YEAR_US: Final = 365 * 86_400_000_000
@@ -121,7 +121,7 @@ class _EventMaker:
         self.nodes: dict[str, KnownNode] = {}
         self.has_run: set[str] = set()
         self.plans: dict[LogLine, tuple[dict[str, Any], list[Planned], str]] = {}
-        self.seen: dict[str, tuple[Rule, dict[str, str], list[Planned]]] = {}
+        self.seen: dict[str, tuple[LinePattern, dict[str, str], list[Planned]]] = {}
         self.line_number = 0
         self.clocks = Corrections()
 
@@ -141,10 +141,10 @@ class _EventMaker:
         for lines in by_node.values():
             with patience(lambda: self.line_number, self.log.reports[lines[0].source].file):
                 self.seen, texts = {}, {line.text: line.line for line in lines}
-                rules = [it for it in self.format.rules if not (it.unless and self._is_found(it.unless, texts))]
+                patterns = [it for it in self.format.patterns if not (it.unless and self._is_found(it.unless, texts))]
                 for line in lines:
                     self.line_number = line.line
-                    self._plan(line, rules if line.about_raft else [])
+                    self._plan(line, patterns if line.about_raft else [])
         lines = [line for line in self.log.lines if line in self.plans]
         messages = [it for _, events, _ in self.plans.values() for it in events if it.step.event in _KNOWS["messages"]]
         pair_votes(messages)
@@ -164,9 +164,9 @@ class _EventMaker:
         proof = self.format.knows_if
         return self.format.knows if not proof or any(proof.search(line.text) for line in self.log.lines) else ()
 
-    def _plan(self, line: LogLine, rules: list[Rule]) -> None:
+    def _plan(self, line: LogLine, patterns: list[LinePattern]) -> None:
         try:
-            values, events, reason = self._match(line, rules)
+            values, events, reason = self._match(line, patterns)
             state = own_state(values)
             for event in events:
                 if event.step.event is not e.SourceNoted:
@@ -181,23 +181,23 @@ class _EventMaker:
         else:
             self.log.reports[line.source].skip(reason)
 
-    def _match(self, line: LogLine, rules: list[Rule]) -> tuple[dict[str, str], list[Planned], str]:
+    def _match(self, line: LogLine, patterns: list[LinePattern]) -> tuple[dict[str, str], list[Planned], str]:
         """Return a line's groups, its planned events, and the reason to report if it gives no event."""
-        if rules and (seen := self.seen.get(line.text)) and seen[0].used.isdisjoint(line.values):
-            rule, own, events = seen
+        if patterns and (seen := self.seen.get(line.text)) and seen[0].used.isdisjoint(line.values):
+            pattern, own, events = seen
             events = [Planned(line, it.step, it.fields.copy(), it.values) for it in events]
-            return line.values | own, events, rule.skip or NOTHING_NEW
+            return line.values | own, events, pattern.skip or NOTHING_NEW
         values, events, reason, text = line.values, [], "", line.text
-        for rule in rules:
-            if found := rule.match.search(text):
+        for pattern in patterns:
+            if found := pattern.match.search(text):
                 own = groups_of(found)
                 groups = {"text": text, "node": line.node, **line.values, **own}
-                for step in rule.steps:
+                for step in pattern.steps:
                     events += self._plan_step(line, step, groups)
-                if not reason and not rule.go_on and rule.used.isdisjoint(line.values):
-                    self.seen[text] = (rule, own, events)
-                values, reason = values | groups if reason else groups, rule.skip or NOTHING_NEW
-                if not rule.go_on:
+                if not reason and not pattern.go_on and pattern.used.isdisjoint(line.values):
+                    self.seen[text] = (pattern, own, events)
+                values, reason = values | groups if reason else groups, pattern.skip or NOTHING_NEW
+                if not pattern.go_on:
                     break
         return values, events, reason or stored("matches no pattern")
 

@@ -52,7 +52,7 @@ class Step(Struct, frozen=True):
     steps_down: str
 
 
-class Rule(Struct, frozen=True):
+class LinePattern(Struct, frozen=True):
     """One pattern, with its events or with a reason to `skip` the line. `used` has the groups that the events need."""
 
     match: re.Pattern[str]
@@ -76,7 +76,7 @@ class Format(Struct, frozen=True):
 
     file: str
     name: str
-    rules: tuple[Rule, ...]
+    patterns: tuple[LinePattern, ...]
     lines: tuple[re.Pattern[str], ...]
     patterns_have_places: bool
     words: tuple[str, ...]
@@ -116,15 +116,15 @@ def read_format(path: Path | str) -> Format:
     parts = _texts(keys.get("parts"))
     lines = tuple(_regex(item, parts, "text") for item in _items(keys.get("line")))
     shared = {"text", "node"}.union(*(line.groupindex for line in lines))
-    rules = tuple(_rule(item, parts, shared) for item in _items(keys.get("events")))
-    if "events" in keys and not rules:
+    patterns = tuple(_line_pattern(item, parts, shared) for item in _items(keys.get("events")))
+    if "events" in keys and not patterns:
         keys["events"].wrong(tr("this list is empty: add at least one event"))
     found = Format(
         file=file,
         name=keys["patterns"].text() if "patterns" in keys else Path(file).stem,
-        rules=rules,
+        patterns=patterns,
         lines=lines or (re.compile("(?P<text>.*)"),),
-        patterns_have_places=any(_PLACES.intersection(rule.match.groupindex) for rule in rules),
+        patterns_have_places=any(_PLACES.intersection(pattern.match.groupindex) for pattern in patterns),
         words=keys["words"].texts() if "words" in keys else ("",),
         json="json" in keys and keys["json"].boolean(),
         time=_time(keys["time"]) if "time" in keys else "iso",
@@ -177,14 +177,14 @@ def _regex(reader: Reader, parts: dict[str, str], *needed: str) -> re.Pattern[st
     return pattern
 
 
-def _rule(reader: Reader, parts: dict[str, str], shared: set[str]) -> Rule:
+def _line_pattern(reader: Reader, parts: dict[str, str], shared: set[str]) -> LinePattern:
     keys = reader.fields(("match",), ("event", *_STEP_KEYS, "then", "go_on", "skip", "unless_log_has"))
     match = _regex(keys["match"], parts) if "match" in keys else re.compile("")
     unless = _regex(keys["unless_log_has"], parts) if "unless_log_has" in keys else None
     if "skip" in keys:
         if "event" in keys:
             keys["skip"].wrong(tr("use 'event' or 'skip', not both"))
-        return Rule(match, (), keys["skip"].text() or stored("skipped by the patterns"), unless)
+        return LinePattern(match, (), keys["skip"].text() or stored("skipped by the patterns"), unless)
     if "event" not in keys:
         reader.wrong(
             tr("this pattern needs the key 'event'. To skip its lines instead, add the key 'skip' with a reason")
@@ -196,7 +196,7 @@ def _rule(reader: Reader, parts: dict[str, str], shared: set[str]) -> Rule:
     for group in sorted(match.groupindex.keys() - used - _GENERAL) if steps else ():
         keys["match"].wrong(_no_field(steps[0].fields, group))
     used |= {"id", "next_leader", *(LOG_ENDS if LOG_ENDS[0] in match.groupindex else LOG_ENDS[:1])}
-    return Rule(match, steps, "", unless, "go_on" in keys and keys["go_on"].boolean(), used)
+    return LinePattern(match, steps, "", unless, "go_on" in keys and keys["go_on"].boolean(), used)
 
 
 def _step(keys: dict[str, Reader], parts: dict[str, str], groups: set[str]) -> Step:

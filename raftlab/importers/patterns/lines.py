@@ -108,7 +108,7 @@ class Log:
         elif stamp and not text.startswith("panic"):
             text = text.partition(stamp)[2].lstrip("] ")
         if found and format_.patterns_have_places:
-            values |= next((groups_of(it) for rule in format_.rules if (it := rule.match.search(text))), {})
+            values |= next((groups_of(it) for pattern in format_.patterns if (it := pattern.match.search(text))), {})
         stamp = values.pop("time", stamp if format_.time == "iso" else "")
         at_us = (micros_without_date(stamp) if format_.time == "iso" else _time_us(stamp, format_.time)) if stamp else 0
         if at_us is None:

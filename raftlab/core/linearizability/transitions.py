@@ -20,12 +20,12 @@ IMPOSSIBLE = object()
 """The result of `apply` if the client's answer is impossible in this state."""
 
 ANY = object()
-"""In `Rule.uses`, this marker means that the operation reads the key, but needs no particular value."""
+"""In `Transition.uses`, this marker means that the operation reads the key, but needs no particular value."""
 
 Apply = Callable[[State], object]
 
 
-class Rule:
+class Transition:
     """One operation, prepared for the search.
 
     - `apply(state)` returns the state after the operation, or IMPOSSIBLE.
@@ -56,8 +56,8 @@ class Rule:
         self.blind = blind
 
 
-def compile_rule(operation: Operation, places: Mapping[str, int]) -> Rule:
-    """Return the rule of an operation. `places` has the position of each key in the state.
+def transition_of(operation: Operation, places: Mapping[str, int]) -> Transition:
+    """Return the transition of an operation. `places` has the position of each key in the state.
 
     Raises:
         ValueError: A transaction compares revisions, and its result is unknown.
@@ -68,9 +68,9 @@ def compile_rule(operation: Operation, places: Mapping[str, int]) -> Rule:
     signature = (operation.kind, key, value, operation.output, succeeded)
     leaves = tuple((key, what) for what in left(operation, key))
     if operation.kind == WRITE or (operation.kind == DELETE and succeeded is None):
-        return Rule(_lift(lambda _: value, places, key), signature, (), leaves, blind=(key, value))
+        return Transition(_lift(lambda _: value, places, key), signature, (), leaves, blind=(key, value))
     single, wanted, observer = _SINGLE[operation.kind](operation)
-    return Rule(_lift(single, places, key), signature, ((key, wanted),), leaves, observer=observer)
+    return Transition(_lift(single, places, key), signature, ((key, wanted),), leaves, observer=observer)
 
 
 def initial_state(values: Mapping[str, Value], keys: tuple[str, ...]) -> State:
@@ -133,7 +133,7 @@ def _add(operation: Operation) -> _Single:
 _SINGLE: Mapping[str, Callable[[Operation], _Single]] = {READ: _read, DELETE: _delete, ADD: _add}
 
 
-def _transaction(operation: Operation, places: Mapping[str, int]) -> Rule:
+def _transaction(operation: Operation, places: Mapping[str, int]) -> Transition:
     asked = parse(operation.text)
     assert isinstance(asked, Transaction), f"{operation.text!r} is no transaction"
     known = [it for it in asked.comparisons if it.subject != "revision"]
@@ -162,7 +162,7 @@ def _transaction(operation: Operation, places: Mapping[str, int]) -> Rule:
     signature = (TRANSACTION, operation.text, output, succeeded)
     uses = tuple((key, ANY) for key in operation.keys)
     leaves = tuple((key, what) for key in operation.keys for what in left(operation, key))
-    return Rule(apply, signature, uses, leaves, observer=observer)
+    return Transition(apply, signature, uses, leaves, observer=observer)
 
 
 def _follow(branch: Sequence[Simple], values: list[Value], places: Mapping[str, int]) -> Value:
