@@ -168,7 +168,7 @@ rules:
     protects: Leader Completeness
     also_breaks: [Election Safety]
     why: Here, n2 misses n1's change, and makes another change. So n1 and n3 are a majority of one list, and n2 and n4 of the other. With the rule, n2 must first commit an entry of term 2. Then no leader can commit n1's change.
-    with_rule: n1 and n2 have committed no entry, so they refuse both changes. The list still has 4 voters. So n1 would also need the vote of n2 or n4, but these requests get lost here.
+    with_rule: n1 and n2 have committed no entry, so each of them refuses to change the voters. The list still has 4 voters. So n1 would also need the vote of n2 or n4, but these requests get lost here.
     on_limits: [commands=1, depth=6]
     on_note: This search adds one command, so that a leader can commit and then change the voters. It tries only short runs, so it can miss rival changes.
   read-at-once:

@@ -122,7 +122,7 @@ def command(what: str, form: str, **options: Any) -> None:
         )
     else:
         title = tr(
-            "etcd {version}. Nodes: {nodes}. CPUs of each simulated node (--cpus): {cpus}.",
+            "etcd {version}. Nodes: {nodes}. CPUs per node in the prediction: {cpus} (change with `--cpus`).",
             version=version,
             nodes=hardware.nodes,
             cpus=hardware.cpus,

@@ -188,7 +188,7 @@ events:
             "events:\n  - match: 'a'\n    event: CommitAdvanced\n",
             r"needs index\. Add a group \(\?<index>",
         ),
-        ("events:\n  - match: 'a'\n", r"needs the key 'event'\. To skip its lines"),
+        ("events:\n  - match: 'a'\n", r"needs the key 'event'\. To ignore the log lines"),
         ("time: sometimes\nevents:\n  - match: 'a'\n    skip: b\n", r"shop.yaml:1:7: 'time' can't be 'sometimes'"),
         ("line: 'a'\nevents:\n  - match: 'a'\n    skip: b\n", r"needs a group \(\?<text>"),
         (

@@ -267,10 +267,10 @@ ELECTIONS: tuple[Rule, ...] = (
             "An answer with a higher term still makes a leader step down. "
             "CheckQuorum and `read-mode: lease` turn this rule on. `vote-heeds-leader` turns it on only for real "
             "vote requests, and `pre-vote-heeds-leader` only for PreVote requests. A read lease is safe only with this "
-            "rule. Without the rule, a leader could answer a read with an old value. With `read-mode: lease`, a "
-            "restarted node doesn't vote until the shortest election timeout has passed. The node waits because it "
-            "might have answered a leader just before the restart. That leader's read lease might still be valid. In "
-            "a leadership transfer, even a restarted node can vote immediately."
+            "rule. Without the rule, a leader could answer a read with an old value. A node can answer a "
+            "leader, and then restart immediately. After this restart, the leader's read lease can still be valid. So "
+            "with `read-mode: lease`, a restarted node doesn't vote until the shortest election timeout has passed. "
+            "In a leadership transfer, even a restarted node can vote immediately."
         ),
         "Liveness",
         (

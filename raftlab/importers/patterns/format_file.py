@@ -187,7 +187,7 @@ def _line_pattern(reader: Reader, parts: dict[str, str], shared: set[str]) -> Li
         return LinePattern(match, (), keys["skip"].text() or stored("skipped by the patterns"), unless)
     if "event" not in keys:
         reader.wrong(
-            tr("this pattern needs the key 'event'. To skip its lines instead, add the key 'skip' with a reason")
+            tr("this pattern needs the key 'event'. To ignore the log lines that match it, write `skip: REASON`")
         )
     written = [keys, *(item.fields(("event",), _STEP_KEYS) for item in _items(keys.get("then")))]
     steps = tuple(_step(each, parts, shared.union(match.groupindex)) for each in written if "event" in each)

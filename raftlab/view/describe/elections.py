@@ -104,7 +104,7 @@ def _learned(event: e.LeaderLearned) -> str:
 def _granted(event: e.VoteGranted) -> str:
     node, candidate = event.node, event.candidate
     if event.pre and node == candidate:
-        return tr("{node} would vote for itself if an election began (PreVote)", node=node)
+        return tr("{node} counts its own yes in its PreVote round", node=node)
     if event.pre:
         return tr("{node} would vote for {candidate} if an election began (PreVote)", node=node, candidate=candidate)
     if node == candidate:
