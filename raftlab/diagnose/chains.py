@@ -299,6 +299,8 @@ def _explains(cause: Case, kind: Kind, node: str, sign: Sign) -> bool:
     is_about = node in cause.nodes or (sign.name == "unreachable" and sign.node in cause.nodes and not can_connect)
     if sign.name == "refused-lease" and cause.kind in (*_PAUSES, "pause") and sign.node in cause.nodes:
         is_about = True  # After a pause, a node reads old requests, and still trusts its old leader.
+    if sign.name == "unreachable" and node in cause.values.get("quiet", ()):
+        is_about = True  # After a pause of all nodes, each old connection has a timeout.
     if not ("any" in kind.unless or cause.kind in kind.unless or is_about):
         return False
     if _is_minor(cause) and not (is_about or kind.minor):

@@ -108,6 +108,8 @@ pause2-35:
 - n1 and n2 were probably paused at the same time.
 hostpause-34:
 - n1 was paused for about 11.9 s. n2 logged no election, so perhaps n2 was paused, too.
+allpaused-34:
+- n2 was paused for about 7.8 s. n1 and n3 logged no election, so perhaps n1 and n3 were paused, too.
 slowfollowers-35:
 - The disks of n2 and n3 became slow at the same time.
 switch-35:
