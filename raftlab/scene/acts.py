@@ -680,7 +680,8 @@ def look_of(message: m.Message, sender: str, node: str) -> MessageLook:
 def _client(beat: Beat, words: str) -> Client:
     """Return the client of a beat. A person such as "Ann" keeps the name, and every other client is called "client"."""
     who = str(beat.facts.get("client", ""))
-    return Client(who if is_person(who) else tr("client"), words, beat.facts["node"])
+    has_answer = beat.kind in ("read.answer", "client.told")
+    return Client(who if is_person(who) else tr("client"), words, beat.facts["node"], has_answer)
 
 
 def _reaches_higher_term(cluster: Cluster, leader: str) -> bool:

@@ -102,18 +102,17 @@ def with_buyers(picture: Picture, cluster: Cluster, sold: Sequence[Sale], untold
             own = buyer  # The bar counts this buyer's entry, so the bar makes room for the buyer.
         elif own is None or own.node != row.name:
             others.append(buyer)
-    if own and own.words == tr("has the answer") and sold and sold[-1].client == own.name:
-        own = replace(own, words=tr_as("client", "has a ticket"))
+    if own and own.has_answer and sold and sold[-1].client == own.name:
+        own = Client(own.name, tr_as("client", "has a ticket"), own.node)
     tickets = tuple(dict.fromkeys(it.command for it in sold))
     return replace(picture, client=own, waiting=tuple(others), tickets=tickets)
 
 
 def with_answer(picture: Picture, beat: Beat) -> Picture:
     """Return the picture of an answer to a read. The reader's words say who owns the seat."""
-    if picture.client is None or picture.client.words != tr("has the answer"):
+    if picture.client is None or not picture.client.has_answer:
         return picture
-    seat, owner = beat.facts["key"], beat.facts["value"].replace("`", "")
-    is_free = owner == tr("no {key}", key=seat)
+    seat, owner, is_free = beat.facts["key"], beat.facts["value"].replace("`", ""), beat.facts["is_missing"]
     words = tr("hears: {seat} is free", seat=seat) if is_free else tr("hears: {person}", person=owner)
     return replace(picture, client=replace(picture.client, words=words))
 

@@ -165,11 +165,15 @@ class Arrow(Struct, frozen=True):
 
 
 class Client(Struct, frozen=True):
-    """A client in a picture. It sends its request to `node`, and `words` appear beside its name."""
+    """A client in a picture. It sends its request to `node`, and `words` appear beside its name.
+
+    With `has_answer`, the words announce an answer. A lecture can replace them with more exact words.
+    """
 
     name: str
     words: str
     node: str
+    has_answer: bool = False
 
 
 class Picture(Struct, frozen=True):

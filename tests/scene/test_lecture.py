@@ -5,11 +5,13 @@ from __future__ import annotations
 from functools import cache
 
 import pytest
+from msgspec.structs import replace
 
 from raftlab.content import data_path
 from raftlab.core.events import ClientAsked
 from raftlab.scene.colours import DARK, term_colour
 from raftlab.scene.drawing import Drawing
+from raftlab.scene.lecture_details import with_answer
 from raftlab.scene.scene import Show
 from raftlab.scene.shapes import Box, Shape, Text
 from raftlab.session.parts import lecture_parts
@@ -399,6 +401,18 @@ def test_a_wrong_answer_is_red_beside_its_reader() -> None:
     shapes = drawn(show, 2)
     assert (shapes["client Dan words"].text, shapes["client Dan words"].colour) == ("hears: y is free", DARK.bad)
     assert nodes_with("mark", show, 2) == ["n3", "n4", "n5"]
+
+
+def test_a_readers_words_dont_depend_on_the_wording_of_other_texts() -> None:
+    show = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[6].without.begin().show
+    picture, beat = show.act(2).end, show.beats[2].facts.get("of") or show.beats[2]
+    assert picture.client is not None
+    picture = replace(picture, client=replace(picture.client, words="other words"))
+
+    client = with_answer(picture, replace(beat, facts={**beat.facts, "value": "other words"})).client
+
+    assert client is not None
+    assert client.words == "hears: y is free"
 
 
 def test_two_bars_leave_room_for_the_buyer_of_their_entry() -> None:

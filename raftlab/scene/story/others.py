@@ -397,6 +397,7 @@ class Clients:
             )
         walk = self.walk
         facts: dict[str, Any] = {"node": event.node, "text": text, "value": answer, "key": key}
+        facts["is_missing"] = value is None
         if not walk.has("read.answer", **facts, situation=walk.situation):
             client = _title(getattr(event, "client", ""))
             walk.note("read.answer", **facts, because=because, situation=walk.situation, client=client)
