@@ -181,7 +181,8 @@ class AllRuns(SearchedRuns):
         """Yield sentences for a search that has found nothing. They say what this proves, and what it doesn't prove."""
         if not self.done:
             yield tr("The answer is partial: the search stopped early. It has found nothing so far.")
-            yield tr("The search has checked all runs up to step {count}.", count=len(self.search.levels) - 1)
+            count = len(self.search.levels) - 1
+            yield tr("Within the limits, the search has checked all runs up to step {count}.", count=count)
             yield from self._needed_limits(self.reach) if self.reach else self._needed_clients()
         elif self.reach:
             yield tr("No run within the limits reaches `{text}` at the end of a step.", text=self.reach.text)

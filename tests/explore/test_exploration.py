@@ -149,6 +149,36 @@ def test_a_wrong_win_is_marked_before_the_empty_entry() -> None:
     )
 
 
+def test_a_wrong_commit_is_marked_before_the_next_list_of_voters() -> None:
+    off = ("quorum-of-the-union",)
+    timeline = finished(explore(off, default_limits(off).changed(["learners=2"]))).timeline
+    assert timeline is not None
+
+    assert [beat.sentence for beat in tell(timeline).beats[2:6]] == [
+        "n1 starts to change the list of voters to: n1, n2, n3, n4, n5.",
+        "n1 commits entry 1.",
+        "Here n1 makes a mistake, because a rule is off.",
+        "n1 stores a new list of voters: n1, n2, n3, n4, n5.",
+    ]
+
+
+def test_only_a_candidate_that_has_voted_for_another_node_is_said_to_vote_twice() -> None:
+    timeline = breaks("stand-without-raising-term").timeline
+    assert timeline is not None
+
+    assert [beat.sentence for beat in tell(timeline).beats if beat.kind == "found.mistake"] == [
+        "Here n1 makes a mistake, because a rule is off.",
+        "Here n2 votes twice in term 0: for n1, and now for itself.",
+    ]
+
+
+def test_a_clean_answer_about_one_guarantee_holds_only_within_the_limits() -> None:
+    exploration = explore(("vote-twice",), guarantee="log-matching")
+
+    assert exploration.result().sentences[1].startswith("Within the limits, the search has checked all runs")
+    assert "With larger limits, the result can be different." in finished(exploration).sentences
+
+
 def test_a_story_names_the_first_voters_and_each_removed_voter() -> None:
     timeline = breaks("change-before-own-commit").timeline
     assert timeline is not None

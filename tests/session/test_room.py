@@ -774,6 +774,27 @@ def test_after_a_win_the_experiment_goes_well_with_the_rule_on(secret: str) -> N
     assert room.panel().buttons[0].label == "Play again"
 
 
+def test_a_winner_can_play_again_at_once() -> None:
+    reader = Reader("#/break/game")
+    reader.use("Name the rule")
+    for name in suspects():
+        if "You found it!" not in reader.view.text:
+            reader.use(content().rules[name].title)
+    assert "You found it!" in reader.view.text
+
+    reader.use("Play again")
+
+    assert "Choose an experiment" in reader.view.text
+
+
+def test_a_refused_vote_has_its_reason() -> None:
+    cut = Partition((("n3",), ("n1", "n2")))
+    run = SecretRun("", [cut, SetTimer("n1", 0), Heal(), SetTimer("n3", 0)])
+
+    reason = run.player.show.beats[-1].reason
+    assert reason == "n1 and n2 refuse to vote for n3: they have already voted in term 1."
+
+
 @pytest.mark.parametrize("guess", "15")
 def test_the_end_of_a_run_explains_the_name_of_the_guarantee(guess: str) -> None:
     note = at_the_end("stale-read", guess).panel().note

@@ -13,7 +13,7 @@ from raftlab.core.origin import FOUND_RUN
 from raftlab.core.rulebook import RULES
 from raftlab.core.rulebook.rule import GUARANTEES
 from raftlab.core.widths import cells
-from raftlab.language import sentences, shown, tr, tr_as
+from raftlab.language import sentences, shown, tr, tr_as, tr_count
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.words import entry_name, list_or_count, tight
 from raftlab.view.message_words import is_heartbeat
@@ -283,8 +283,7 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
     for entry in step.new_entries():
         if entry.kind == "config" and step.all(e.CommandGiven):
             config = Config.parse(entry.text)
-            sentence = tr("{name} stores a new list of voters: {voters}.", name=name, voters=", ".join(config.voters))
-            return sentence, *_voter_changes(step.before.config, config, entry.index)
+            return _list_sentence(name, config), *_voter_changes(step.before.config, config, entry.index)
     if any(it.reason == "own term" for it in step.all(e.ConfigRefused)):  # not for people
         why = tr("It has not committed an entry of its own term yet.")
         return tr("{name} refuses to change the voters.", name=name), why
@@ -320,6 +319,15 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
             else tr("{name} sends a heartbeat: a message without entries.", name=name),
         )
     return ()
+
+
+def _list_sentence(name: str, config: Config) -> str:
+    """Return the sentence for a leader that stores a list of voters. A joint configuration only starts a change."""
+    if config.outgoing:
+        return tr(
+            "{name} starts to change the list of voters to: {voters}.", name=name, voters=", ".join(config.voters)
+        )
+    return tr("{name} stores a new list of voters: {voters}.", name=name, voters=", ".join(config.voters))
 
 
 def _voter_changes(old: Config, new: Config, index: int) -> Iterator[str]:
@@ -393,6 +401,8 @@ def _effects(step: NodeStep) -> Iterator[str]:
     for refusal in step.all(e.VoteRefused):
         if refusal.reason == "log":
             yield tr("{name} refuses to vote: {candidate}'s log is behind.", name=name, candidate=refusal.candidate)
+        elif refusal.reason == "voted":
+            yield _already_voted(step.timeline, refusal)
         elif not steps_down:
             yield tr("{name} refuses to vote for {candidate}.", name=name, candidate=refusal.candidate)
     for refused in step.all(e.AppendRefused):
@@ -468,6 +478,21 @@ def _effects(step: NodeStep) -> Iterator[str]:
         )
     if step.all(e.NodeRestarted) and new.config != old.config:
         yield tr("{name} uses an old list of voters again: {voters}.", name=name, voters=_voters(new.config))
+
+
+def _already_voted(timeline: Timeline, refusal: e.VoteRefused) -> str:
+    """Return one sentence for all nodes that refuse a second vote at this moment. A caption has no room for two."""
+    same = (refusal.at_us, refusal.candidate, refusal.term, refusal.reason)
+    refusals = [it for it in timeline if isinstance(it, e.VoteRefused)]
+    names = sorted({it.node for it in refusals if it.node and (it.at_us, it.candidate, it.term, it.reason) == same})
+    return tr_count(
+        "{nodes} refuses to vote for {candidate}: it has already voted in term {term}.",
+        "{nodes} refuse to vote for {candidate}: they have already voted in term {term}.",
+        len(names),
+        nodes=list_or_count(names, 9),
+        candidate=refusal.candidate,
+        term=refusal.term,
+    )
 
 
 def _details(step: NodeStep, sender: str) -> Iterator[str]:
@@ -549,7 +574,7 @@ def _commits_and_lists(step: NodeStep) -> Iterator[Beat]:
         entries, arrivals = entries[len(earlier) :], []
         config = Config.parse(stored.text)
         yield step.beat(
-            tr("{name} stores a new list of voters: {voters}.", name=name, voters=", ".join(config.voters)),
+            _list_sentence(name, config),
             tr("Entry {index} contains this list.", index=stored.index),
             tr("The old list is still valid, too.") if config.outgoing else tr("Now only this list is valid."),
             kind="found.still",
@@ -596,7 +621,7 @@ def _commit(step: NodeStep, entries: list[Entry], arrivals: list[int]) -> Beat:
             for it in have
             if nodes[it].durable_index < entry.index
         ]
-    return step.beat(_commit_sentence(step, entries), *notes, arrivals=arrivals)
+    return step.beat(_commit_sentence(step, entries), *notes, arrivals=arrivals, is_commit=True)
 
 
 def _commit_sentence(step: NodeStep, entries: Iterable[Entry]) -> str:
@@ -615,16 +640,28 @@ def _add_mistakes(steps: list[NodeStep], beats: list[Beat]) -> None:
     off = steps[0].timeline.header.modified if steps else ()
     for variant in [it for rule in RULES for it in rule.variants if it.id in off]:
         for step, correct in _wrong_steps(steps, off, variant.id).items():
-            beat = next((it for it in beats if it.facts["start"] <= step.start <= it.position), step.beat(""))
-            place = len(beats)
-            if beat in beats and (beat.kind == "elect.win" or e.ConfigRefused in map(type, correct)):
-                place = beats.index(beat) + 1  # The mistake is the win or the membership change, not what follows it.
-            sentence, facts = (
-                tr("Here {name} makes a mistake, because a rule is off.", name=step.name),
-                {"node": step.name, "start": step.start},
-            )
+            own = [it for it in beats if it.facts["start"] <= step.start <= it.position]
+            # If the mistake is a win, a commit or a membership change, show it before the beats that follow from it.
+            place = next((beats.index(it) + 1 for it in own if _is_wrong(it, correct)), len(beats))
+            beat, facts = (own or [step.beat("")])[0], {"node": step.name, "start": step.start}
             reason = tr("This is the mistake: {sentence}", sentence=variant.sentence)
-            beats.insert(place, Beat("found.mistake", beat.position, beat.at_us, facts, 99, sentence, reason))
+            beats.insert(place, Beat("found.mistake", beat.position, beat.at_us, facts, 99, _mistake(step), reason))
+
+
+def _is_wrong(beat: Beat, correct: list[e.Event]) -> bool:
+    """Return whether a beat shows a win, or a commit or membership change that the `correct` events don't have."""
+    kinds = set(map(type, correct))
+    is_wrong_commit = "is_commit" in beat.facts and e.CommitAdvanced not in kinds
+    return beat.kind == "elect.win" or is_wrong_commit or e.ConfigRefused in kinds
+
+
+def _mistake(step: NodeStep) -> str:
+    """Return the sentence for a step with a mistake. A candidate's own vote has no other sentence, so name it here."""
+    name, term, other = step.name, step.before.current_term, step.before.voted_for
+    if step.all(e.BecameCandidate) and step.after.current_term == term and other not in (None, name):
+        text = tr("Here {name} votes twice in term {term}: for {other}, and now for itself.")
+        return text.format(name=name, term=term, other=other)
+    return tr("Here {name} makes a mistake, because a rule is off.", name=name)
 
 
 def _wrong_steps(steps: list[NodeStep], off: tuple[str, ...], variant: str) -> dict[NodeStep, list[e.Event]]:

@@ -300,7 +300,7 @@ class Game:
             note=picture,
             news=tr("**Why the rule exists:** {why}", why=rule.why),
             harm=harm_of(rule.protects),
-            buttons=[main, self._previous_button(), _LEAVE],
+            buttons=[main, self._previous_button(), Button(tr("Play again"), self._begin, "g"), _LEAVE],
             player=player,
         )
 
