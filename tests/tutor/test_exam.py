@@ -17,7 +17,7 @@ from raftlab.tui.learn import LearnScreen
 from raftlab.tutor import Progress, open_lesson
 from raftlab.tutor.exam import questions, result_sheet
 from raftlab.tutor.progress import FirstTry, StepRecord
-from tests.tui.screens import SMALL, showing
+from tests.tui.screens import SMALL, showing, words_on
 from tests.tutor.small import STRUCTURE, play, small
 
 EXAM = STRUCTURE.replace("    answer:", "    taught-in: elections\n    answer:")
@@ -152,3 +152,15 @@ def test_a_question_that_the_teacher_has_added_is_not_solved_for_the_learner() -
     progress.move_to(lesson.name, lesson.steps[added + 2].id)
 
     assert LessonPlay(lesson, words, progress).index == added
+
+
+@pytest.mark.parametrize(
+    ("step", "line"),
+    [
+        ("vote-code", "Save term and vote. Say yes."),
+        ("store-code", "Save my log, then say: yes, up to the last entry that the message names."),
+    ],
+)
+async def test_the_code_saves_before_it_says_yes_and_fits_a_small_screen(step: str, line: str) -> None:
+    async with showing(lambda: LearnScreen(final_exam(step)), SMALL) as (app, _):
+        assert line in words_on(app)
