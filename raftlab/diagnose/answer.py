@@ -721,7 +721,9 @@ class _Writer:
         """Return whether all voters follow one leader at the end, and the files show the end of each trouble."""
         lasts = {(it.kind, *it.nodes): it for it in self.outcomes}.values()
         # The cluster can have a leader again and still have such trouble.
-        can_last = any(kinds()[it.kind].until == "unknown" or it.kind == "many-elections" for it in lasts)
+        can_last = any(
+            kinds()[it.kind].until == "unknown" or it.kind in ("many-elections", "late-answers") for it in lasts
+        )
         # A node that returns disturbs the cluster only until the next election.
         rest = (it for it in lasts if not (it.values.get("away") and "new_leader" in it.marks))
         ended = ("back" in it.marks or it.kind == "paused" or self.outcomes[it].works_again for it in rest)

@@ -248,5 +248,5 @@ def test_no_advice_only_says_to_repair_something(source: str) -> None:
 def test_a_late_answer_is_an_answer() -> None:
     text = as_text(diagnosed(OUTAGES / "slowlinks-34" / "n1.log.gz"), 500)
 
-    assert "Some answers arrived too late." in text
+    assert "the answers to the vote requests came too late" in text
     assert "no answer" not in text

@@ -66,3 +66,10 @@ def test_a_paused_voter_reads_the_requests_in_their_order(tmp_path: Path) -> Non
     events = read([voter, write(tmp_path / "n2.log", *asks)]).events
 
     assert [event.term for event in events if isinstance(event, VoteRefused)] == [3, 4, 5]
+
+
+def test_a_request_that_arrives_later_was_not_the_ignored_one() -> None:
+    events = read(sorted((ROOT / "tests" / "data" / "outages" / "delayed-34").iterdir())).events
+
+    ignored = [it for it in events if isinstance(it, VoteRefused) and it.reason == "lease" and it.node == "n2"]
+    assert [it.term for it in ignored] == [3, 3]

@@ -45,11 +45,15 @@ def followers_lose_patience(case: Case) -> bool:
         # If a follower's log file is missing, the leader's file still shows this follower's request.
         ignored = history.all("refused-lease", case.node, leads.at_us + MOMENT, end_us)
         searches += [replace(it, node=it.peer) for it in ignored if it.peer not in history.files]
-        asks = next((it for it in searches if it.node != case.node and _waits_too_short(case, leads, it)), None)
-        if asks and not history.period("down", case.node, asks.at_us):
-            rounds.append({"leads": leads, "asks": asks})
-            case.end_us = asks.end_us
-    case.marks |= rounds[0] if rounds else {}
+        early = [it for it in searches if it.node != case.node and _waits_too_short(case, leads, it)]
+        # The next heartbeat ends such a search. A later search that lasts longer has another cause.
+        for asks in early[:1] + [it for it in early[1:] if it.end_us - it.at_us < 3 * SECOND]:
+            if not history.period("down", case.node, asks.at_us):
+                rounds.append({"leads": leads, "asks": asks})
+                case.end_us = max(case.end_us, asks.end_us)
+    if rounds:
+        case.marks |= rounds[0]
+        case.mark("timeout", _short_timeout(case, rounds[0]["asks"]))
     case.values["rounds"] = len(rounds) if len(rounds) > 1 else 0
     case.mark_new_leader(case.node)
     return bool(rounds)
@@ -57,15 +61,20 @@ def followers_lose_patience(case: Case) -> bool:
 
 def _waits_too_short(case: Case, leads: Sign, search: Sign) -> bool:
     """Return whether a follower's election timeout can end between two heartbeats of the leader."""
-    history, interval_us = case.history, logged_duration(case.values["setting"]) or 0
-    election = history.first("election", search.node, search.at_us)
+    election = case.history.first("election", search.node, search.at_us)
     if election and election.values["planned"]:
         return False
-    settings = history.all("setting", search.node, end_us=search.at_us)
-    timeouts_ms = [it.values["value"] for it in settings if it.values["flag"] == "election-timeout"]
-    if timeouts_ms and 0 < (logged_duration(timeouts_ms[-1] + "ms") or 0) < interval_us:
+    if _short_timeout(case, search):
         return True  # The election can come much later: entries from clients also reset the timer.
-    return search.at_us <= leads.at_us + max(3 * SECOND, interval_us)
+    return search.at_us <= leads.at_us + max(3 * SECOND, logged_duration(case.values["setting"]) or 0)
+
+
+def _short_timeout(case: Case, search: Sign) -> Sign | None:
+    """Return the setting of the follower's election timeout, if this timeout is shorter than a heartbeat interval."""
+    settings = case.history.all("setting", search.node, end_us=search.at_us)
+    last = next((it for it in reversed(settings) if it.values["flag"] == "election-timeout"), None)
+    timeout_us = logged_duration(last.values["value"] + "ms") if last else None
+    return last if 0 < (timeout_us or 0) < (logged_duration(case.values["setting"]) or 0) else None
 
 
 def writer_leads(case: Case) -> bool:
@@ -260,11 +269,19 @@ def _answers(case: Case, end_us: int) -> list[Sign]:
     return [it for name in names for it in case.history.all(name, case.node, case.start_us, end_us)]
 
 
-def note_late_answers(case: Case) -> bool:
-    """Mark the first late answer, if at least 3 answers arrived after their elections had ended. Return True."""
-    late = case.history.all("late-answer", case.node, case.start_us, case.end_us)
-    case.mark("late", late[0] if len(late) >= 3 else None)
-    return True
+def answers_come_late(case: Case) -> bool:
+    """Check that the nodes have no leader, and that the node gets late answers at 3 or more different times.
+
+    After a partition or a pause, the waiting answers would all arrive together.
+    """
+    history = case.history
+    late = history.all("late-answer", case.node, case.start_us, case.end_us)
+    if sum(later.at_us - earlier.at_us > MOMENT for earlier, later in pairwise(late)) < 2:
+        return False
+    searching = {it.node for it in history.all("search", "", case.start_us, case.end_us)}
+    is_led = history.first("new-leader", start_us=case.start_us + SECOND, end_us=late[-1].at_us)
+    is_common = case.is_majority(len(searching)) or searching.issuperset(history.files)
+    return is_common and not is_led and case.mark("late", late[0])
 
 
 def others_have_a_leader(case: Case) -> bool:

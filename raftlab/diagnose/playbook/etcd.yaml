@@ -575,11 +575,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       command: *force
       reason: "Risk: you lose all changes that {node} doesn't have. The flag also removes all other nodes from the cluster. Later, add them again one by one, each with an empty data directory. Next time, use `--learner` when you add a node."
-  many-elections:
+  late-answers: &measure-delay
     - text: Measure the network delay between the nodes.
       command: ping -c 20 OTHER_NODE
       reason: "`--election-timeout` should be at least 10 times as long as a round trip between two nodes."
     - {text: "If the network is fast, look for a busy disk or CPU on each node.", command: iostat -x 1 5}
+  many-elections: *measure-delay
   file-limit:
     - text: Raise the limit for open files. Set `LimitNOFILE=65536` in etcd's systemd service.
       reason: Then run `systemctl daemon-reload`. etcd gets the new limit only at its next start.

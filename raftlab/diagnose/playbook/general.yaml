@@ -128,12 +128,13 @@ advice:
   log-behind:
     - text: "Check that {unreached} <unreached:is|are> running, and that {callers} can reach <unreached:it|them>. If a node is down, start it with its old data."
       reason: &keep-data "Don't delete the data of {others}. Perhaps this data contains the only copy of some entries."
-    - {text: "{?all_reached}If there is no leader, start the nodes that are down.", reason: *keep-data}
+    - {text: "{?all_reached}If there is no leader, check that all nodes are running. If a node is down, start it.", reason: *keep-data}
     - {text: "{?moved}Turn on PreVote, if your system has it.", reason: "With PreVote, a node raises the term only if a majority would vote for it. In etcd 3.4 and newer, the flag is `--pre-vote=true`."}
     - text: "Find out why {node}'s log was behind."
       reason: A node misses entries while it is down or cut off. So check the node's log file and its network.
-  votes-refused: [{text: "Also give raftlab the log files of {others}. These files show why the candidate didn't get the votes.", reason: Often the candidate's log is older than the voter's log.}]
-  many-elections: [{text: Check that the election timeouts are random and much longer than a round trip.}]
+  votes-refused: [{text: "Read the log files of {others} at {refusal.time}. These files can show why the candidate didn't get the votes.", reason: "A node refuses if the candidate's log is behind, if the candidate's term is too low, or if it has already voted."}]
+  many-elections: &check-timeouts [{text: Check that the election timeouts are random and much longer than a round trip.}]
+  late-answers: *check-timeouts
   leader-lost:
     - text: "{?absent}Also give raftlab the log file of {node}."
     - text: "Check {node}'s network, CPU and disk at {time} and shortly before."

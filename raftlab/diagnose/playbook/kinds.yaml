@@ -583,8 +583,8 @@ short-timeout:
 rare-heartbeats:
   when: [followers_lose_patience]
   headline: "Leader {node} waited {setting} between heartbeats, and {asks} started an election."
-  effect: ["For this reason, followers started at least {rounds} elections. The first election began at {asks.time}.", "This election begins at {asks.time}."]
-  steps: {first: "{node} starts with a heartbeat interval of {setting}.", leads: "{node} becomes the leader.", asks: "{asks} asks for votes.", new_leader: *leads, stop: *stops}
+  effect: ["For this reason, followers asked for votes at least {rounds} times. The first time was at {asks.time}.", "This election begins at {asks.time}."]
+  steps: {first: "{node} starts with a heartbeat interval of {setting}.", timeout: "{timeout} starts with an election timeout of only {timeout.value} ms.", asks: "{asks} asks for votes.", new_leader: *leads, leads: "{node} becomes the leader.", stop: *stops}
 term-won-twice:
   until: unknown
   sign: started
@@ -892,12 +892,26 @@ paused-together:  # chains.py makes this kind from several pauses that end toget
     also_wakes: "{also_wakes} writes to its log file again."
     alone: ["{?alone_led}{alone} steps down, because no majority answers.", "{alone} finds no majority."]
     first: "{?error}{first} gets no answer from {peer}."
+late-answers:
+  symptom: true
+  sign: search
+  each: sign
+  when: [answers_come_late, name_all_who_search]
+  unless: [any, late-answers]
+  headline: "The elections of {nodes} failed, because the answers to the vote requests came too late."
+  effect: &no-leader ["The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "{node} finds no leader. The files show this from {time} to {end}, but it can last longer."]
+  steps:
+    late: "{node} ignores {late.peer}'s answer: {node} is already in a higher term."
+    first_try: "{node} begins to ask for votes. It asks at least {tries}."
+    gave_up: &gives-up "{node} steps down, because no majority answers."
+    back: &follows ["{?leads_itself}{node} is now the leader.", "{node} has a leader again: {back.peer}."]
+    last_try: "{node} asks for votes again."
 returning-node:
   sign: higher-term
   about: peer
   each: sign
   when: [term_has_no_leader, writer_leads, note_earlier_trouble]
-  unless: [slow-disk, paused, paused-leader, paused-follower, majority-lost]
+  unless: [slow-disk, paused, paused-leader, paused-follower, majority-lost, late-answers]
   headline:
     - "{?away}{?gave_up}Leader {node} lost contact with the majority. Later, {node} returned and made the new leader step down."
     - "{?away}{node} lost contact with the leader and started elections. Then {node} returned and made the leader step down."
@@ -909,7 +923,7 @@ returning-node:
     asks: "{node} begins to ask for votes."
     heard: "{heard} ignores {node}'s request, because the cluster has a leader. But {node} keeps its higher term."
     slow: "A request to {node} took {slow.took}. It began before the election. Perhaps {node} was slow, or it got no messages from the leader."
-    gave_up: &gives-up "{node} steps down, because no majority answers."
+    gave_up: *gives-up
     new_leader: *leads
     failed: "{failed} can't reach {node}."
 cut:
@@ -940,7 +954,7 @@ one-way-network:
     first: "{first} thinks that the cluster needs no new leader, so it ignores {node}'s request."
     first_try: "{node} hears nothing from a leader, and asks for votes."
     last: "{last} ignores one more request from {node}."
-    back: &follows ["{?leads_itself}{node} is now the leader.", "{node} has a leader again: {back.peer}."]
+    back: *follows
 unused-address:
   sign: address-updated
   about: peer
@@ -970,7 +984,7 @@ cut-off:
   headline:
     - "{?absent}{node} could not hear leader {leader}."
     - "{node} was cut off from the majority. The other nodes continued with leader {leader}."
-  effect: &no-leader ["The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} to {end}, and perhaps for longer, {node} finds no leader."]
+  effect: *no-leader
   steps: &search-steps
     first_try: ["{?one_try}{node} asks for votes. It gets no answer from {silent}.", "{?one_try}{node} asks for votes.", "{node} begins to ask for votes. It asks at least {tries}, and gets no answer from {silent}.", "{node} begins to ask for votes. It asks at least {tries}."]
     gave_up: *gives-up
@@ -1009,7 +1023,7 @@ no-majority:
   sign: search
   each: sign
   when: [keeps_asking, few_answer, some_hear_nothing, is_after_the_first_start, name_all_who_search, note_who_is_missing]
-  unless: [node, no-majority, majority-lost, all-ended, cut, pause]
+  unless: [node, no-majority, majority-lost, all-ended, cut, pause, rare-heartbeats]
   headline:
     - "{?gave_up}Leader {node} lost its majority: {silent} didn't answer."
     - "{?gave_up}{node} lost its majority and stepped down."
@@ -1030,7 +1044,7 @@ log-behind:
   effect:
     - "After that, the cluster had no leader for {leaderless}. It had a leader again at {new_leader.time}."
     - "{?callers}{?unreached}Each of these two problems can cost a candidate a vote. If nobody gets a majority, the cluster has no leader, and can't write."
-    - "From {time} on, {others} refused to vote for {node}."
+    - "{others} refused to vote for {node}, for example at {time}."
   steps:
     first: "{first} refuses to vote for {node}, whose log is behind."
     raised: "{raised} sees {node}'s higher term, and moves to term {term}."
@@ -1224,14 +1238,13 @@ many-elections:
   symptom: true
   sign: search
   each: sign
-  when: [keeps_asking, is_after_the_first_start, name_all_who_search, note_late_answers]
+  when: [keeps_asking, is_after_the_first_start, name_all_who_search]
   unless: [any, many-elections]
   headline:
-    - "{?late}{nodes} started several elections without success. Some answers arrived too late."
     - "{?never_a_leader}The cluster never had a leader: {nodes} started several elections without success."
     - "{nodes} started several elections without success."
   effect: *no-leader
-  steps: {<<: *search-steps, late: "{node} ignores {late.peer}'s answer: {node} is already in a later term."}
+  steps: *search-steps
 silent-leader:
   symptom: true
   sign: new-leader

@@ -60,9 +60,11 @@ def pair(streams: Sequence[Sequence[Fact]]) -> dict[str, Fact | str]:
         key = arrived_key(fact)
         if key is not None:
             _link(fact, key, sendings.get(key, ()))
-        elif fact.form == "vote_ignored_lease":
-            _link_ignored(fact, asked)
         _follow_leader(fact, leaders)
+    # These lines don't show the request's term. So they get only the requests that no other line has taken.
+    for fact in facts:
+        if fact.form == "vote_ignored_lease":
+            _link_ignored(fact, asked)
     return leaders
 
 

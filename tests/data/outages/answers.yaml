@@ -73,9 +73,9 @@ killeach-34:
 killl-34:
 - Leader n1 ended suddenly, and n2 replaced it.
 latency-34:
-- n1, n2 and n3 started several elections without success. Some answers arrived too late.
+- The elections of n1, n2 and n3 failed, because the answers to the vote requests came too late.
 latency-35:
-- n1, n2 and n3 started several elections without success. Some answers arrived too late.
+- The elections of n1, n2 and n3 failed, because the answers to the vote requests came too late.
 learner-35:
 - Somebody tried to promote learner n4 while its log was too far behind.
 longfreeze-35:
@@ -282,9 +282,16 @@ removedown-35:
 twodamaged-34:
 - "e2 and e3 could not start: some of their data files were damaged or missing."
 slowlinks-34:
-- n1, n2 and n3 started several elections without success. Some answers arrived too late.
+- The elections of n1, n2 and n3 failed, because the answers to the vote requests came too late.
 addghost-34:
 - Somebody added node 98fe54c5cd3f474, but it didn't answer. n3 didn't answer either, so leader n2 lost its majority.
 - n3 was stopped with a signal.
 copyrun-34:
 - The process at n3's address had the ID of n2.
+delayed-34:
+- The elections of n1, n2 and n3 failed, because the answers to the vote requests came too late.
+delayedprevote-34:
+- The elections of n1, n2 and n3 failed, because the answers to the vote requests came too late.
+timers-34:
+- Leader n1 waited 1s between heartbeats, and n3 started an election.
+- n3 was stopped with a signal.
