@@ -11,13 +11,16 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.events import (
+    BecameCandidate,
     BecameFollower,
+    BecamePreCandidate,
     Event,
     MessageReceived,
     NodeCrashed,
     NodeObserved,
     NodePaused,
     TermAdvanced,
+    VoteCounted,
 )
 from raftlab.diagnose.answer import Finding, Step
 from raftlab.diagnose.changes import added_nodes
@@ -185,10 +188,13 @@ def shown_at(step: Step, history: History, timeline: Timeline) -> int:
     if step.at_us < event.at_us:
         return _first_at(timeline, step.at_us)
     sees_term = any(it.position == step.event for it in history.all("higher-term", "", step.at_us, step.at_us))
-    if sees_term or isinstance(event, MessageReceived | TermAdvanced) or event.rule == "check_quorum":
+    starts_election = isinstance(event, BecameCandidate | BecamePreCandidate)
+    effect = VoteCounted if starts_election else BecameFollower
+    can_step_down = sees_term or isinstance(event, MessageReceived | TermAdvanced) or event.rule == "check_quorum"
+    if starts_election or can_step_down:
         for position in range(step.event, min(step.event + 4, len(timeline))):
             later = timeline.event(position)
-            if isinstance(later, BecameFollower) and later.node == event.node:
+            if isinstance(later, effect) and later.node == event.node:
                 return position
     return step.event
 

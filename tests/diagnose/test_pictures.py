@@ -7,6 +7,7 @@ from tempfile import mkdtemp
 
 import pytest
 
+from raftlab.core.events import VoteCounted
 from raftlab.diagnose import diagnose
 from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.changes import changes_before
@@ -199,3 +200,11 @@ def test_a_node_can_lead_before_its_file_begins(tmp_path: Path, beginning: str, 
     found = periods(history_of(timeline), diagnose(timeline).findings, timeline.end_us)
 
     assert [f"{it.kind} {second(it.from_us)}-{second(it.to_us)}" for it in found if it.kind == "unsure"] == expected
+
+
+@pytest.mark.parametrize("name", ["delayed-34", "delayedprevote-34"])
+def test_the_picture_of_a_new_candidate_shows_its_own_vote(name: str) -> None:
+    timeline = open_traces([str(Path(__file__).parents[1] / "data" / "outages" / name)]).timeline
+    (step,) = [it for it in diagnose(timeline, "trace").findings[0].steps if "begins to ask" in it.text]
+
+    assert isinstance(timeline.event(shown_at(step, history_of(timeline), timeline)), VoteCounted)

@@ -24,6 +24,8 @@ def empty_nodes_elect(case: Case) -> bool:
     changes = changes_before(history, case.start_us, case.end_us)
     case.values["moved"] = {it.sign.node for it in changes if it.values.get("flag") == "data-dir"} >= set(case.nodes)
     case.mark("before", history.last("new-leader", end_us=case.start_us))
+    first_starts = {it.node: it for it in reversed(case.signs)}
+    case.mark("last_start", max(first_starts.values(), key=lambda it: it.at_us))
     if not (new and new.node in case.nodes and case.is_majority(len(case.nodes))):
         return False
     for name in case.values["rest"]:

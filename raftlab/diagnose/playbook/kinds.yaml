@@ -83,7 +83,7 @@ empty-majority:
     - "{nodes} lost <nodes:its|their> data and formed a new, empty cluster."
   effect: ["From {time} on, the cluster lacked the old keys. Perhaps these keys are still on {rest}.", "From {time} on, the cluster lacked the old keys."]
   steps:
-    first: "{seen} <seen:starts|start> without data."
+    last_start: "{seen} <seen:starts|start> without data."
     new_leader: "{new_leader} leads the empty cluster in term {new_leader.term}."
     joins: "{joins} follows the new leader. New entries can now mix with {joins}'s old data."
     before: "{before} leads the old cluster in term {before.term}."
