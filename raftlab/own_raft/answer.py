@@ -10,6 +10,7 @@ from msgspec import Struct
 
 from raftlab.core.events import InvariantBroken
 from raftlab.core.invariants.recorded import Claim, Proof, Violation
+from raftlab.core.model import FOLLOWER, LEADER
 from raftlab.core.widths import cut
 from raftlab.importers.imported import without_collector
 from raftlab.importers.source import Source
@@ -20,7 +21,7 @@ from raftlab.own_raft.recording import Recording, read_recording
 from raftlab.own_raft.rules import RULES, RuleTexts
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterator, Sequence
     from pathlib import Path
 
     from raftlab.importers.imported import Imported
@@ -31,7 +32,7 @@ _UNCHECKED: Final = {
         " and majorities."
     ),
     Claim.EVERY_CHANGE: tr(
-        "The recording doesn't show every change. So raftlab can't check the rules about majorities."
+        "The recording doesn't seem to show every change. So raftlab can't check the rules about majorities."
     ),
     Claim.VOTERS: tr(
         "The recording doesn't show which nodes are voters. So raftlab can't check the rules about majorities."
@@ -140,24 +141,8 @@ def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
                 "together."
             )
         ]
-    needs_all = any(
-        it.invariant in ("Step Down", "Election Quorum", "Quorum Commit") for it in recording.violations[:1]
-    )
-    if needs_all and Claim.NUMBERED in recording.claims:
-        notes.append(
-            tr(
-                "You can also get this result if a line is missing from the recording. Each node must record its state"
-                " before it sends a message."
-            )
-        )
-    shrinks = any(it.state.deleted and it.state.log.last_index < it.state.commit for it in recording.violations[:1])
-    if shrinks and not any(it.log.snapshot_index for it in recording.states):
-        notes.append(
-            tr(
-                "If the node takes a snapshot here, record the field `first`: the first index after the snapshot. The "
-                "number in `last` must include the entries in the snapshot."
-            )
-        )
+    notes += _other_causes(recording.violations[0], recording) if recording.violations else ()
+    notes += _election_problems(recording)
     empty = {it.node for it in recording.states if it.term == 0 < it.previous.term and not it.dead}
     if 2 * len(empty) > len(recording.nodes):
         notes.insert(
@@ -183,6 +168,62 @@ def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
     return tuple(filter(None, (shown(recording.cut_short), *notes)))
 
 
+def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
+    """Yield the possible causes of the first broken rule that the rule's advice doesn't name."""
+    state, states = first.state, recording.states
+    if first.invariant in ("Step Down", "Election Quorum", "Quorum Commit") and Claim.NUMBERED in recording.claims:
+        yield tr(
+            "You can also get this result if a line is missing from the recording. Each node must record its state"
+            " before it sends a message."
+        )
+    if state.deleted and state.log.last_index < state.commit and not any(it.log.snapshot_index for it in states):
+        yield tr(
+            "If the node takes a snapshot here, record the field `first`: the first index after the snapshot. The "
+            "number in `last` must include the entries in the snapshot."
+        )
+    may_restart = state.role is FOLLOWER and state.commit <= state.log.snapshot_index
+    if first.invariant in ("Monotonic Term", "Monotonic Commit") and may_restart:
+        yield tr(
+            "If {node} restarts here, raftlab has missed the restart. Start the recorder again each time a node "
+            "starts. If you write the lines yourself, raise the number in the field `boot`.",
+            node=state.node,
+        )
+    earlier = takewhile(lambda it: it is not state, states)
+    if state.deleted and (leader := next((it for it in earlier if it.steps_down and it.term == state.term), None)):
+        yield tr(
+            "At line {line}, {node} is still the leader, although it has moved to term {term}. If {node} sends entries "
+            "before it steps down, followers can delete correct entries. So first check the code that handles a higher "
+            "term.",
+            line=leader.line,
+            node=leader.node,
+            term=leader.term,
+        )
+
+
+def _election_problems(recording: Recording) -> Iterator[str]:
+    """Yield hints about mistakes that break no rule, but can stop the nodes from electing a leader."""
+    states = recording.states
+    if len(recording.nodes) == 1 or recording.clusters > 1:
+        return
+    candidates = {(it.term, it.node) for it in states if it.role is not FOLLOWER or it.dead}
+    kept = (it for it in states if it.keeps_vote and not it.restarted and (it.term, it.vote) not in candidates)
+    if Claim.NUMBERED in recording.claims and (state := next(kept, None)):
+        yield tr(
+            "At line {line}, {node} moves to term {term}, but still has its vote for {vote}. No line shows that {vote} "
+            "is a candidate in this term. Check that a node resets its vote when it sees a higher term.",
+            line=state.line,
+            node=state.node,
+            term=state.term,
+            vote=state.vote,
+        )
+    elif not recording.violations and not any(it.role is LEADER for it in states):
+        yield tr(
+            "No line shows a leader. If your test needs a leader, check three things. Each node must choose a new "
+            "random timeout for each election. A node must reset its vote when it sees a higher term. A candidate must "
+            "count its own vote."
+        )
+
+
 def _finding(violation: Violation, position: int, event: InvariantBroken, recording: Recording) -> Finding:
     steps = tuple(
         _step(it, at, event.index, recording) for it, (at, _) in zip(violation.proofs, event.proofs, strict=True)
@@ -206,9 +247,8 @@ def _step(proof: Proof, event: int, index: int, recording: Recording) -> Step:
     if proof.field == "log" and (entries := [it for it in state.added if it.index >= index]):
         first = [f"[{it.index},{it.term},{json.dumps(cut(it.text, 8), ensure_ascii=False)}]" for it in entries[:2]]
         marked = f'"log":[{"…" * (len(line["log"]) > len(entries))}{",".join(first)}{"…" * (len(entries) > 2)}]'
-    return Step(
-        shown(proof.text), state.file, state.line, event, state.node, state.term, state.role.value, fields, marked
-    )
+    role = LEADER if state.steps_down else state.role
+    return Step(shown(proof.text), state.file, state.line, event, state.node, state.term, role.value, fields, marked)
 
 
 def _field(line: dict[str, Any], name: str) -> str:

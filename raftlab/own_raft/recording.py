@@ -50,8 +50,8 @@ _HINTS: Final = {
     ),
     "first": tr("`first` must be the first index after the snapshot. It can't be higher than `last` + 1"),
     "log": tr(
-        '`log` must list entries in order, up to index `last`. An example is [[8,3,"x=1"],[9,3,"x=2"]]. If you use the'
-        " Python recorder, leave out the index and give only pairs: `(term, command)`"
+        "an entry in `log` has the wrong form. Give the Python recorder only pairs: `(term, command)`, not a dict. "
+        'The term must be a whole number. If you write the lines yourself, write an entry like this: [8,3,"x=1"]'
     ),
     "t": tr("`t` must be a number: the seconds since 1970"),
 }
@@ -222,8 +222,8 @@ def _states(lines: Lines, names: dict[str, str], claims: set[Claim]) -> list[Sta
             role = None if line.down else _role(line.role)
         except KeyError:
             raise TraceError(_HINTS["role"], file=file, line=number) from None
-        if role is old.role is LEADER and line.term > old.term and vote is None and old.vote is not None:
-            role = FOLLOWER  # The node is about to step down. If it doesn't, its next line shows the bug.
+        if not old.line:
+            _refuse_placeholder(line, file, number)
         state = State(
             node,
             old.log,
@@ -248,7 +248,35 @@ def _states(lines: Lines, names: dict[str, str], claims: set[Claim]) -> list[Sta
         if line.log or line.last != old.log.last_index or line.first != old.log.snapshot_index + 1:
             _change_log(state, line, claims)
         latest[node], boots[node] = state, line.boot
+    _step_down(states)
     return states
+
+
+def _refuse_placeholder(line: Line, file: str, number: int) -> None:
+    for entry in _entries(line)[:1]:
+        if entry.index == 1 and entry.term < 1:
+            text = tr(
+                "entry 1 has term {term}, so it is probably an unused placeholder. Record the log without this entry. "
+                "In Python, write `self.log[1:]`. For other languages, see the comment at the top of the recorder",
+                term=entry.term,
+            )
+            raise TraceError(text, file=file, line=number)
+
+
+def _step_down(states: list[State]) -> None:
+    """Treat each leader that has just moved to a higher term as a follower.
+
+    Correct code can record the higher term just before the leader steps down. But if one such leader is still the
+    leader in its next line, the code has a bug. Then all roles stay as the lines say.
+    """
+    moved = {
+        id(it): it
+        for it in states
+        if it.role is it.previous.role is LEADER and it.term > it.previous.term and it.previous.vote and not it.vote
+    }
+    if not any(id(it.previous) in moved and it.role is LEADER and it.vote != it.node and not it.dead for it in states):
+        for state in moved.values():
+            state.role, state.steps_down = FOLLOWER, True
 
 
 def _entries(line: Line) -> tuple[Entry, ...]:
@@ -271,7 +299,8 @@ def _change_log(state: State, line: Line, claims: set[Claim]) -> None:
     keep = new[0].index - 1 if new else line.last
     for index, entry in enumerate(new, keep + 1):
         if entry.index != index or index > line.last:
-            raise TraceError(_HINTS["log"], file=state.file, line=state.line)
+            text = tr('`log` must list entries in order, up to index `last`. An example is [[8,3,"x=1"],[9,3,"x=2"]]')
+            raise TraceError(text, file=state.file, line=state.line)
     if keep < old.last_index:  # The line may list unchanged entries again.
         for entry in new:
             had = old.entry(entry.index)

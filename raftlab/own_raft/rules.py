@@ -55,10 +55,7 @@ RULES: Final = {
         tr("The term of a node never decreases."),
         _TWO_LEADERS,
         tr("Look at all code that sets the term."),
-        tr(
-            "Copy the term from a message only if that term is higher than the node's term. If the node has "
-            "restarted here, your recorder must write a higher number in the field `boot`."
-        ),
+        tr("Copy the term from a message only if that term is higher than the node's term."),
     ),
     "Candidate Term": RuleTexts(
         "5.2",
@@ -94,6 +91,13 @@ RULES: Final = {
             "sees a higher term."
         ),
     ),
+    "Leader Creates Entries": RuleTexts(
+        "5.3",
+        tr("Only a leader creates new entries."),
+        _DIFFERENT,
+        tr("Look at the code that adds a new command to the log."),
+        tr("This code must first check that the node is still the leader. Otherwise the node must refuse the command."),
+    ),
     "Leader Append-Only": RuleTexts(
         "5.3",
         tr("A leader never deletes or changes its own entries."),
@@ -110,9 +114,10 @@ RULES: Final = {
         _LOSS,
         _APPEND_ENTRIES,
         tr(
-            "An old request with fewer entries can arrive late. At each index, compare the term in the request with "
-            "the term in the log. If no terms differ, delete nothing. Otherwise delete the first entry whose term "
-            "differs, and all entries after it."
+            "First, the node must refuse a request whose term is lower than the node's term. Second, a request with "
+            "fewer entries can arrive late. So at each index, compare the terms of the new entry and the stored entry. "
+            "If no terms differ, delete nothing. Otherwise delete the first entry whose term differs, and all entries "
+            "after it."
         ),
     ),
     "Commit Is Final": RuleTexts(
@@ -134,7 +139,7 @@ RULES: Final = {
         tr(
             "The node needs an entry at `prevLogIndex`, and this entry must have the term `prevLogTerm`. Otherwise the"
             " node must refuse the request. If an old entry conflicts with a new entry, delete the old entry and all "
-            "entries after it."
+            "entries after it. Also check that only the leader creates entries."
         ),
     ),
     "Leader Completeness": RuleTexts(
@@ -164,6 +169,7 @@ RULES: Final = {
         _LOSS,
         _LEADER_COMMIT,
         tr(
+            "Check the size of the majority: it is more than half of all nodes, such as 2 of 3 nodes. "
             "When a follower confirms a request, set its `matchIndex` to `prevLogIndex + len(entries)`. Take both "
             "values from that request. Ignore answers from older terms, and reset `matchIndex` after each election."
         ),
@@ -196,8 +202,7 @@ RULES: Final = {
         tr("Look at all code that sets the commit index."),
         tr(
             "Change the commit index only if the new value is higher. An old AppendEntries or InstallSnapshot can"
-            " arrive late. If the node has restarted here, your recorder must write a higher number in the field "
-            "`boot`."
+            " arrive late."
         ),
     ),
     "Snapshot Term": RuleTexts(

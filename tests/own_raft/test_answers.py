@@ -16,7 +16,7 @@ from raftlab.scene.colours import DARK
 from raftlab.scene.moment import Moments
 from raftlab.scene.scene import Show
 from raftlab.session import open_traces
-from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, SECOND, STORED, recording
+from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, ELECTED, SECOND, STORED, recording
 from tests.own_raft.recordings import by_timer, from_engine, write
 
 
@@ -72,6 +72,8 @@ def test_elections_against_a_connected_leader_point_to_the_timer(path, late_ms, 
         ('"commit": 0', '"commit": -1', ":1: `commit` must be"),
         ('"last": 1,', "", ":7: this line has no field `last`"),
         ('[[1, 1, "x"]]', '[[2, 1, "x"]]', ":7: `log` must list"),
+        ('[[1, 1, "x"]]', '[[1, "term", "command"]]', "not a dict"),
+        ('"log": []', '"log": [[1, 0, "None"]]', ":1: entry 1 has term 0"),
         ("}\n", "}", ":1: this line is not one JSON object"),
         ('"', "", "this file is not a recording"),
     ],
@@ -190,9 +192,13 @@ def test_the_picture_has_the_wrong_term_of_a_snapshot(path, log):
 
 @pytest.mark.parametrize(
     ("changes", "part"),
-    [("a term=2 vote=b", "code that handles a higher term"), ("c term=2 vote=b; c role=leader", "0 of 3 votes")],
+    [
+        ("a term=2 vote=b", "code that handles a higher term"),
+        ("c term=2 vote=b; c role=leader", "0 of 3 votes"),
+        ("c term=2; c role=leader", "0 of 3 votes"),
+    ],
 )
-def test_a_leader_that_voted_for_another_node_is_explained(path, changes, part):
+def test_a_leader_without_its_own_vote_is_explained(path, changes, part):
     path.write_text(recording(f"{STORED}; b term=2 role=candidate vote=b; {changes}"))
 
     assert part in run("check", path).stdout
@@ -202,3 +208,57 @@ def test_a_candidate_that_only_keeps_its_role_starts_no_election(path):
     path.write_text(recording("a term=1 role=candidate vote=a; b term=2 role=candidate vote=b; a term=2 vote=b"))
 
     assert len(open_traces([str(path)]).timeline.postings("BecameCandidate")) == 2
+
+
+@pytest.mark.parametrize("later", ["a log=12", "a role=follower; b role=leader; b term=3 vote=none; b log=13"])
+def test_a_leader_that_stays_shows_that_the_first_leader_did_not_step_down(path, later):
+    path.write_text(
+        recording(f"{STORED}; b term=2 role=candidate vote=b; c term=2 vote=b; a term=2 vote=none; {later}")
+    )
+
+    first = check(path).first
+
+    assert (first.invariant, first.line, [it.role for it in first.steps]) == ("Step Down", 11, ["leader", "leader"])
+
+
+def test_a_step_has_the_role_of_its_line(path):
+    path.write_text(recording(f"{SECOND}; a term=2 vote=none; a term=1 role=follower"))
+
+    assert [it.role for it in check(path).first.steps] == ["leader", "follower"]
+
+
+@pytest.mark.parametrize(
+    ("changes", "part"),
+    [
+        (
+            f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; c term=3; a term=3 role=follower",
+            "still has its vote for a",
+        ),
+        (f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; b term=2", "still has its vote for a"),
+        ("a term=1 role=candidate vote=a; b term=1 role=candidate vote=b", "No line shows a leader"),
+        (f"{STORED}; a commit=1; a role=follower commit=0", "raftlab has missed the restart"),
+        (f"{ELECTED}; a term=2 role=candidate; b term=2", ""),
+        (f"{ELECTED}; a log=11; b log=11; a commit=2; a commit=1", ""),
+    ],
+)
+def test_a_note_appears_only_where_it_fits(path, changes, part):
+    path.write_text(recording(changes))
+
+    assert [part in it for it in check(path).notes] == [True] * bool(part)
+
+
+@pytest.mark.parametrize(
+    ("changes", "parts"),
+    [
+        (f"{SECOND}; b log=12; c log=12; c log=11", ["with an entry from term 1", "request whose term is lower"]),
+        (f"{SECOND}; a term=2 vote=none; b log=12; c log=12; c log=11", ["At line 12, a is still the leader"]),
+        (f"{ELECTED}; a log=1; a commit=1", ["more than half"]),
+        (f"{ELECTED}; c term=1 vote=a unsaved=true", ["c has no unsaved changes"]),
+    ],
+)
+def test_the_answer_names_the_cause(path, changes, parts):
+    path.write_text(recording(changes))
+
+    text = " ".join(run("check", path).stdout.split())
+
+    assert [it for it in parts if it not in text] == []

@@ -14,6 +14,7 @@ from tests.own_raft.lines import DOUBLE_VOTE, ELECTED, SECOND, STORED, recording
 from tests.own_raft.recordings import CASES, SHARED, false_alarms, from_engine, from_shared
 
 RIVAL = f"{ELECTED}; a log=1; c term=1; c term=2 role=candidate vote=c; b term=2 vote=c; c role=leader log=2"
+# The rule breaks in the last line before "|". The lines after "|" complete the proof.
 BUGS = [
     ("Vote Once", DOUBLE_VOTE),
     ("Vote Once", f"{ELECTED}; c term=1 role=candidate vote=c; b vote=none; b vote=c"),
@@ -23,6 +24,9 @@ BUGS = [
     ("Election Quorum", f"{ELECTED}; c term=1 role=candidate vote=c; c role=leader"),
     ("Step Down", f"{ELECTED}; b term=2 role=candidate vote=b; a term=2 vote=b"),
     ("Election Safety", "a term=1 role=leader; b term=1 role=leader"),
+    ("Leader Creates Entries", f"{ELECTED}; b log=1 | a"),
+    ("Leader Creates Entries", f"{ELECTED}; b log=1 | a log=1 command=y"),
+    ("Leader Creates Entries", f"{ELECTED}; c term=1 role=candidate vote=c; c log=1 | a"),
     ("Leader Append-Only", f"{STORED}; a log="),
     ("Needless Truncation", f"{STORED}; a commit=1; b commit=1; b log="),
     ("Commit Is Final", f"{STORED}; b commit=1; b term=2 vote=none log=2"),
@@ -51,6 +55,9 @@ BUGS = [
     ("Persistent State", f"{STORED}; b boot=1 log="),
 ]
 CORRECT = {
+    "a leader sends before it writes its line": f"{ELECTED}; b log=1; a log=1",
+    "a leader sends, and crashes before it writes": f"{ELECTED}; b log=1; a boot=1 role=follower",
+    "a winner adds an entry before it sets its role": ELECTED.replace("a role=leader", "a log=1; a; a role=leader"),
     "a leader sends before it saves": f"{ELECTED}; a log=1 unsaved=true; b log=1; a unsaved=false; a commit=1",
     "the line of a voter is missing": "a term=1 role=candidate vote=a; a role=leader n=6",
     "the line of a copy is missing": f"{ELECTED}; a log=1; a commit=1 n=9; c term=1; b log=1",
@@ -72,12 +79,12 @@ CORRECT = {
 @pytest.mark.parametrize(("rule", "changes"), BUGS)
 def test_a_bug_breaks_its_rule_first_and_all_faces_agree(tmp_path, rule, changes):
     path = tmp_path / "run.jsonl"
-    path.write_text(recording(changes))
+    path.write_text(recording(changes.replace("|", ";")))
 
     answer, timeline = check(path), open_traces([str(path)]).timeline
 
     first = answer.first
-    assert (first.invariant, first.line, len(first.steps)) == (rule, answer.lines, 2)
+    assert (first.invariant, first.line, len(first.steps)) == (rule, answer.lines - changes.count("|"), 2)
     assert [timeline.origin(it.event).line for it in first.steps] == [it.line for it in first.steps]
     (finding,) = diagnose(timeline).findings
     assert (finding.headline, finding.main, finding.do_first[0].text) == (first.text, first.event, first.rule.look_at)
@@ -102,6 +109,12 @@ def test_the_docs_explain_each_field():
     page = (Path(__file__).parents[2] / "docs" / "recordings.md").read_text()
 
     assert [it for it in Line.__struct_fields__ if f"| `{it}` |" not in page] == []
+
+
+def test_the_docs_list_each_rule():
+    page = (Path(__file__).parents[2] / "docs" / "own-raft.md").read_text()
+
+    assert [name for name, it in RULES.items() if f"| {name} | {it.sentence} | {it.section} |" not in page] == []
 
 
 def test_each_rule_has_a_bug_here():

@@ -43,7 +43,7 @@ class Disks:
         self._found.add(
             "Saved Before Seen",
             text,
-            Proof(old, "unsaved", stored("Before this change, all data of {node} is on disk.", node=node)),
+            Proof(old, "unsaved", stored("{node} has no unsaved changes yet.", node=node)),
             Proof(
                 state,
                 "unsaved",

@@ -35,6 +35,10 @@ class Elections:
             if state.vote is not None and (state.vote != state.previous.vote or state.term != state.previous.term):
                 self.voters[state.term, state.vote].setdefault(state.node, state)
 
+    def winner(self, term: int) -> str | None:
+        """Return the node that gets the votes of a majority in a term, or None. Later lines count, too."""
+        return next((it for it in sorted(self._nodes) if 2 * len(self.voters.get((term, it), ())) > self.size), None)
+
     def changed(self, state: State) -> None:
         """Check a state in which the node's term, vote or role has changed."""
         old, node, term = state.previous, state.node, state.term
@@ -53,6 +57,8 @@ class Elections:
     def _voted(self, state: State) -> None:
         old, node, term, vote = state.previous, state.node, state.term, str(state.vote)
         skips_term = vote == node and term > old.term + 1 and old.line
+        if state.keeps_vote and Claim.NUMBERED in self._found.claims:
+            skips_term = False  # The node has probably not reset its vote.
         if skips_term or (vote not in self.voters[term, vote] and vote != old.vote):
             self._found.claims.discard(Claim.EVERY_CHANGE)  # The recording lacks a line from the candidate.
         leader = self.leaders.get(term)
@@ -187,8 +193,8 @@ class Elections:
                 needs=needs,
             )
         elif has_minority:
-            if state.vote is not None and node not in self.voters[term, node]:
-                votes -= 1  # The leader has voted for another node.
+            if node not in self.voters[term, node]:
+                votes -= 1  # The leader has not voted for itself.
             start = Proof(old, "term", stored("{node} is in term {term}.", node=node, term=old.term))
             if (old.term, old.vote) == (term, node):
                 start = _vote(old.since_vote())

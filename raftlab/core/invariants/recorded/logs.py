@@ -30,6 +30,7 @@ class Logs:
         self._found, self._elections = found, elections
         # Each value has three parts: an entry, the term of the previous entry, and the first state with the entry.
         self._stored: dict[tuple[int, int], tuple[Entry, int | None, State]] = {}
+        self._commands: set[tuple[int, str]] = set()  # the term and the command of each entry
         self._committed: dict[int, tuple[Entry, State]] = {}
         for state in states:  # A process can still answer while the test is killing it, so include its copies.
             for entry in state.added:
@@ -53,6 +54,9 @@ class Logs:
         before = state.log.term_at(state.added[0].index - 1) if state.added else None
         for entry in state.added:
             other, other_before, first = self._stored.setdefault((entry.index, entry.term), (entry, before, state))
+            if first is state and state.role is not LEADER and (entry.term, entry.text) not in self._commands:
+                self._created(state, entry)
+            self._commands.add((entry.term, entry.text))
             if before != other_before and before and other_before:
                 text = stored(
                     "Two logs have entry {index} from term {term}, but their earlier entries differ.",
@@ -121,9 +125,37 @@ class Logs:
                 )
             before = entry.term
 
+    def _created(self, state: State, entry: Entry) -> None:
+        """Check a new command that appears first on a node that is not the leader."""
+        old, node, index, term = state.previous, state.node, entry.index, entry.term
+        winner = self._elections.winner(term)
+        # The leader may have sent the entry just before it wrote its line. But then its next line has the entry.
+        later = next((it for it in self._found.next_states(state) if it.node == winner), None)
+        if term != state.term or winner == node or later is None or later.term > term or later.restarted:
+            return
+        copy = later.log.entry(index)
+        if _lacks(later.log, entry) or (copy is not None and commands_differ(copy.text, entry.text)):
+            text = stored(
+                "{node} stores entry {index} from term {term}. No leader has sent this entry.",
+                node=node,
+                index=index,
+                term=term,
+            )
+            self._found.add(
+                "Leader Creates Entries",
+                stored("{node} creates entry {index}, but it is not the leader.", node=node, index=index),
+                Proof(old, "term", stored("{node} is in term {term}.", node=node, term=old.term)),
+                Proof(state, "log", text),
+                needs=(Claim.EVERY_CHANGE, Claim.VOTERS),
+                index=index,
+            )
+
     def _deleted(self, state: State, entry: Entry) -> None:
         old, node, index = state.previous, state.node, entry.index
         deletes = Proof(state, "log" if state.added else "last", stored("{node} no longer has this entry.", node=node))
+        if (new := state.log.entry(index)) and new.term != entry.term:
+            text = stored("{node} replaces this entry with an entry from term {term}.", node=node, term=new.term)
+            deletes = Proof(state, "log", text)
         has = Proof(
             old, "last", stored("{node} has entry {index} from term {term}.", node=node, index=index, term=entry.term)
         )

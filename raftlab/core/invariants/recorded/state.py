@@ -34,6 +34,7 @@ class State(Struct, gc=False):
 
     `previous` is the node's state before this line. A node's first state follows an empty state on line 0. `added` has
     the new entries, and `deleted` is the first entry that is gone. If `dead` is set, the test has killed the process.
+    If `steps_down` is set, the line still says "leader", but the node counts as a follower.
     """
 
     node: str
@@ -51,11 +52,18 @@ class State(Struct, gc=False):
     dead: bool = False
     added: tuple[Entry, ...] = ()
     deleted: Entry | None = None
+    steps_down: bool = False
 
     @property
     def has_new_vote(self) -> bool:
         """Whether the node has voted since its previous state."""
         return self.vote is not None and (self.vote != self.previous.vote or self.term != self.previous.term)
+
+    @property
+    def keeps_vote(self) -> bool:
+        """Whether the node is a follower in a higher term, with the same vote as before."""
+        old = self.previous
+        return self.role is FOLLOWER and self.term > old.term and self.vote is not None and self.vote == old.vote
 
     @property
     def has_new_snapshot(self) -> bool:
