@@ -156,7 +156,8 @@ def _write_page(task: tuple[Path, str, list[Run]]) -> None:
     if run.answer and run.went_wrong:
         timeline = open_traces(run.answer.files).timeline
         stop = run.first.event + 1 if run.first else run.answer.events
-        text = page(Show(timeline, start=max(0, stop - _EVENTS_BEFORE), stop=stop), student, report=text)
+        show = Show(timeline, start=max(0, stop - _EVENTS_BEFORE), stop=stop)
+        text = page(show, student, report=text, opens_at_end=bool(run.first))
     else:
         text = text_page(student, text)
     with whole_file(path, lambda it: refuse_other_kind(it, EXPORTED_PAGE)) as file:

@@ -43,7 +43,12 @@ _WORDS: Final = {
 
 
 def page(
-    show: Show, title: str, notes: Sequence[str] = (), when: Callable[[int], str] | None = None, report: str = ""
+    show: Show,
+    title: str,
+    notes: Sequence[str] = (),
+    when: Callable[[int], str] | None = None,
+    report: str = "",
+    opens_at_end: bool = False,
 ) -> str:
     """Return the HTML text of the whole page.
 
@@ -51,6 +56,7 @@ def page(
         notes: These warnings about the run appear on the page, such as "modified Raft".
         when: This function formats a time of the timeline, which is in microseconds.
         report: This HTML appears before the picture.
+        opens_at_end: If this is set, the page first shows the last beat.
     """
     colours = _Colours()
     layouts = {name: _layout(show, colours, *size) for name, size in _LAYOUTS.items()}
@@ -58,7 +64,7 @@ def page(
     beats = [_beat(show, number, colours, clocks[number]) for number in range(len(show.beats))]
     data = {
         "colours": colours.pairs, "layouts": layouts, "beats": beats, "flight": FLIGHT_MS, "change": CHANGE_MS,
-        "words": _WORDS,
+        "words": _WORDS, "start": len(beats) if opens_at_end else 1,
     }  # fmt: skip
     script = "\n".join((_PAGE / name).read_text("utf-8") for name in ("painter.js", "page.js"))
     parts = _WORDS | {

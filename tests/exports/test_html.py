@@ -10,13 +10,16 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from click.testing import CliRunner
 
 import raftlab.exports
+from raftlab.cli import main
 from raftlab.core import events as e
 from raftlab.exports.html import page
 from raftlab.scene.scene import Show
 from tests.exports.browser import CHROMIUM, NO_BROWSER, Browser
 from tests.exports.ranges import real, told
+from tests.own_raft.lines import DOUBLE_VOTE, recording
 from tests.scene.test_story import show
 
 
@@ -100,6 +103,15 @@ def test_keys_and_links_go_from_beat_to_beat(browser: Browser, address: str) -> 
         assert sentence(browser) == said[number]
         assert browser.value("location.hash") == f"#beat={number + 1}"
     assert browser.complaints() == []
+
+
+def test_the_page_of_a_check_opens_at_the_broken_rule(browser: Browser, tmp_path: Path) -> None:
+    (tmp_path / "run.jsonl").write_text(recording(DOUBLE_VOTE))
+    CliRunner().invoke(main, ["check", str(tmp_path / "run.jsonl"), "--html", str(tmp_path / "bug.html")])
+
+    browser.open((tmp_path / "bug.html").as_uri())
+
+    assert sentence(browser) == "a votes twice in term 1."
 
 
 def test_a_question_is_answered_with_a_reason(browser: Browser, address: str) -> None:

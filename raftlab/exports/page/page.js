@@ -117,7 +117,7 @@ addEventListener("keydown", (event) => {
   else return;
   event.preventDefault();
 });
-const asked = () => Number((location.hash.match(/beat=(\d+)/) || [0, 1])[1]) - 1;
+const asked = () => Number((location.hash.match(/beat=(\d+)/) || [0, story.start])[1]) - 1;
 addEventListener("hashchange", () => asked() !== beat && go(asked(), true));
 document.fonts.addEventListener("loadingdone", draw);
 addEventListener("resize", chooseLayout);
