@@ -45,10 +45,19 @@ def next_to_time_out(timeline: Timeline, position: int) -> set[str]:
     return {name for name, timer in timers.items() if timer and timer.due_us == due_us}
 
 
-def without_leader(cluster: Cluster) -> set[str]:
-    """Return the nodes that no running leader reaches."""
+def racing_followers(picture: Picture, timeline: Timeline) -> list[str]:
+    """Return the followers that no leader reaches, if the shortest of their timers really runs out next.
+
+    Otherwise return no node, because people would expect the wrong candidate. For example, a heartbeat can still be
+    on its way, or a pale node without an arc can have the shortest timer.
+    """
+    cluster = timeline.state(picture.position)
     leaders = (it.name for it in cluster.leaders() if runs(cluster, it.name))
-    return set(cluster.nodes) - {name for leader in leaders for name in reached(cluster, leader)}
+    led = {name for leader in leaders for name in reached(cluster, leader)}
+    followers = (row.name for row in picture.rows if row.role == "follower" and not row.is_dim)
+    racing = [name for name in followers if name not in led and _time_left(cluster, name)]
+    shortest = min(racing, key=lambda name: _time_left(cluster, name), default=None)
+    return racing if shortest in next_to_time_out(timeline, picture.position) else []
 
 
 def _time_left(cluster: Cluster, name: str) -> float:

@@ -17,6 +17,7 @@ from raftlab.scene.acts import SOON_US, Act, Director, Flight, landed
 from raftlab.scene.course import ARRIVED_US, Course
 from raftlab.scene.lecture_details import (
     next_to_time_out,
+    racing_followers,
     voter_groups,
     with_answer,
     with_buyers,
@@ -24,7 +25,6 @@ from raftlab.scene.lecture_details import (
     with_cause_and_buyer,
     with_details,
     with_groups,
-    without_leader,
 )
 from raftlab.scene.picture import Picture, Stage
 from raftlab.scene.reach import reached
@@ -307,7 +307,8 @@ class Show:
             picture = replace(picture, bars=(), lit=0, client=None, waiting=())
         if self.beats[number].has_timers:
             return with_details(picture, cluster, cluster.nodes, next_to_time_out(self.timeline, picture.position))
-        return with_details(picture, cluster, without_leader(cluster) if self._follows_action else (), ())
+        timed = racing_followers(picture, self.timeline) if self._follows_action else []
+        return with_details(picture, cluster, timed, ())
 
     def _start_us(self, number: int) -> int:
         """Return the time of the first thing that a beat shows."""

@@ -486,6 +486,21 @@ def test_after_the_leaders_crash_the_node_with_the_shortest_timer_starts_the_ele
     assert it.player.show.beats[1].sentence.startswith(f"{min(timers, key=timers.get)} asks")
 
 
+@pytest.mark.parametrize("keys", ["1c", "1/", "2c", "3c", "5c", "5/", "1c2c", "1c3c", "1c4r"])
+def test_the_shortest_arc_never_belongs_to_a_timer_that_restarts_or_runs_out_later(keys: str) -> None:
+    name = "5-crash-any-node"
+    for step in steps(name):
+        it = at_step(parts()[name], step)
+        press(it, *keys)
+        show = it.player.show
+        for number in range(len(show.beats)):
+            rows = [row for row in show.act(number).end.rows if row.timer and row.role == "follower" and not row.is_dim]
+            later = (show.timeline.event(at) for at in show.timeline.postings("BecameCandidate"))
+            starts = [event for event in later if event.at_us > show.clock_us(number)]
+            first = [event.node for event in starts if event.at_us == starts[0].at_us]
+            assert not rows or min(rows, key=lambda row: row.timer).name in first, (step, number)
+
+
 @pytest.mark.parametrize("keys", ["2c3c4c", "1c...4/w..1r", "1/w....x", "1c..2c..3c.........1r"])
 def test_no_log_of_the_live_scene_has_a_buyer_twice(keys: str) -> None:
     it = at_first("crash-any-node", "own")
