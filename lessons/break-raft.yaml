@@ -11,7 +11,7 @@ words:
   - A **run** is one order of events. A **guarantee** must hold in every run.
   - A leader's crown is yellow. An old leader's crown is grey. The number beside a node's name is its term.
   - An entry's colour and number show its term. When a leader commits the entry, all its copies change from dashed to filled at the same time.
-  - The bar below a picture has one piece for each picture of the run. The seconds show the simulated time.
+  - The bar below a picture has one piece for each picture of the run.
 
 symptoms:
   Election Safety: One term gets two leaders.
@@ -23,7 +23,7 @@ symptoms:
 
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
-  Election Safety: Followers accept entries from both leaders of a term. So nodes can apply different commands.
+  Election Safety: If both leaders get commands, followers can accept entries from both. Then nodes can apply different commands.
   Leader Completeness: A committed entry can get lost, even if a client has already heard "done".
   Log Matching: The nodes don't notice the difference, so they can apply different commands.
   State Machine Safety: The nodes can then have different data, and give different answers.
@@ -175,7 +175,7 @@ rules:
     title: Ask before a read
     sentence: A leader answers a read only if a majority still follows it.
     protects: Linearizable Read
-    why: A leader that is cut off can miss a new leader's data. So a leader first sends heartbeats. If a majority still accepts its term, no new leader existed when the read arrived.
+    why: A leader that is cut off can miss a new leader's data. So a leader asks a majority first. Any majority includes a node that voted for the new leader, and knows the higher term.
     with_rule: n1 asks the other nodes before it answers. It learns about term 2, and steps down. So the client gets no old value.
     remarks:
       8: "n1 first sends heartbeats. n2 and n3 refuse them: they are in term 2."
@@ -246,7 +246,7 @@ experiments:
       cut n1: The next step cuts off n1, so that n1 misses the next election.
       elect n2: The next step elects a new leader for n2 and n3.
       write n2: The next step changes `x` while n1 is cut off.
-    answer: n1 sends heartbeats to check that it still leads, but gets no reply. So n1 doesn't answer. Two leaders break no rule here, because their terms differ.
+    answer: n1 sends heartbeats to check that it still leads, but gets no reply. So n1 doesn't answer. Two leaders do no harm here. n2 and n3 are in a higher term, so n1 can't commit new entries.
     finds: read-at-once
     hint: n1 reaches no other node. Should n1 answer the client?
   - title: A second election

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Sequence
+from typing import Any
 from urllib.parse import parse_qsl, unquote
 
 from msgspec import Struct
@@ -32,7 +33,8 @@ class Browser(Struct):
 
     If `can_store` is true, the browser keeps `storage` for the next visit. `downloads` maps file names to texts that
     the browser should save. During a long task, call `show_now` to update the page. `go` opens another page, and can
-    pass files to it: `browser.go("#/debug", paths)`.
+    pass files to it: `browser.go("#/debug", paths)`. In `kept`, a page can keep an object for its next
+    visit in this tab.
     """
 
     width: int = 1440
@@ -43,6 +45,7 @@ class Browser(Struct):
     can_store: bool = True
     storage: dict[str, str] = {}
     downloads: dict[str, str] = {}
+    kept: dict[str, Any] = {}
     show_now: Callable[[], None] = lambda: None
     go: Callable[[str, Sequence[str]], None] = lambda address, paths: None
 

@@ -184,8 +184,8 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
         ("read-at-once", "4", "vote-without-comparing", "no node votes for a candidate whose log is behind"),
         ("read-at-once", "4", "append-without-comparing", "no follower stores an entry after a wrong"),
         ("append-without-comparing", "6", "forget-vote-at-restart", "each term has only one candidate"),
-        ("vote-twice", "4", "read-at-once", "A client reads an old value. But experiment 4 went well"),
-        ("forget-vote-at-restart", "2", "vote-twice", "One term gets two leaders. But experiment 2 went well"),
+        ("vote-twice", "4", "read-at-once", "Experiment 4 went well, so this rule is on"),
+        ("forget-vote-at-restart", "2", "vote-twice", "would show a problem: One term gets two leaders"),
         ("forget-vote-at-restart", "3", "vote-twice", "experiment 3 would show the same problem. But this rule is on"),
         ("vote-twice", "1", "read-at-once", "Try more experiments"),
     ],
@@ -819,3 +819,14 @@ def test_no_timer_runs_out_in_the_game() -> None:
     beats = after_experiment("vote-twice", "2").game.run.player.show.beats
 
     assert not any("timer" in beat.sentence for beat in beats)
+
+
+def test_the_site_keeps_the_game_while_the_reader_visits_another_page() -> None:
+    reader = Reader("#/break/game")
+    reader.use("Hint")
+    before = reader.view.text
+
+    reader.send({"open": "#/break"})
+    reader.send({"open": "#/break/game"})
+
+    assert reader.view.text == before

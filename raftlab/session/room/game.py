@@ -11,7 +11,6 @@ from raftlab.core.errors import CommandError
 from raftlab.core.model import Cluster
 from raftlab.explore import GUARANTEES
 from raftlab.language import sentences, shown, tr
-from raftlab.session.experiment import VARIANTS
 from raftlab.session.room.content import Experiment, content, harm_of
 from raftlab.session.room.panel import Button, Panel, is_last, paragraphs, start_at_difference, step_on
 from raftlab.session.room.secret_run import NODES, SecretRun
@@ -187,13 +186,12 @@ class Game:
                     symptom=_symptom(expected),
                 )
             else:
-                answer = tr(
-                    "If this rule were off, experiment {number} would show this problem: {symptom}",
+                return tr(
+                    "Experiment {number} went well, so this rule is on. Without the rule, this experiment would show "
+                    "a problem: {symptom}",
                     number=number,
                     symptom=_symptom(expected),
                 )
-                mistake = tr("Without this rule, this happens: {sentence}", sentence=VARIANTS[variant].sentence)
-                return sentences(mistake, answer, tr("But experiment {number} went well.", number=number))
         return sentences(answer, tr("Try more experiments to find the rule that is off."))
 
     # -- what the player sees -----------------------------------------------------------------------------------------
@@ -240,9 +238,9 @@ class Game:
         if not is_last(player):
             buttons = [Button(tr("Next"), partial(step_on, player), "enter"), guess]
         elif self.run.broken:
-            question = "" if self._news else tr("Which node made a mistake? You can go back and look.")
-            stop = "" if self._news else tr("The experiment stops at the first problem.")
-            news = paragraphs(_explained(self.run.broken), sentences(stop, question))
+            stop = tr("The experiment stops at the first problem, even if messages are on their way.")
+            question = tr("Which node made a mistake? You can go back and look.")
+            news = paragraphs(_explained(self.run.broken), "" if self._news else sentences(stop, question))
             buttons = [Button(guess.label, guess.then, "enter n")]
         elif left:
             about = experiment.purposes.get(experiment.moves[-len(left)], about)

@@ -21,7 +21,9 @@ from raftlab.web.stage import Stage, caption
 
 def open_page(browser: Browser, address: Address) -> Page:
     """Return the page with the list of rules, with one rule, or with the game."""
-    return RoomPage(browser, Room(address.name))
+    room = browser.kept.setdefault("room", Room())  # The browser's Back button must not end a game.
+    room.open(address.name)
+    return RoomPage(browser, room)
 
 
 class _GameActing(Acting):
