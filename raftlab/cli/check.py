@@ -13,7 +13,7 @@ from raftlab.cli.check_history import print_history
 from raftlab.cli.check_reports import print_groups, refuse_other_than_results, write_gradescope, write_pages
 from raftlab.cli.check_tests import FAILED_UNRECORDED, NOTHING_RECORDED, print_failure, run_command
 from raftlab.cli.check_text import offer_debugger, print_answer
-from raftlab.cli.errors import INTERRUPTED, MISTAKE
+from raftlab.cli.errors import INTERRUPTED, MISTAKE, with_verdict
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, format_option
 from raftlab.cli.output import print_json, say
@@ -99,6 +99,7 @@ class _WithTestCommand(click.Command):
     ),
 )
 @format_option
+@with_verdict()
 def command(
     files: tuple[str, ...],
     test_command: list[str],

@@ -1,8 +1,8 @@
 """End a failed command with one message on standard error, and without a traceback.
 
 After a user's mistake (`RaftlabError`, or a file that can't be opened), the exit code is 2. Ctrl+C gives 130, SIGTERM
-143 and SIGHUP 129, without a message. A closed pipe, as in `raftlab events ... | head`, is not an error. A bug in
-raftlab still prints its traceback.
+143 and SIGHUP 129, without a message. A closed pipe, as in `raftlab events ... | head`, is not an error, except in
+`with_verdict`. A bug in raftlab still prints its traceback.
 """
 
 from __future__ import annotations
@@ -24,6 +24,7 @@ from raftlab.language import tr
 
 MISTAKE = 2
 INTERRUPTED = 130
+PIPE_CLOSED = 141
 
 _IN_ASCII = {"→": "->", "←": "<-", "…": "...", "·": "-", "●": "*", "◐": "+", "○": "o", "–": "-", "█": "#"}
 
@@ -68,6 +69,16 @@ def in_one_message() -> Iterator[None]:
         raise SystemExit(MISTAKE) from None
     finally:  # Without this, Ctrl+C during Python's own clean-up would print a traceback.
         atexit.register(signal.signal, signal.SIGINT, signal.SIG_DFL)
+
+
+@contextmanager
+def with_verdict() -> Iterator[None]:
+    """Decorate a command whose exit code is a verdict. A closed pipe then gives 141, because 0 means "all is well"."""
+    try:
+        yield
+    except BrokenPipeError:
+        _forget_output()
+        raise SystemExit(PIPE_CLOSED) from None
 
 
 def _accept_every_letter() -> None:

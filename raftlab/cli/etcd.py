@@ -7,6 +7,7 @@ from typing import Any
 import click
 
 from raftlab.cli import etcd_bench, etcd_compare, etcd_demo
+from raftlab.cli.errors import with_verdict
 from raftlab.cli.etcd_live import attach, up
 from raftlab.cli.help import examples
 from raftlab.cli.options import format_option
@@ -38,6 +39,7 @@ command.add_command(etcd_demo.command)
     "--all", "with_comments", is_flag=True, help=tr("Also explain the settings in comments (lines that begin with #).")
 )
 @format_option
+@with_verdict()
 def explain_config(files: tuple[str, ...], with_comments: bool, form: str) -> None:
     """Explain each line of etcd.conf, and find mistakes.
 

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 import click
 
+from raftlab.cli.errors import with_verdict
 from raftlab.cli.help import examples
 from raftlab.cli.options import format_option
 from raftlab.cli.output import print_json, say
@@ -39,6 +40,7 @@ _LABELS = {
 @click.argument("names", nargs=-1, metavar="[CASE]...")
 @etcd_option
 @format_option
+@with_verdict()
 def command(names: tuple[str, ...], etcd: Path | None, form: str) -> None:
     """Compare the simulation with a real etcd.
 

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 import click
 
+from raftlab.cli.errors import with_verdict
 from raftlab.cli.explore_work import Means, memory_limit, work
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, dask_option, format_option, off_option, trace_option
@@ -72,6 +73,7 @@ if TYPE_CHECKING:
 )
 @trace_option()
 @format_option
+@with_verdict()
 def command(
     off: tuple[str, ...],
     guarantee: str | None,

@@ -9,6 +9,7 @@ from pathlib import Path
 import click
 from msgspec.structs import replace
 
+from raftlab.cli.errors import with_verdict
 from raftlab.cli.help import examples
 from raftlab.cli.options import format_option, kind_option, named, trace_option
 from raftlab.cli.output import beside_trace, print_json, progress_bar, say
@@ -28,6 +29,7 @@ from raftlab.view.clock_words import clock_sentences
 @trace_option(required=True)
 @kind_option
 @format_option
+@with_verdict()
 def command(files: tuple[str, ...], trace: str, kind: str | None, form: str) -> None:
     """Turn the logs of one cluster into a trace."""
     refuse_input(trace, (*files, kind))

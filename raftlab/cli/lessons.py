@@ -7,6 +7,7 @@ from time import perf_counter
 
 import click
 
+from raftlab.cli.errors import with_verdict
 from raftlab.cli.help import examples
 from raftlab.cli.options import format_option, lessons_option
 from raftlab.cli.output import print_json, say
@@ -78,6 +79,7 @@ def _list(names: tuple[str, ...], form: str) -> None:
         raise LessonError("\n".join(mistakes))
 
 
+@with_verdict()
 def _check(names: tuple[str, ...], form: str) -> None:
     """Check the lessons, and print the results. Exit with code 1 if a lesson has a problem."""
     found = []

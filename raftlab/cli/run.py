@@ -8,6 +8,7 @@ from contextlib import nullcontext
 import click
 from msgspec.structs import replace
 
+from raftlab.cli.errors import with_verdict
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, format_option, off_option, trace_option
 from raftlab.cli.output import beside_trace, print_json, say
@@ -40,6 +41,7 @@ _DEFAULT_END_US = 10_000_000
     ),
 )
 @format_option
+@with_verdict()
 def command(
     scenarios: tuple[str, ...],
     trace: str | None,

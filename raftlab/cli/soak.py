@@ -13,6 +13,7 @@ import click
 from msgspec import Struct
 from msgspec.structs import replace
 
+from raftlab.cli.errors import with_verdict
 from raftlab.cli.help import examples
 from raftlab.cli.options import Number, dask_option, format_option, off_option
 from raftlab.cli.output import print_json, progress_bar, say
@@ -75,6 +76,7 @@ class SeedResult(Struct, frozen=True):
     help=tr("Save the scenario of each failed run in this folder. To run a saved scenario, use `raftlab run FILE`."),
 )
 @format_option
+@with_verdict()
 def command(
     runs: int, jobs: int, dask: str | None, seed: int, off: tuple[str, ...], shrink: bool, save: str | None, form: str
 ) -> None:

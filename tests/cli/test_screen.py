@@ -121,6 +121,32 @@ def test_a_reader_who_leaves_during_the_help_is_no_error(name: str | None) -> No
     assert ran.wait() in (0, 1)
 
 
+@pytest.mark.parametrize(
+    "arguments",
+    [
+        ["run", "figure-8", "--off", "commit-old-term-by-counting"],
+        ["diagnose", *LOGS],
+        ["check", "--", "false"],
+        ["explore", "--off", "vote-twice"],
+        ["soak", "--runs", "1", "--jobs", "1"],
+        ["import", *LOGS, "-o", "-"],
+        ["lessons", "--check", "quorum-math"],
+    ],
+    ids=lambda it: it[0],
+)
+def test_a_closed_pipe_does_not_look_like_a_good_verdict(
+    arguments: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    reader, writer = os.pipe()
+    os.close(reader)
+
+    ran = subprocess.run([sys.executable, "-m", "raftlab", *arguments], stdout=writer, stderr=subprocess.PIPE)
+
+    os.close(writer)
+    assert (ran.returncode, ran.stderr) == (141, b"")
+
+
 @pytest.mark.parametrize(("number", "code"), [(signal.SIGINT, 130), (signal.SIGTERM, 143)])
 def test_a_signal_ends_a_command_without_a_traceback(number: signal.Signals, code: int) -> None:
     ran = start("run", "leader-crash", "--until", "9h", "-o", "-")
