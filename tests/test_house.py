@@ -109,6 +109,7 @@ def test_help_loads_nothing_heavy_and_no_command() -> None:
         "except SystemExit as end: assert end.code == 0, end.code\n"
         "allowed = {'raftlab', 'raftlab.cli', 'raftlab.cli.errors', 'raftlab.core', 'raftlab.core.errors'}\n"
         "allowed |= {'raftlab.cli.help', 'raftlab.cli.options', 'raftlab.language', 'raftlab.content'}\n"
+        "allowed |= {'raftlab.signals'}\n"
         f"heavy = [name for name in {HEAVY!r} if name in sys.modules]\n"
         "ours = [name for name in sys.modules if name.partition('.')[0] == 'raftlab' and name not in allowed]\n"
         "print('loaded:', *heavy, *ours)\n"
@@ -213,4 +214,5 @@ def test_the_page_about_the_packages_has_all_of_them() -> None:
         "content",
         "files",
         "language",
+        "signals",
     }

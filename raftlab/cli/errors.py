@@ -1,8 +1,8 @@
 """End a failed command with one message on standard error, and without a traceback.
 
 After a user's mistake (`RaftlabError`, or a file that can't be opened), the exit code is 2. Ctrl+C gives 130, SIGTERM
-143 and SIGHUP 129, without a message. A closed pipe, as in `raftlab events ... | head`, is not an error, except in
-`with_verdict`. A bug in raftlab still prints its traceback.
+143, SIGHUP 129 and SIGQUIT 131, without a message. A closed pipe, as in `raftlab events ... | head`, is not an error,
+except in `with_verdict`. A bug in raftlab still prints its traceback.
 """
 
 from __future__ import annotations
@@ -21,6 +21,7 @@ import click
 
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
+from raftlab.signals import ENDING_SIGNALS
 
 MISTAKE = 2
 INTERRUPTED = 130
@@ -98,7 +99,7 @@ def _accept_every_letter() -> None:
 
 @contextmanager
 def _terminated_as_interrupted() -> Iterator[None]:
-    """Turn SIGTERM and SIGHUP into SystemExit, so that a command can clean up its files and the terminal."""
+    """Turn the ending signals into SystemExit, so that a command can clean up its files and the terminal."""
     if threading.current_thread() is not threading.main_thread():
         yield
         return
@@ -107,7 +108,7 @@ def _terminated_as_interrupted() -> Iterator[None]:
         raise SystemExit(128 + number)
 
     # Keep ignoring a signal that is already ignored, such as SIGHUP under `nohup`.
-    numbers = [it for it in (signal.SIGTERM, signal.SIGHUP) if signal.getsignal(it) is not signal.SIG_IGN]
+    numbers = [it for it in ENDING_SIGNALS if signal.getsignal(it) is not signal.SIG_IGN]
     before = {number: signal.signal(number, end) for number in numbers}
     try:
         yield

@@ -16,6 +16,7 @@ import click
 
 from raftlab.cli.output import say, say_progress
 from raftlab.language import tr
+from raftlab.signals import ENDING_SIGNALS
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -102,10 +103,10 @@ def _continue(exploration: Exploration, search: SharedSearch, question: Question
 
 @contextmanager
 def _noted_signals(*, is_saving: bool) -> Iterator[list[int]]:
-    """Yield a list that collects Ctrl+C, so it can't interrupt the block. With `is_saving`, also SIGTERM and SIGHUP."""
+    """Yield a list that collects Ctrl+C, so it can't interrupt the block. With `is_saving`, also the ending signals."""
     stops: list[int] = []
     # Keep ignoring a signal that is already ignored, such as SIGHUP under `nohup`.
-    ends = [it for it in (signal.SIGTERM, signal.SIGHUP) if is_saving and signal.getsignal(it) is not signal.SIG_IGN]
+    ends = [it for it in ENDING_SIGNALS if is_saving and signal.getsignal(it) is not signal.SIG_IGN]
     before = {it: signal.signal(it, lambda number, frame: stops.append(number)) for it in (signal.SIGINT, *ends)}
     try:
         yield stops

@@ -19,6 +19,8 @@ from multiprocessing import get_context, parent_process, resource_tracker
 from threading import Thread
 from typing import TYPE_CHECKING, Any, Final
 
+from raftlab.signals import ENDING_SIGNALS
+
 if TYPE_CHECKING:
     from collections.abc import Callable
     from multiprocessing.connection import Connection
@@ -28,7 +30,7 @@ _LENGTH_BYTES: Final = 8
 
 
 class LocalWorker(Executor):
-    """One worker process. Only the main process reacts to Ctrl+C, SIGTERM and SIGHUP.
+    """One worker process. Only the main process reacts to Ctrl+C and the ending signals.
 
     Each answer is a length, and then a pickle. The main process never blocks on a pipe, even if the worker hangs.
     """
@@ -38,7 +40,7 @@ class LocalWorker(Executor):
         (tasks, self._tasks), (self._answers, answers) = context.Pipe(duplex=False), context.Pipe(duplex=False)
         self._process = context.Process(target=_work, args=(tasks, answers))
         resource_tracker.ensure_running()  # Do this first, because it unblocks signals.
-        before = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT, signal.SIGTERM, signal.SIGHUP})
+        before = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT, *ENDING_SIGNALS})
         try:
             with tasks, answers:  # Close our copies of the worker's ends, so we notice when the worker ends.
                 self._process.start()  # The worker inherits the blocked signals.

@@ -13,6 +13,7 @@ from typing import Final
 
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
+from raftlab.signals import ENDING_SIGNALS
 
 _MOST_OUTPUT_BYTES: Final = 1 << 30
 
@@ -60,7 +61,7 @@ class Process:
 def without_signals() -> Iterator[None]:
     """Delay Ctrl+C and similar signals until the block ends. Otherwise a new process might never be stopped."""
     received: list[int] = []
-    numbers = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+    numbers = (signal.SIGINT, *ENDING_SIGNALS)
     before = {it: signal.signal(it, lambda number, _: received.append(number)) for it in numbers}
     try:
         yield

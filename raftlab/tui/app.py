@@ -23,6 +23,7 @@ from raftlab.core.errors import RaftlabError
 from raftlab.core.screen_text import screen_text
 from raftlab.files import problem_text
 from raftlab.language import tr, tr_as
+from raftlab.signals import ENDING_SIGNALS
 from raftlab.tui.chooser import Chooser, Option
 from raftlab.tui.help import KeyHelp
 from raftlab.tui.keys import bindings_of, hidden, key_words, shown
@@ -116,7 +117,7 @@ class RaftlabApp(App[None]):
     def _leave_on_signals(self) -> None:
         """Exit cleanly when a signal ends raftlab."""
         loop = asyncio.get_running_loop()
-        for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        for number in (signal.SIGINT, *ENDING_SIGNALS):
             try:
                 loop.add_signal_handler(number, self._hang_up if number == signal.SIGHUP else self.exit)
             except (NotImplementedError, RuntimeError, ValueError):

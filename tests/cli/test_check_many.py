@@ -80,13 +80,13 @@ def test_a_mistake_gets_advice(words, advice) -> None:
     assert advice in ran.stderr
 
 
-@pytest.mark.parametrize("stop", [signal.SIGINT, signal.SIGTERM, None])
+@pytest.mark.parametrize("stop", [signal.SIGINT, signal.SIGTERM, signal.SIGQUIT, None])
 def test_no_process_is_left_after_a_signal_or_a_hang(stop) -> None:
     os.mkfifo("alive")
     script = "trap '' INT TERM; (echo up; sleep 45; echo left) > alive & wait"
     command = [sys.executable, "-m", "raftlab", "check", f"--timeout={999 if stop else 3}", "--", "sh", "-c", script]
     with (
-        subprocess.Popen(command, preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL)) as process,
+        subprocess.Popen(command, preexec_fn=lambda: signal.signal(stop or signal.SIGINT, signal.SIG_DFL)) as process,
         open("alive") as alive,
     ):
         alive.readline()

@@ -64,7 +64,7 @@ def test_no_command_writes_over_its_input(
     assert {path: path.read_bytes() for path in tmp_path.iterdir() if path.is_file()} == before
 
 
-@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP])
+@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT])
 def test_a_killed_run_leaves_the_old_trace(number: signal.Signals, trace: Path, tmp_path: Path) -> None:
     old = tmp_path / "run.trace"
     old.write_bytes(trace.read_bytes())

@@ -21,7 +21,7 @@ from raftlab.jobs.workers import workers
 _PROGRAM = """
 import os, signal, sys, time
 from multiprocessing import active_children
-from signal import SIGHUP, SIGINT, SIGKILL, SIGSTOP, SIGTERM
+from signal import SIGHUP, SIGINT, SIGKILL, SIGQUIT, SIGSTOP, SIGTERM
 from raftlab.cli import main
 from raftlab.explore import Search
 from raftlab.jobs import batches, checkpoint, shared
@@ -43,6 +43,7 @@ def interrupted_save(*arguments, save=checkpoint.save):
     return save(*arguments)
 
 signal.signal(SIGHUP, signal.SIG_DFL)  # The tests can run under `nohup`.
+signal.signal(SIGQUIT, signal.SIG_DFL)  # The tests can run in the background.
 shared.SharedSearch.advance = advance
 main("explore --jobs 2 --checkpoint saved --format json --max-seconds 1000".split())
 """
@@ -77,11 +78,20 @@ def saved_search(folder: Path, name: str = "saved") -> int:
         ("checkpoint.save = interrupted_save; os.killpg(0, SIGINT)", 0),
         ("os.killpg(0, SIGTERM)", 143),
         ("os.killpg(0, SIGHUP)", 129),
+        ("os.killpg(0, SIGQUIT)", 131),
         ("os.kill(worker, SIGKILL)", 2),
         ("os.kill(worker, SIGSTOP); search.advance(100); os.killpg(0, SIGINT)", 0),
         ("os.kill(worker, SIGSTOP); search.advance(100); time.monotonic = lambda t=time.monotonic: t() + 1001", 0),
     ],
-    ids=["ctrl-c twice", "SIGTERM", "SIGHUP", "killed worker", "paused worker, ctrl-c", "paused worker, time limit"],
+    ids=[
+        "ctrl-c twice",
+        "SIGTERM",
+        "SIGHUP",
+        "SIGQUIT",
+        "killed worker",
+        "paused worker, ctrl-c",
+        "paused worker, time limit",
+    ],
 )
 def test_a_stopped_search_is_saved(action: str, code: int, tmp_path: Path) -> None:
     ended, output, errors = stopped(action, tmp_path)
@@ -136,7 +146,7 @@ def test_a_worker_leaves_signals_to_the_main_process() -> None:
     with workers(1) as (worker,):
         blocked = worker.submit(signal.pthread_sigmask, signal.SIG_BLOCK, ()).result()
 
-    assert blocked >= {signal.SIGINT, signal.SIGTERM, signal.SIGHUP}
+    assert blocked >= {signal.SIGINT, signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT}
 
 
 @pytest.mark.parametrize(

@@ -65,7 +65,7 @@ def test_without_a_terminal_learn_lists_the_course() -> None:
     assert "quorum-math" in done.stdout
 
 
-@pytest.mark.parametrize("how", ["q", "ctrl-c", "SIGINT", "SIGTERM"])
+@pytest.mark.parametrize("how", ["q", "ctrl-c", "SIGINT", "SIGTERM", "SIGQUIT"])
 def test_however_it_ends_the_terminal_is_given_back(trace: Path, how: str) -> None:
     terminal = Terminal(["debug", str(trace)], 100, 30)
     assert terminal.read_until(b"A cluster of"), terminal.output[-2000:]
