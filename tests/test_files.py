@@ -67,28 +67,30 @@ def test_an_error_names_the_file_that_the_user_has_named(tmp_path: Path, monkeyp
     assert caught.value.filename == str(tmp_path / "a.trace")
 
 
-def test_a_full_disk_is_told_in_words_and_leaves_the_old_file(tmp_path: Path) -> None:
+@pytest.mark.parametrize("number", [errno.ENOSPC, errno.EDQUOT])
+def test_a_full_disk_is_told_in_words_and_leaves_the_old_file(tmp_path: Path, number: int) -> None:
     path = tmp_path / "a.trace"
     path.write_text("old")
 
     with pytest.raises(OSError, match="the disk is full: free some space") as caught, whole_file(path):
-        raise OSError(errno.ENOSPC, "No space left on device")
+        raise OSError(number, os.strerror(number))
 
     assert caught.value.filename == str(path)
     assert path.read_text() == "old"
     assert os.listdir(tmp_path) == ["a.trace"]
 
 
-def test_a_new_file_keeps_the_permissions_of_the_old_one(tmp_path: Path) -> None:
+@pytest.mark.parametrize("mode", [0o640, 0o666], ids=["private", "more open than the umask"])
+def test_a_new_file_keeps_the_permissions_of_the_old_one(tmp_path: Path, mode: int) -> None:
     path = tmp_path / "a.trace"
     path.write_text("old")
-    path.chmod(0o640)
+    path.chmod(mode)
 
     with whole_file(path) as file:
         file.write(b"new")
 
     assert path.read_text() == "new"
-    assert path.stat().st_mode & 0o777 == 0o640
+    assert path.stat().st_mode & 0o777 == mode
 
 
 def test_a_link_stays_a_link(tmp_path: Path) -> None:

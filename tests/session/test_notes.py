@@ -556,3 +556,12 @@ def test_a_text_gets_a_backup_if_another_debugger_writes_the_file_without_it(tmp
 
     assert "deleted-1" in told
     assert "one / two" in (tmp_path / "a.trace.notes.yaml.deleted-1").read_text("utf-8")
+
+
+def test_the_backup_of_private_notes_is_private(trace: Path) -> None:
+    beside_of(trace).write_text("# Ask Bob.\nnotes: []\n")
+    beside_of(trace).chmod(0o600)
+
+    Notes(trace).put(1, 10, "first")
+
+    assert [path.stat().st_mode & 0o777 for path in trace.parent.glob("*.edited-*")] == [0o600]

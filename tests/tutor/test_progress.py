@@ -9,6 +9,7 @@ import pytest
 from click.testing import CliRunner
 
 from raftlab.cli import main
+from raftlab.core.errors import LessonError
 from raftlab.tutor import Progress
 from raftlab.tutor.progress import LessonRecord, StepRecord, state_directory
 
@@ -229,3 +230,41 @@ def test_progress_returns_if_another_learner_has_replaced_a_damaged_file(tmp_pat
     Progress(path).reset(["a"])
     ann.move_to("b", "one")
     assert not Progress(path).lesson("a").steps
+
+
+def test_a_merge_keeps_the_exam_hints_of_both_records() -> None:
+    record = LessonRecord(hinted={"ours"})
+
+    record.add(LessonRecord(hinted={"theirs"}))
+
+    assert record.hinted == {"ours", "theirs"}
+
+
+@pytest.mark.parametrize(("hinted", "was_reset"), [({"lock"}, True), (set(), False)])
+def test_a_reset_leaves_a_mark_if_it_deletes_an_exam_hint(hinted: set[str], was_reset: bool) -> None:
+    record = LessonRecord(hinted=hinted)
+
+    record.clear()
+
+    assert record == LessonRecord(was_reset=was_reset)
+
+
+def test_an_export_can_go_into_an_empty_file(tmp_path: Path) -> None:
+    (path := tmp_path / "empty.json").touch()
+    progress = Progress()
+    progress.finish_lesson("a")
+
+    progress.export(path)
+
+    assert Progress(path).lesson("a").done
+
+
+@pytest.mark.parametrize("verb", ["add", "export"])
+def test_an_exported_file_from_a_newer_version_is_refused_and_stays(tmp_path: Path, verb: str) -> None:
+    newer = '{"raftlab_progress": 2, "lessons": {}}'
+    (path := tmp_path / "newer.json").write_text(newer)
+
+    with pytest.raises(LessonError, match="newer version of raftlab"):
+        getattr(Progress(), verb)(path)
+
+    assert path.read_text() == newer
