@@ -47,7 +47,17 @@ def problem_text(error: RaftlabError | OSError) -> str:
         reason = tr("raftlab needs a folder here, but this is a file. Choose another name")
     elif error.errno in _FULL:
         reason = tr("the disk is full: free some space, or write to another disk")
+    elif error.errno == errno.ENOENT and not os.path.isabs(error.filename or "") and _is_current_folder_deleted():
+        reason = tr("the current folder no longer exists. Go to another folder with `cd`")
     return f"{error.filename}: {reason}" if error.filename else reason
+
+
+def _is_current_folder_deleted() -> bool:
+    try:
+        os.getcwd()
+    except OSError as error:
+        return error.errno == errno.ENOENT
+    return False
 
 
 def is_notes(path: Path | str) -> bool:

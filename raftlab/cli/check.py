@@ -116,7 +116,8 @@ def command(
     """Check your own Raft, and show the first broken rule.
 
     First add a recorder to your code: see `raftlab adapter --help`. Exit code 1 means that a rule is broken or a test
-    has failed.
+    has failed. But if no test records anything, the exit code is 2, even after a failed test. Exit code 2 can also mean
+    that raftlab can't start the tests or read a recording.
     """
     if bool(files) == bool(test_command) or test_command[:1] == [""] or (files and (times or names or output)):
         raise click.UsageError(tr("Name a recording, or write your command after `--`: raftlab check -n 20 -- go test"))

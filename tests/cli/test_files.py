@@ -281,3 +281,12 @@ def test_a_trace_with_a_damaged_last_time_is_not_continued(kind: str, tmp_path: 
 
     with pytest.raises(RaftlabError, match="can't continue this trace"):
         Lane.forked(open_traces([str(path)]).timeline, last, "")
+
+
+def test_a_deleted_working_folder_is_named_as_the_cause(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "gone").mkdir()
+    monkeypatch.chdir(tmp_path / "gone")
+    (tmp_path / "gone").rmdir()
+
+    assert "current folder" in raftlab("run", "figure-8", "-o", "x.trace", code=2).stderr
+    assert "current folder" not in raftlab("run", "figure-8", "-o", str(tmp_path / "no" / "x.trace"), code=2).stderr
