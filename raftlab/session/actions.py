@@ -239,12 +239,10 @@ def present(cluster: Cluster) -> dict[str, Node]:
 
 
 def written(cluster: Cluster) -> Iterator[Put]:
-    """Yield the `Put` commands in the last 64 entries of the longest log, newest first."""
-    longest = max((node.log for node in cluster.nodes.values()), key=lambda log: log.last_index)
-    for entry in reversed(longest.tail(64)):
-        operation = parse(entry.text)
-        if isinstance(operation, Put):
-            yield operation
+    """Yield the `Put` commands in the last 64 entries of each log. Begin with the longest log's newest entry."""
+    for node in sorted(cluster.nodes.values(), key=lambda node: node.log.last_index, reverse=True):
+        operations = (parse(entry.text) for entry in reversed(node.log.tail(64)))
+        yield from (it for it in operations if isinstance(it, Put))
 
 
 def next_value(cluster: Cluster) -> str:
