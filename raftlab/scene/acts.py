@@ -710,13 +710,21 @@ def landed(picture: Picture, flight: Flight) -> Picture:
     if flight.is_late:
         return picture
     if flight.replaces:
-        return _crossed_out(picture, (flight.target,), flight.replaces)
+        return _crossed_out(_following(picture, flight.target, flight.source), (flight.target,), flight.replaces)
     if flight.kind == "entry":
         return _given(picture, flight.source, {flight.target})
     if flight.kind != "vote":
         return picture
     bars = tuple(_counted(bar, flight.source) if bar.node == flight.target else bar for bar in picture.bars)
     return replace(picture, bars=bars)
+
+
+def _following(picture: Picture, name: str, leader: str) -> Picture:
+    """Return the picture in which a node has taken its leader's higher term, and so is a follower."""
+    row, sender = picture.row(name), picture.row(leader)
+    if row is None or sender is None or (row.term or 0) >= (sender.term or 0):
+        return picture
+    return _changed(picture, (name,), lambda it: replace(it, term=sender.term, role="follower"))
 
 
 def _counted(bar: Bar, name: str) -> Bar:

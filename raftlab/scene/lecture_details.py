@@ -136,8 +136,8 @@ def with_cause_and_buyer(act: Act, leader: str) -> Act:
 
 def with_buyers_of(act: Act, leaders: Collection[str]) -> Act:
     """Return the animation of `leaders` that crash or step down. Their waiting buyers stay, and must ask again."""
-    waits, must_ask = tr_as("client", "waits"), tr("must ask again")
-    left = (replace(it, words=must_ask) for it in act.start.waiting if it.node in leaders and it.words == waits)
+    buyers = (it for it in act.start.waiting if it.node in leaders and it.is_waiting)
+    left = (Client(it.name, tr("must ask again"), it.node) for it in buyers)
     return replace(act, end=replace(act.end, waiting=(*act.end.waiting, *left)))
 
 
@@ -146,15 +146,13 @@ def _buyer(leader: Node, lit: int, sold: Sequence[Sale], untold: Sequence[Sale])
 
     Prefer the buyer of the entry `lit`, then the first person who waits, and then the buyer of the last entry.
     """
-    waits, has_ticket = tr_as("client", "waits"), tr_as("client", "has a ticket")
-    found = [(it.index, it.client, it.command, waits) for it in untold if it.node == leader.name]
-    found += [
-        (it.index, leader.waiting[it.index][0], it.text, waits) for it in leader.log if it.index in leader.waiting
-    ]
+    found = [(it.index, it.client, it.command, True) for it in untold if it.node == leader.name]
+    found += [(it.index, leader.waiting[it.index][0], it.text, True) for it in leader.log if it.index in leader.waiting]
     recent = [it for it in sold if it.node == leader.name and it.index in (lit, leader.log.last_index)]
-    found += [(it.index, it.client, it.command, has_ticket) for it in recent[::-1]]
-    for index, client, command, words in sorted(found, key=lambda it: it[0] != lit):
+    found += [(it.index, it.client, it.command, False) for it in recent[::-1]]
+    for index, client, command, is_waiting in sorted(found, key=lambda it: it[0] != lit):
         # An automatic client sends only the name of each buyer.
         if name := next((it for it in (client, command) if is_person(it) and it != YOU), ""):
-            return index, Client(name, words, leader.name)
+            words = tr_as("client", "waits") if is_waiting else tr_as("client", "has a ticket")
+            return index, Client(name, words, leader.name, is_waiting=is_waiting)
     return 0, None

@@ -168,12 +168,14 @@ class Client(Struct, frozen=True):
     """A client in a picture. It sends its request to `node`, and `words` appear beside its name.
 
     With `has_answer`, the words announce an answer. A lecture can replace them with more exact words.
+    With `is_waiting`, the client is a lecture's buyer who has no ticket yet.
     """
 
     name: str
     words: str
     node: str
     has_answer: bool = False
+    is_waiting: bool = False
 
 
 class Picture(Struct, frozen=True):

@@ -26,7 +26,7 @@ from raftlab.scene.story.after_action import (
     nothing_missing,
 )
 from raftlab.scene.story.beat import Beat
-from raftlab.scene.story.gaps import explain_gaps
+from raftlab.scene.story.gaps import explain_gaps, name_skipped_elections
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -326,6 +326,8 @@ class Player:
             self.show.explain_filled_copies()
             explain_gaps(lane.timeline, self.show.beats, position)
             name_buyers(self.show.beats)
+        else:
+            name_skipped_elections(lane.timeline, self.show.beats, position)
         last = self.show.beats[-1]
         if self._is_live and not last.reason and not lane.timeline.postings("InvariantBroken"):
             columns = self.show.act(len(self.show.beats) - 1).end.columns

@@ -153,6 +153,7 @@ def _links(painting: Painting, shown: Picture, click: Callable[[str, str, bool],
 
     The other links are left out, because so many lines would hide the picture.
     """
+    voters = {it.voter for it in shown.arrows()}  # A dotted line would run through the label of a vote.
     for start, stop in pairwise((0, *shown.cuts, len(shown.rows))):
         side = shown.rows[start:stop]
         for leader, row in product(side, side):
@@ -165,7 +166,8 @@ def _links(painting: Painting, shown: Picture, click: Callable[[str, str, bool],
                     else tr("Cut the link {one} – {other}", one=one, other=other)
                 )
                 action = partial(click, one, other, row.is_cut)
-                yield tag("g.cut" if row.is_cut else "g", tag("title", words), curve, curve, on_click=action)
+                kind = "g.cut" if row.is_cut else "g.voter" if other in voters else "g"
+                yield tag(kind, tag("title", words), curve, curve, on_click=action)
 
 
 def description(shown: Picture) -> Element:

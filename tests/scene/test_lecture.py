@@ -9,9 +9,10 @@ from msgspec.structs import replace
 
 from raftlab.content import data_path
 from raftlab.core.events import ClientAsked
+from raftlab.scene.acts import Act
 from raftlab.scene.colours import DARK, term_colour
 from raftlab.scene.drawing import Drawing
-from raftlab.scene.lecture_details import with_answer
+from raftlab.scene.lecture_details import with_answer, with_buyers_of
 from raftlab.scene.scene import Show
 from raftlab.scene.shapes import Box, Shape, Text
 from raftlab.session.parts import lecture_parts
@@ -444,3 +445,16 @@ def test_the_call_for_hands_is_larger_than_a_reason() -> None:
 def test_a_deleted_list_of_voters_is_crossed_out_too() -> None:
     (step,) = steps(scene(11), "log.drop")
     assert [cell.text for name, cell in scene(11).act(step).end.deleted if name == "n3"] == ["old+new", "x=Bob"]
+
+
+def test_a_node_takes_the_leaders_term_before_it_crosses_out_an_entry() -> None:
+    (step,) = steps(scene(6), "log.drop")
+    rows = (row for _, picture in scene(6).landings(step) for row in picture.rows)
+    assert {(row.name, row.term) for row in rows if row.log[-1].state == "lost"} == {("n1", 2), ("n2", 2)}
+
+
+def test_a_waiting_buyer_must_ask_again_whatever_the_words_beside_the_buyer_are() -> None:
+    start = scene(6).act(steps(scene(6), "down.term")[0]).start
+    start = replace(start, waiting=tuple(replace(it, words="other words") for it in start.waiting))
+    end = with_buyers_of(Act(start, replace(start, waiting=()), ()), ["n1", "n4"]).end
+    assert [(it.name, it.words) for it in end.waiting] == [("Bob", "must ask again")]

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from raftlab.core.commands import Crash, Pause
+from raftlab.core.commands import Crash, Heal, Pause, Propose, Restart
 from raftlab.core.errors import CommandError
+from raftlab.session.actions import next_value
 from raftlab.session.lane import Lane
 from raftlab.session.parts import scenario_part
 
@@ -23,3 +24,24 @@ def test_a_run_can_end_with_the_last_vote_of_a_split_election():
     player.act(Pause("n3"))
     player.act(Crash("n4"))
     assert player.scene().sentence == "n4 crashes."
+
+
+def test_a_caption_says_who_has_tried_in_a_term_that_the_story_skips():
+    player = scenario_part("figure-8").begin()
+    player.go(10)
+    player.act(Propose("z=3"))
+    player.go(2)
+    for command in (Crash("s1"), Restart("s5"), Heal()):
+        player.act(command)
+
+    assert [(it.sentence, it.reason) for it in player.show.beats if "didn't win" in it.reason] == [
+        ("s2 becomes the leader of term 6.", "3 of 5 votes are a majority. In term 5, s5 tried and didn't win.")
+    ]
+
+
+def test_no_log_has_the_suggested_command():
+    player = scenario_part("figure-8").begin()
+    for beat in range(len(player.show.beats)):
+        player.go(beat)
+        cluster = player.state()
+        assert next_value(cluster) not in {entry.text for node in cluster.nodes.values() for entry in node.log}

@@ -238,6 +238,25 @@ def test_a_shared_moment_appears_in_another_page_and_a_clicker_presents(visit):
     page.wait_for_function("document.activeElement === document.body")
 
 
+def test_f5_does_not_leave_the_full_screen(visit):
+    page = visit("#/present/lecture?scene=5")
+    page.keyboard.press("F5")
+    page.wait_for_selector(":fullscreen #screen")
+    page.evaluate("void (document.exitFullscreen = () => (window.hasLeft = true))")
+
+    page.keyboard.press("F5")
+    assert not page.evaluate("window.hasLeft")
+    page.get_by_role("button", name="Full screen").press("Enter")
+    assert page.evaluate("window.hasLeft")
+
+
+def test_no_dotted_link_runs_through_the_label_of_a_vote(visit):
+    page = visit("#/watch/figure-8?step=1", reduced_motion="reduce")
+    page.wait_for_selector(".links path", state="attached")
+    colours = page.locator(".links path + path").evaluate_all("all => all.map((it) => getComputedStyle(it).stroke)")
+    assert [it == "rgba(0, 0, 0, 0)" for it in colours] == [True, True, False, False]
+
+
 def test_a_key_hides_the_lectures_buttons_under_a_resting_mouse(visit):
     page = visit("#/present/lecture?scene=5")
     page.get_by_role("button", name="Full screen").click()

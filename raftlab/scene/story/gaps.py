@@ -39,6 +39,24 @@ def explain_gaps(timeline: Timeline, beats: list[Beat], action: int) -> None:
         before = beat.position
 
 
+def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -> None:
+    """If `beats` skip terms that nobody wins, name the candidates of these terms in the next election's reason."""
+    won = {_term_at(timeline, at) for at in timeline.postings("BecameLeader")}
+    tries = [(at, _term_at(timeline, at)) for at in timeline.postings("BecameCandidate") if at > action]
+    told = max(it.current_term for it in timeline.state(action).nodes.values())
+    for beat in (it for it in beats if it.is_about("elect.")):
+        term = beat.facts["term"]
+        first, last = max([told, *(it for it in won if it < term)]) + 1, term - 1
+        losers = {str(timeline.event(at).node) for at, it in tries if first <= it <= last and at < beat.position}
+        if losers and beat.is_about("elect.start", "elect.two", "elect.win"):
+            text = tr("In term {first}, {nodes} tried and didn't win.")
+            if first < last:
+                text = tr("In terms {first} to {last}, {nodes} tried and didn't win.")
+            nodes = list_or_count(sorted(losers))
+            beat.reason = sentences(beat.reason, text.format(first=first, last=last, nodes=nodes))
+        told = max(told, term)
+
+
 def _term_at(timeline: Timeline, position: int) -> int:
     return timeline.state(position).nodes[str(timeline.event(position).node)].current_term
 

@@ -315,7 +315,7 @@ addEventListener("keydown", (event) => {
   if (event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
   // While a lecture loads, its button for F5 doesn't exist yet. The browser would load the page again.
   if (event.key === "F5" && location.hash.startsWith("#/present/") && $("#failure").hidden && (held || isOpening())) {
-    return event.repeat || changeFullScreen(), event.preventDefault();
+    return event.repeat || document.fullscreenElement || changeFullScreen(), event.preventDefault();
   }
   if (isEarly(event)) return (isOpening() && onlyMoves(event.key)) || early.push(event.key), event.preventDefault();
   const { target } = event;
@@ -335,6 +335,7 @@ addEventListener("keydown", (event) => {
   }
   const options = all("[role=dialog] .menu button:enabled");
   const owner = all(dialog ? "[role=dialog] [data-keys]" : "[data-keys]").find((node) => !node.disabled && node.dataset.keys.split(" ").includes(key));
+  if (key === "f5" && owner && document.fullscreenElement) return event.preventDefault(); // F5 never ends the full screen.
   if (owner?.inputMode === "numeric") return owner.focus(), owner.select(); // the digit goes into the field
   if (owner?.ariaPressed) dialog?.focus(); // Otherwise, Enter would press this switch again instead of sending the choice.
   if (owner?.matches("input")) owner.focus();
