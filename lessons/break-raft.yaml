@@ -40,6 +40,7 @@ examples:
   Leader Completeness, Linearizable Read: The new leader lacks the committed value. So it answers with an older value.
   Leader Completeness, Election Safety: A crash deletes a vote that isn't on disk yet. Then the node votes again in the same term.
   change-before-own-commit, Election Safety: Two nodes use different lists of voters. In the same term, each gets a majority of its own list.
+  change-before-own-commit, Log Matching: Two nodes with different lists of voters win the same term. Both store an empty entry at the same index, but their earlier entries differ.
   Leader Completeness, Log Matching: A crash deletes a vote. Then a term gets two leaders, and they create different entries.
   Log Matching, State Machine Safety: The leader commits the shared entry. Then each node applies its own earlier entries.
   Log Matching, Leader Completeness: The follower with the wrong earlier entry wins the next election.
@@ -166,7 +167,7 @@ rules:
     title: Commit before a membership change
     sentence: A new leader commits an entry of its term before it adds or removes a voter.
     protects: Leader Completeness
-    also_breaks: [Election Safety]
+    also_breaks: [Election Safety, Log Matching]
     why: Here, n2 misses n1's change, and makes another change. So n1 and n3 are a majority of one list, and n2 and n4 of the other. With the rule, n2 must first commit an entry of term 2. Then no leader can commit n1's change.
     with_rule: n1 and n2 have committed no entry, so each of them refuses to change the voters. The list still has 4 voters. So n1 would also need the vote of n2 or n4, but these requests get lost here.
     on_limits: [commands=1, depth=6]

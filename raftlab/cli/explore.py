@@ -204,7 +204,8 @@ def _print_text(result: Result, trace: str | None) -> None:
     if result.progress.runs is not None:
         say(result.progress.words())
     elif not result.found:
-        say(ABOUT_STATES, result.progress.words())
+        counts = tr("So two searches with the same limits can count different numbers of states.")
+        say(sentences(ABOUT_STATES, counts), result.progress.words())
     if trace and not is_stream(trace):
         name = f"./{trace}" if trace.startswith(("-", "=")) else trace  # "-" begins an option, and zsh expands "=".
         say(tr("To watch the run: raftlab show {trace}", trace=shlex.quote(name)))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from itertools import islice, pairwise
 from typing import TYPE_CHECKING, Final
 
@@ -188,8 +189,6 @@ class AllRuns(SearchedRuns):
             yield tr("No run within the limits reaches `{text}` at the end of a step.", text=self.reach.text)
             yield from self._doubts(self.reach)
             yield from self._needed_limits(self.reach)
-            if self.reach.fields & {"term", "current_term"}:
-                yield tr("The limit `terms={terms}` allows no higher term than {terms}.", terms=self.limits.terms)
             if self.limits.step == "round":
                 yield tr(
                     "One step includes a node's messages and the answers to them. To check the states in the middle "
@@ -244,12 +243,21 @@ class AllRuns(SearchedRuns):
             )
 
     def _needed_limits(self, reach: Query) -> Iterator[str]:
-        """Yield a warning for each field of the condition that needs a larger limit."""
+        """Yield a warning for each field, command or term of the condition that needs a larger limit."""
+        advice = tr("Your condition uses `{field}`, so add `--limit {limit}`.")
         for field in sorted((reach.fields | reach.texts) & _NEEDED.keys()):
             for limit in _NEEDED[field]:
                 name = limit.partition("=")[0]
                 if getattr(self.limits, name) == getattr(Limits(), name):
-                    yield tr("Your condition uses `{field}`, so add `--limit {limit}`.", field=field, limit=limit)
+                    yield advice.format(field=field, limit=limit)
+        last_command = max((int(it[2:]) for it in reach.texts if re.fullmatch(r"x=[1-9]\d?", it)), default=0)
+        if last_command > self.limits.commands:
+            yield advice.format(field=f"x={last_command}", limit=f"commands={last_command}")
+        for sign, number in re.findall(r"term *(==|>=|>) *(\d{1,9})", reach.text):
+            lowest_term = int(number) + 1 if sign == ">" else int(number)
+            if lowest_term > self.limits.terms:
+                yield tr("The limit `terms={terms}` allows no higher term than {terms}.", terms=self.limits.terms)
+                return
 
     def _needed_clients(self) -> Iterator[str]:
         """Yield a warning if the guarantee is about something that no client does within the limits."""

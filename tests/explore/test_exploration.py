@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -387,6 +388,8 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--off timeout-below-round-trip", 1, "the votes will arrive after the election has ended."),
         ("--off timeout-below-round-trip", 1, "83 terms in a row had no winner. Term 84 begins."),
         ("--reach n1.term==5 --limit terms=1", 0, "The limit `terms=1` allows no higher term than 1."),
+        ("--limit terms=1", 0, "the facts about its past that this search needs. So two searches with the same limits"),
+        ("--off change-before-own-commit --property log-matching", 1, "n4 and n1 share entry 2, but they have diff"),
         (
             "--off stand-without-raising-term --property linearizable-read --limit commands=1 --limit reads=1",
             0,
@@ -484,6 +487,33 @@ def test_a_condition_that_no_run_reaches_names_what_the_search_leaves_out() -> N
     answer = " ".join(search.result().sentences)
     assert "PreVote" in answer
     assert "restarts in the same step" in answer
+
+
+@pytest.mark.parametrize(
+    ("condition", "limits"),
+    [
+        ("n1.term == 1 and n1.leads and n1.vote == 'n2'", []),
+        ("n1.term >= 1 and n1.last_index == 5", []),
+        ("n1.term > 1", ["terms=1"]),
+        ("term >= 2", ["terms=1"]),
+        ("n1.log_has('x=1') and n1.term == 0", []),
+        ("n1.log_has('x=2')", ["commands=2"]),
+        ("n1.log_has('x=2') and n2.log_has('x=10')", ["commands=10"]),
+    ],
+)
+def test_a_hint_names_only_a_limit_that_is_too_small_for_the_condition(condition: str, limits: list[str]) -> None:
+    answer = " ".join(finished(explore(limits=Limits(terms=1, commands=1), reach=condition)).sentences)
+
+    assert re.findall(r"(?:The limit `|`--limit )(\w+=\d+)`", answer) == limits
+
+
+@pytest.mark.parametrize("membership", ["single", "joint"])
+def test_a_story_says_that_a_removed_leader_steps_down(membership: str) -> None:
+    limits = Limits(terms=1, commands=1, changes=1, membership=membership)
+    timeline = finished(explore((), limits, reach="len(n2.config) == 2 and n1.commit >= 2 and not n1.leads")).timeline
+
+    assert timeline is not None
+    assert tell(timeline).beats[-1].sentence == "n1 steps down. It isn't a voter any more."
 
 
 def test_any_node_can_begin_if_the_condition_compares_names() -> None:

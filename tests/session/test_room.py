@@ -347,14 +347,15 @@ def test_a_search_finds_different_logs_if_a_node_answers_before_it_saves() -> No
     assert finished(explore(off, default_limits(off).changed(["terms=1", "commands=2"]), "Log Matching")).found
 
 
-def test_the_room_credits_two_leaders_for_the_membership_bug() -> None:
+@pytest.mark.parametrize("guarantee", ["Election Safety", "Log Matching"])
+def test_the_room_credits_other_problems_of_the_membership_bug(guarantee: str) -> None:
     off = ("change-before-own-commit",)
     trial = Room(off[0]).trial
     assert trial is not None
-    trial._guess, trial._broken = "Election Safety", "Leader Completeness"
+    trial._guess, trial._broken = guarantee, "Leader Completeness"
 
     assert "different lists of voters" in trial._judged("")
-    assert finished(explore(off, default_limits(off), "Election Safety")).found
+    assert finished(explore(off, default_limits(off), guarantee)).found
 
 
 def test_the_room_credits_two_leaders_if_a_node_answers_before_it_saves() -> None:
@@ -713,8 +714,9 @@ def test_each_other_problem_that_can_happen_has_an_example() -> None:
         for guess in {*VARIANTS[name].breaks, *rule.also_breaks}
         & content().symptoms.keys() - {rule.protects, "Liveness"}
     }
+    own = {"change-before-own-commit, Election Safety", "change-before-own-commit, Log Matching"}
 
-    assert pairs == content().examples.keys() - {"change-before-own-commit, Election Safety"}
+    assert pairs == content().examples.keys() - own
 
 
 def story_of(room: Room) -> list[str]:

@@ -158,9 +158,12 @@ def test_a_question_that_the_teacher_has_added_is_not_solved_for_the_learner() -
     ("step", "line"),
     [
         ("vote-code", "Save term and vote. Say yes."),
+        ("vote-code", "Its term > mine? Become a follower. My term = its term. Save my term."),
+        ("store-code", "Its term > mine? My term = its term. My vote = nobody. Save both."),
+        ("store-code", "Its term < mine? Say no, stop. Otherwise follow it and restart my timer."),
         ("store-code", "Save my log, then say: yes, up to the last entry that the message names."),
     ],
 )
-async def test_the_code_saves_before_it_says_yes_and_fits_a_small_screen(step: str, line: str) -> None:
+async def test_the_code_saves_before_it_answers_and_fits_a_small_screen(step: str, line: str) -> None:
     async with showing(lambda: LearnScreen(final_exam(step)), SMALL) as (app, _):
         assert line in words_on(app)

@@ -125,9 +125,9 @@ def _lacking_commands(timeline: Timeline, position: int) -> Iterator[str]:
 
 
 def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[str]:
-    """Compare this node's log with each other log. Yield a sentence for each different command that breaks the rule.
+    """Compare this node's log with each other log. Yield a sentence for each different entry that breaks the rule.
 
-    Such commands come before a shared last entry, or they have the same index and term.
+    Such entries come before a shared last entry, or they have the same index and term.
     """
     nodes = timeline.state(position).nodes
     log = nodes[name].log
@@ -135,16 +135,20 @@ def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[s
     for own in log.between(log.snapshot_index + 1, last):
         for other in nodes.values():
             theirs = other.log.entry(own.index)
-            if not theirs or not own.kind == theirs.kind == "normal" or own.text == theirs.text:
+            shares_last = other.log.entry(last) == log.entry(last)
+            if not theirs or own == theirs or not (shares_last or own.term == theirs.term):
                 continue
-            if other.log.entry(last) == log.entry(last):
+            commands_differ = own.kind == theirs.kind == "normal" and own.text != theirs.text
+            if shares_last and commands_differ:
                 text = tr(
                     "The logs share entry {last}, but entry {index} is `{own}` on {name} and `{theirs}` on {other}."
                 )
-            elif own.term == theirs.term:
+            elif shares_last:
+                text = tr("{name} and {other} share entry {last}, but they have different entries at index {index}.")
+            elif commands_differ:
                 text = tr("Entry {index} of term {term} is `{own}` on {name}, but `{theirs}` on {other}.")
             else:
-                continue
+                text = tr("{name} and {other} have different entries with index {index} and term {term}.")
             yield text.format(
                 name=name, other=other.name, last=last, term=own.term, index=own.index, own=own.text, theirs=theirs.text
             )
@@ -519,7 +523,7 @@ def _wins_by_term(request: m.RequestVote, log: Log) -> bool:
 
 
 def _results(step: NodeStep) -> Iterator[Beat]:
-    """Yield a beat if the node becomes the leader, commits entries, finishes a change, or answers a read."""
+    """Yield a beat if the node becomes the leader, commits entries, finishes a change, leaves, or answers a read."""
     name, old, new = step.name, step.before, step.after
     if step.all(e.BecameLeader) and old.role is LEADER:
         yield step.beat(
@@ -551,6 +555,8 @@ def _results(step: NodeStep) -> Iterator[Beat]:
             why = tr("It needs an entry of its own term to finish an older membership change.")
             yield step.beat(sentence, *([why] if new.config_index else []), kind="found.still")
     yield from _commits_and_lists(step)
+    if any(it.rule == "leave_cluster" for it in step.all(e.BecameFollower)):
+        yield step.beat(tr("{node} steps down. It isn't a voter any more.", node=name), kind="found.still")
     for read in step.all(e.ReadAnswered):
         sentence = tr("{name} answers the client: `{key}={value}`.", name=name, key=read.key, value=read.value)
         yield step.beat(
