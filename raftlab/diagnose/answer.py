@@ -330,8 +330,7 @@ def _with_endpoints_note(actions: list[Action]) -> tuple[Action, ...]:
         if "etcdctl" in it.command:
             note = tr(
                 "Add your TLS flags to each `etcdctl` command. "
-                "If the command has no `--endpoints` flag, add this flag, too. "
-                "Use the client URL of a running node, as in `--endpoints=http://HOST:2379`."
+                "Each command also needs the client URL of a running node, as in `--endpoints=http://HOST:2379`."
             )
             actions[place] = replace(it, note=note)
             break
@@ -437,7 +436,7 @@ class _Writer:
             first_us = min(it.first.at_us if kind.sign == "higher-term" else it.start_us for it in cases)
             first = tr("The first time was at {time}.")
             if case.kind == "leader-lost":  # The trouble began at an unknown time before the election.
-                first = tr("In the first case, the new leader won at {time}.")
+                first = "" if self._time(first_us) in effect else tr("The first such election was at {time}.")
             effect = sentences(effect, again.format(count=len(cases)), first.format(time=self._time(first_us)))
         effect = sentences(effect, self._writes_stop([case]), self._how_it_ended([case]))
         values |= self._other_repairs(values["to_start"])
@@ -476,7 +475,7 @@ class _Writer:
             return tr("raftlab found no sign that this trouble has ended.")
         if last.works_again:
             time = self._time(max(it.sign.at_us for it in outcomes if it.sign))
-            text = tr("The trouble has ended: at {time}, {nodes} <nodes:is|are> back, and the cluster has a leader.")
+            text = tr("The trouble has ended: at {time}, the cluster has a leader and includes {nodes}.")
             return fill(text, {"time": time, "nodes": sorted({node for it in outcomes for node in it.nodes})})
         return self._possible_repair(cases[-1], last.sign, last.nodes) if last.sign else ""
 
@@ -784,7 +783,8 @@ class _Writer:
                 and not history.period("down", new.peer, new.at_us)
             ):
                 values = {"time": self._time(new.at_us), "old": new.peer, "new": new.node}
-                return fill(tr("At {time}, {old} transferred its leadership to {new}."), values)
+                text = tr("The leader changed on purpose: at {time}, {old} transferred its leadership to {new}.")
+                return fill(text, values)
         return ""
 
     def _last_stop(self) -> str:

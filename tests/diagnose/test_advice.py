@@ -232,7 +232,7 @@ def test_the_last_good_node_is_used_even_if_it_is_down(tmp_path: Path) -> None:
 def test_a_forced_cluster_has_ended_if_its_node_is_back_with_a_new_id() -> None:
     text = as_text(diagnosed(OUTAGES / "forcereadd-35"), 500)
 
-    assert "The trouble has ended: at 06:53:18, n1 is back, and the cluster has a leader." in text
+    assert "The trouble has ended: at 06:53:18, the cluster has a leader and includes n1." in text
     assert "no sign" not in text
     assert "empty director" not in text
 

@@ -80,7 +80,7 @@ def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:
         ("nofile-34", "^Leader n1 ran out of open files, and n3 replaced it", "^n1 ran"),
         ("dead-35", r"(?s)^Leader n3 was stopped.*transfer its leadership to n2.*n2 leads term 3", "n3 is down from"),
         ("dead-35/n3.log.gz", "Before the shutdown, the last known leader is n3", "these files, the last known"),
-        ("../etcd/move_leader-capnslog", "At 20:15:26, n3 transferred its leadership to n1", "n1 was down for"),
+        ("../etcd/move_leader-capnslog", "at 20:15:26, n3 transferred its leadership to n1", "n1 was down for"),
         ("../etcd/move_leader-capnslog", "n2's connection to n3 fails: `read tcp", "can't connect to n3: `read"),
         ("away-35", r"(?s)RAFT_HOST and RAFT_PORT are.*at 07:22:28 or shortly before", "ADDRESS"),
         ("snapdefrag-35/n2.log.gz", "nc -vz 10.99.0.1 2380", "RAFT_HOST"),
@@ -159,7 +159,7 @@ def test_a_leadership_transfer_is_mentioned_even_without_trouble(tmp_path: Path)
     found = diagnosed(tmp_path / "logs")
 
     assert found.healthy
-    assert "At 02:00:20, a transferred its leadership to b." in found.headline
+    assert "at 02:00:20, a transferred its leadership to b." in found.headline
 
 
 TWO_PAUSED = (
@@ -217,7 +217,7 @@ def test_a_slow_request_is_logged_after_the_election_but_began_before_it(tmp_pat
 
     steps = diagnosed(tmp_path / "logs").findings[0].steps
 
-    assert any("A request to b took 2s. It began before the election." in it.text for it in steps)
+    assert any("b needed 2s to handle a request. This request began before the election." in it.text for it in steps)
 
 
 @pytest.mark.parametrize("files", ["n2.*", "n[12].*"])

@@ -1384,3 +1384,12 @@ def test_a_node_of_the_last_shutdown_stops_at_its_last_line():
     tries = [it.attributes["cx"] for it in reader.view.walk() if it.tag == "circle" and "cx" in it.attributes]
 
     assert max(int(it[1:].split()[0]) for it in marks) >= max(tries)
+
+
+def test_a_log_line_with_whole_seconds_gets_no_milliseconds():
+    reader = dropped(*sorted((OUTAGES / "delayed-34").iterdir()))
+    reader.use("All events")
+
+    times = {it.text.split()[0] for it in reader.view.walk() if "starts an election" in it.text and it.tag == "button"}
+    assert times
+    assert not any("." in it for it in times)

@@ -67,7 +67,7 @@ wrong-id:
   effect: "The files show this at {first.time}. The process used {owner}'s data or a copy of it, or the address was wrong."
   steps:
     first: "The process has the ID of {owner}. So it refuses a connection from a node that expects {node}."
-    stop: &stops [*begins, "{?stop.seen}{?stop.is_crash}{node} seems to end suddenly.", "{?stop.seen}{node} stops."]
+    stop: &stops [*begins, "{?stop.seen}{?stop.is_crash}{stop.witness} loses contact with {node}, so {node} seems to end suddenly.", "{?stop.seen}{?stop.is_crash}{node} seems to end suddenly.", "{?stop.seen}{node} stops."]
     panic:
       - "{?copy_fails}The process at {node}'s address stops. The leader expects {owner}'s newest entries there, but they are missing."
       - "A process with {owner}'s ID stops: it lacks entries that {owner} had confirmed."
@@ -93,7 +93,7 @@ unexpected-commit:
   when: [worked_since_its_start]
   unless: [swapped, wrong-id, empty-majority]
   headline: "{node} stopped: the leader expected entries that {node} didn't have."
-  effect: "{node} fails at {first.time}. The process had already worked for a while, so this error doesn't prove a loss of data. Perhaps another process uses {node}'s ID, and has confirmed these entries."
+  effect: "{node} logs the error at {first.time}. The process had already worked for a while, so this error doesn't prove a loss of data. Perhaps another process uses {node}'s ID, and has confirmed these entries."
   steps: {first: "The leader tells {node} to commit entry {had}. But {node}'s log ends at entry {has}, so {node} stops."}
 empty-disk:
   until: works-again
@@ -105,9 +105,9 @@ empty-disk:
     - "{node} lost its data and could not start."
   together: "{nodes} found no data and could not start."
   effect: &start-fails
-    - "{node} fails at {first.time}. At {back.time}, it starts without this error."
-    - "{?no_reserve}{node} fails at {first.time}. If one more node fails, nobody can write."
-    - "{node} fails at {first.time}."
+    - "{node} logs the error at {first.time}. At {back.time}, it starts without this error."
+    - "{?no_reserve}{node} logs the error at {first.time}. If one more node fails, nobody can write."
+    - "{node} logs the error at {first.time}."
   steps:
     first: ["{node} had confirmed {had} entries. Now these entries are missing, so {node} stops.", "{node} finds no data."]
     start: ["{?directory_flag}{node} restarts with an empty log.", "{node} restarts, but its disk is empty."]
@@ -124,8 +124,8 @@ old-data:
     - "{node} lost entries that it had confirmed, and could not start."
   together: "{nodes} lost entries that they had confirmed, and could not start."
   effect:
-    - "{?start.restored}{node} fails at {first.time}. You can restore only a whole cluster. A restore can't repair a single node."
-    - "{node} fails at {first.time}. Its data was an old copy, or its disk lost the last writes."
+    - "{?start.restored}{node} logs the error at {first.time}. You can restore only a whole cluster. A restore can't repair a single node."
+    - "{node} logs the error at {first.time}. Its data was an old copy, or its disk lost the last writes."
   steps:
     first: ["{node} had confirmed entry {had}. Now its log ends at entry {has}, so {node} stops.", "{node} logs this message: `{text}`."]
     start: &restarts "{node} restarts."
@@ -584,7 +584,7 @@ rare-heartbeats:
   when: [followers_lose_patience]
   headline: "Leader {node} waited {setting} between heartbeats, and {asks} started an election."
   effect: ["For this reason, followers asked for votes at least {rounds} times. The first time was at {asks.time}.", "This election begins at {asks.time}."]
-  steps: {first: "{node} starts with a heartbeat interval of {setting}.", timeout: "{timeout} starts with an election timeout of only {timeout.value} ms.", asks: "{asks} asks for votes.", new_leader: *leads, leads: "{node} becomes the leader.", stop: *stops}
+  steps: {first: "{node} starts with a heartbeat interval of {setting}.", timeout: "{timeout} starts with an election timeout of {timeout.value} ms. That is shorter than {node}'s heartbeat interval.", asks: "{asks} asks for votes.", new_leader: *leads, leads: "{node} becomes the leader.", stop: *stops}
 term-won-twice:
   until: unknown
   sign: started
@@ -752,7 +752,7 @@ paused:
     - "{node} was paused for about {took}, so {new_leader} replaced it as the leader."
     - "{node} was paused for about {took}. {quiet} logged no election, so perhaps {quiet} <quiet:was|were> paused, too."
     - "{node} was paused for about {took}."
-  effect: "From {time} to {end}, {node} sent no heartbeats. raftlab found no sign of a restart or a slow disk."
+  effect: "From {time} to {end}, {node} sent no heartbeats. raftlab found no restart and no slow write to disk. If etcd's warning blames a slow disk, that is only etcd's guess."
   steps:
     first_begins: "{node} is paused. raftlab calculated this time from a later log line: at {first.time}, a heartbeat is {took} late."
     <<: *takeover
@@ -899,7 +899,7 @@ late-answers:
   when: [answers_come_late, name_all_who_search]
   unless: [any, late-answers]
   headline: "The elections of {nodes} failed, because the answers to the vote requests came too late."
-  effect: &no-leader ["The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "{node} finds no leader. The files show this from {time} to {end}, but it can last longer."]
+  effect: &no-leader ["The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} on, {node} finds no leader. The last log line about this is from {end}."]
   steps:
     late: "{node} ignores {late.peer}'s answer: {node} is already in a higher term."
     first_try: "{node} begins to ask for votes. It asks at least {tries}."
@@ -922,7 +922,7 @@ returning-node:
     first: ["{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
     asks: "{node} begins to ask for votes."
     heard: "{heard} ignores {node}'s request, because the cluster has a leader. But {node} keeps its higher term."
-    slow: "A request to {node} took {slow.took}. It began before the election. Perhaps {node} was slow, or it got no messages from the leader."
+    slow: "{node} needed {slow.took} to handle a request. This request began before the election. Perhaps {node} was slow, or it got no messages from the leader."
     gave_up: *gives-up
     new_leader: *leads
     failed: "{failed} can't reach {node}."

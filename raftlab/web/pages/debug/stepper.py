@@ -429,13 +429,17 @@ class Stepper:
             words = screen_text(quoted[0]), " ", tag("q", screen_text(quoted[1]))
         timeline, is_here = self.lane.timeline, position == self._marked
         event, unit = timeline.event(position), timeline.header.unit
+        time = (short_time if unit == "clock" else row_time)((step or event).at_us, unit)
+        origin = timeline.origin(position)
+        if unit == "clock" and origin and re.search(r"\d:\d\d:\d\d(?![.,]\d)", origin.stamp):
+            time = time.partition(".")[0]  # The log line has only whole seconds.
         looks = {
             "cause": position in self._explained.causes, "routine": event.importance() < TURN,
             "alarm": event.importance() >= ALARM, "hit": self._workbench.breakpoints.at(position),
         }  # fmt: skip
         return tag(
             ".".join(["button.event", *(name for name, is_so in looks.items() if is_so)]),
-            tag("time", (short_time if unit == "clock" else row_time)((step or event).at_us, unit)), " ",
+            tag("time", time), " ",
             tag("span", words, " ", tag("small", marked(screen_text(note)))), " ",
             tag("cite", self.place(position)),
             on_click=partial(go, position), aria_current=is_here and "true", data_centre=is_here and str(position),
