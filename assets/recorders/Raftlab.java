@@ -110,8 +110,8 @@ public final class Raftlab {
         String text = join("{\"t\":", System.currentTimeMillis() / 1000.0, ",\"node\":", name(s.node),
                 ",\"boot\":", boot, ",\"term\":", s.term, ",\"role\":\"", s.role, "\",\"vote\":", name(s.vote),
                 ",\"commit\":", s.commit, ",\"first\":", first, ",\"before\":", s.before, ",\"last\":", s.last,
-                ",\"down\":", s.down, ",\"unsaved\":", unsaved, ",\"n\":", LINES.incrementAndGet(),
-                ",\"log\":", log, "}\n");
+                ",\"down\":", s.down, ",\"unsaved\":", saved == null ? "null" : unsaved,
+                ",\"n\":", LINES.incrementAndGet(), ",\"log\":", log, "}\n");
         try {
             FILE.write(text.getBytes(StandardCharsets.UTF_8));
         } catch (IOException error) {

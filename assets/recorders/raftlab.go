@@ -163,8 +163,12 @@ func (m *RaftlabMutex) write() {
 		entries = append(entries, [3]interface{}{index, term, fmt.Sprintf("%.60s", text)})
 	}
 	log, _ := json.Marshal(entries)
+	unsaved := "null" // Before the first Saved, the disk is unknown.
+	if m.saved != nil {
+		unsaved = fmt.Sprint(line.unsaved)
+	}
 	fmt.Fprintf(raftlabFile, `{"t":%.6f,"n":%d,"node":"S%d","boot":%d,"term":%d,"role":"%v","vote":"S%v","commit":%d,`+
-		`"first":%d,"before":%d,"last":%d,"down":%t,"unsaved":%t,"log":%s}`+"\n",
+		`"first":%d,"before":%d,"last":%d,"down":%t,"unsaved":%s,"log":%s}`+"\n",
 		float64(time.Now().UnixNano())/1e9, atomic.AddInt64(&raftlabLines, 1), s.Node, m.boot, s.Term, s.Role, line.vote, s.Commit,
-		line.first, s.Before, s.Last, s.Down, line.unsaved, log)
+		line.first, s.Before, s.Last, s.Down, unsaved, log)
 }

@@ -108,6 +108,8 @@ impl Recorder {
         let (t, boot, log) = (now.as_secs_f64(), *old.boot.get_or_insert(now.as_nanos()), entries.join(","));
         let State { node, term, role, vote, commit, first, last, before, down } = s;
         let vote = vote.map_or("null".to_string(), |node| format!("\"S{node}\""));
+        // Before the first `saved`, the disk is unknown.
+        let unsaved = old.disk.map_or("null".to_string(), |_| unsaved.to_string());
         let n = NEXT_LINE.fetch_add(1, Ordering::SeqCst);
         let line = format!(
             "{{\"t\":{t:.6},\"node\":\"S{node}\",\"boot\":{boot},\"term\":{term},\"role\":\"{role}\",\"vote\":{vote},\

@@ -64,7 +64,8 @@ class Record:
         role = getattr(line["role"], "name", line["role"])  # An Enum has a name.
         names = {"node": _name(line["node"]), "vote": _name(line.get("vote")), "role": role}
         start = {"t": time.time(), "n": next(NUMBERS), "boot": self.boot}
-        FILE.write(json.dumps({**start, **line, **names, "log": entries}).encode() + b"\n")
+        unsaved = line["unsaved"] if self.disk else None  # Before the first `saved()`, the disk is unknown.
+        FILE.write(json.dumps({**start, **line, **names, "unsaved": unsaved, "log": entries}).encode() + b"\n")
         self.line, self.log = line, log
 
     def saved(self):

@@ -200,7 +200,7 @@ def _print(groups: dict[str, list[Run]], pages: list[str]) -> None:
     for runs in groups.values():
         for error in [it.error for it in runs if it.error][:1]:
             say(error, err=True)
-    if len(groups) > 1 and (shown.first or shown.failed):
+    if len(groups) > 1 and (shown.first or shown.failed or (shown.answer and shown.answer.notes)):
         say(next(f"{name}:" for name, runs in groups.items() if shown in runs))
     only_failed = shown.failed and not shown.first
     if only_failed:

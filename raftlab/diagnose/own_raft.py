@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
-    """Report the first broken rule. If no rule is broken, look for an election timer that a node doesn't reset."""
+    """Report the first broken rule. If no rule is broken, look for elections that disturb the leaders."""
 
     def found(
         kind: str, headline: str, effect: str, proofs: Sequence[tuple[int, str]], main: int, action: Action

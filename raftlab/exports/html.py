@@ -196,7 +196,8 @@ def _item(show: Show, number: int, clock: str) -> str:
     beat = show.beats[number]
     origin = show.timeline.origin(beat.position)
     proof = f" {escape(origin.file)}:{origin.line}" if origin is not None else ""
-    small = f"<small>{escape(clock)}{proof}{' · ' if beat.reason else ''}{_marked(beat.reason)}</small>"
+    reason = "" if beat.kind == "proof" else beat.reason  # The reason of a proof only names the line again.
+    small = f"<small>{escape(clock)}{proof}{' · ' if reason else ''}{_marked(reason)}</small>"
     return f'<li><a href="#beat={number + 1}">{_marked(beat.caption)}</a>{small}</li>'
 
 

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import json
 from itertools import takewhile
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
 from msgspec import Struct
 
 from raftlab.core.events import InvariantBroken
-from raftlab.core.invariants.recorded import Claim, Proof, Violation
-from raftlab.core.model import FOLLOWER, LEADER
+from raftlab.core.invariants.recorded import Claim, Proof, State, Violation
+from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.core.widths import cut
 from raftlab.importers.imported import without_collector
 from raftlab.importers.source import Source
@@ -22,7 +23,6 @@ from raftlab.own_raft.rules import RULES, RuleTexts
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
-    from pathlib import Path
 
     from raftlab.importers.imported import Imported
 
@@ -32,7 +32,7 @@ _UNCHECKED: Final = {
         " and majorities."
     ),
     Claim.EVERY_CHANGE: tr(
-        "The recording doesn't seem to show every change. So raftlab can't check the rules about majorities."
+        "raftlab can't be sure that the recording shows every change. So it can't check the rules about majorities."
     ),
     Claim.VOTERS: tr(
         "The recording doesn't show which nodes are voters. So raftlab can't check the rules about majorities."
@@ -165,6 +165,13 @@ def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
         )
     if recording.has_clock and not recording.violations and (unrest := timers.find_unrest(trace.events)):
         notes += [sentences(timers.HEADLINE, unrest.effect), sentences(timers.LOOK_AT, timers.ADVICE)]
+    if Claim.SAVES not in recording.claims and not recording.violations:
+        notes.append(
+            tr(
+                "The recording shows no call of the recorder's `saved()`. So raftlab can't check the rule Saved "
+                "Before Seen."
+            )
+        )
     return tuple(filter(None, (shown(recording.cut_short), *notes)))
 
 
@@ -173,54 +180,71 @@ def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
     state, states = first.state, recording.states
     if first.invariant in ("Step Down", "Election Quorum", "Quorum Commit") and Claim.NUMBERED in recording.claims:
         yield tr(
-            "You can also get this result if a line is missing from the recording. Each node must record its state"
-            " before it sends a message."
+            "You can also get this result if your code records a change too late, or never. Each node must record its"
+            " state before it sends a message."
         )
-    if state.deleted and state.log.last_index < state.commit and not any(it.log.snapshot_index for it in states):
+    if _looks_like_snapshot(state) and not any(it.log.snapshot_index for it in states):
         yield tr(
-            "If the node takes a snapshot here, record the field `first`: the first index after the snapshot. The "
-            "number in `last` must include the entries in the snapshot."
+            "The log of {node} loses its first entries, as it does after a snapshot. If {node} takes a snapshot here, "
+            "record the field `first`. docs/own-raft.md explains how to record snapshots.",
+            node=state.node,
         )
     may_restart = state.role is FOLLOWER and state.commit <= state.log.snapshot_index
     if first.invariant in ("Monotonic Term", "Monotonic Commit") and may_restart:
         yield tr(
-            "If {node} restarts here, raftlab has missed the restart. Start the recorder again each time a node "
-            "starts. If you write the lines yourself, raise the number in the field `boot`.",
+            "If your test restarts {node} here, raftlab has missed the restart. Start the recorder again each time a "
+            "node starts.",
             node=state.node,
         )
     earlier = takewhile(lambda it: it is not state, states)
     if state.deleted and (leader := next((it for it in earlier if it.steps_down and it.term == state.term), None)):
         yield tr(
-            "At line {line}, {node} is still the leader, although it has moved to term {term}. If {node} sends entries "
-            "before it steps down, followers can delete correct entries. So first check the code that handles a higher "
-            "term.",
+            "At {file}:{line}, {node} is still the leader, although it has moved to term {term}. If {node} sends "
+            "entries before it steps down, followers can delete correct entries. So first check the code that handles "
+            "a higher term.",
+            file=Path(leader.file).name,
             line=leader.line,
             node=leader.node,
             term=leader.term,
         )
 
 
+def _looks_like_snapshot(state: State) -> bool:
+    """Return whether the log has lost only committed entries at its start, and the other entries have moved up."""
+    old, new = ([(it.term, it.text) for it in log] for log in (state.previous.log, state.log))
+    lost = len(old) - len(new)
+    return 0 < lost <= state.commit and len(new) < state.commit and old[lost:] == new
+
+
 def _election_problems(recording: Recording) -> Iterator[str]:
-    """Yield hints about mistakes that break no rule, but can stop the nodes from electing a leader."""
+    """Yield hints about elections that break no rule. They name no line: raftlab deletes the files of passed runs."""
     states = recording.states
     if len(recording.nodes) == 1 or recording.clusters > 1:
         return
     candidates = {(it.term, it.node) for it in states if it.role is not FOLLOWER or it.dead}
     kept = (it for it in states if it.keeps_vote and not it.restarted and (it.term, it.vote) not in candidates)
-    if Claim.NUMBERED in recording.claims and (state := next(kept, None)):
+    # Only a node that gets a vote has certainly started an election in this term.
+    voted = {(it.term, it.vote) for it in states} - {(it.term, it.vote) for it in states if it.vote == it.node}
+    if state := next((it for it in states if it.role is CANDIDATE and (it.term, it.node) in voted), None):
         yield tr(
-            "At line {line}, {node} moves to term {term}, but still has its vote for {vote}. No line shows that {vote} "
-            "is a candidate in this term. Check that a node resets its vote when it sees a higher term.",
-            line=state.line,
+            "{node} is a candidate in term {term}, but the recording doesn't show its vote for itself. Check that a "
+            "node votes for itself when it starts an election. Otherwise it can also vote for another candidate.",
+            node=state.node,
+            term=state.term,
+        )
+    elif Claim.NUMBERED in recording.claims and (state := next(kept, None)):
+        yield tr(
+            "{node} moves to term {term}, but still has its vote for {vote}. The recording doesn't show {vote} as a "
+            "candidate in this term. Check that a node resets its vote when it sees a higher term.",
             node=state.node,
             term=state.term,
             vote=state.vote,
         )
     elif not recording.violations and not any(it.role is LEADER for it in states):
         yield tr(
-            "No line shows a leader. If your test needs a leader, check three things. Each node must choose a new "
-            "random timeout for each election. A node must reset its vote when it sees a higher term. A candidate must "
-            "count its own vote."
+            "The recording shows no node that becomes the leader. If your test needs a leader, check three things. "
+            "Each node must choose a new random timeout for each election. A node must reset its vote when it sees a "
+            "higher term. A candidate must count its own vote."
         )
 
 

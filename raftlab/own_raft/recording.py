@@ -126,6 +126,8 @@ def read_recording(sources: Sequence[Source], progress: Progress | None = None) 
         claims.discard(Claim.VOTERS)
     if not any(str(it[0].vote) in names for it in lines):
         claims.discard(Claim.VOTES)
+    if all(it[0].unsaved is None for it in lines):
+        claims.discard(Claim.SAVES)
     cut_short = ""
     for source, file in zip(sources, files, strict=True):
         if source.cut_short or any(

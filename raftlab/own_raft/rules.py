@@ -221,8 +221,8 @@ RULES: Final = {
         _FORGETS,
         tr("Look at the code that makes this change."),
         tr(
-            "The node must save its new state before it releases the lock or sends a message. A follower's log "
-            "usually changes in the code that answers AppendEntries."
+            "The node must save its new state before it releases the lock or sends a message. If your code "
+            "already does this, check that it calls the recorder's `saved()` after each write to the disk."
         ),
     ),
     "Persistent State": RuleTexts(

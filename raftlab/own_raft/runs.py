@@ -54,8 +54,8 @@ class Run(Struct):
 
     def rank(self) -> tuple[int, ...]:
         """Return a key that sorts the most helpful run first: a short one with a broken rule."""
-        has_hint = self.first or (self.answer and self.answer.notes)
-        return not self.first, not self.error, not self.failed, not has_hint, self.answer.lines if self.answer else 0
+        hints = len(self.answer.notes) if self.answer and not self.first else 0
+        return not self.first, not self.error, not self.failed, -hints, self.answer.lines if self.answer else 0
 
     def read(self, *files: str) -> Run:
         """Check the recording, and return this run."""

@@ -1,4 +1,4 @@
-"""Find an election timer that is not reset. This bug breaks no rule, but each leader is soon replaced."""
+"""Find elections that disturb one leader after another. The cause can be a wrong timer, or the test's network."""
 
 from __future__ import annotations
 
@@ -13,28 +13,28 @@ from raftlab.language import tr
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-HEADLINE: Final = tr("Followers start elections although they are connected to their leader.")
+HEADLINE: Final = tr("Again and again, a node starts an election although the cluster has a leader.")
 LOOK_AT: Final = tr("Check that a follower resets its election timer after each AppendEntries from its leader.")
 ADVICE: Final = tr("Also check that the time between two heartbeats is much shorter than the election timeout.")
 
 _IN_A_ROW: Final = 3
-"""We need at least this many needless elections in a row. A test with partitions can cause a few by chance."""
-_CONNECTED_US: Final = 30_000
-"""A leader counts as connected to a candidate if it sees the candidate's new term within this time."""
+"""We need at least this many such elections in a row. A test with partitions can cause a few by chance."""
+_SOON_US: Final = 30_000
+"""An election counts only if the leader sees the candidate's new term within this time."""
 
 
 class Unrest(Struct, frozen=True):
-    """Leaders that were replaced for no reason. `steps` describes the first case, as (event position, sentence)."""
+    """Elections that disturbed a leader. `steps` describes the first case, as (event position, sentence)."""
 
     effect: str
     steps: tuple[tuple[int, str], ...]
 
 
 def find_unrest(events: Iterable[e.Event]) -> Unrest | None:
-    """Return the longest series of needless elections by connected followers, or None if the series is too short."""
+    """Return the longest series of elections that disturb a leader, or None if the series is too short."""
     leads: dict[str | None, tuple[int, e.BecameLeader]] = {}
     rivals: dict[int, tuple[int, e.BecameCandidate]] = {}  # the first candidate of each term
-    ends: dict[int, tuple[tuple[int, str], ...]] = {}  # by term: the proof of a needless election, or ()
+    ends: dict[int, tuple[tuple[int, str], ...]] = {}  # by term: the proof of such an election, or ()
     committed = 0
     for position, event in enumerate(events):
         if type(event) is e.CommitAdvanced:
@@ -49,21 +49,12 @@ def find_unrest(events: Iterable[e.Event]) -> Unrest | None:
             (won, leader), (asked, rival) = led, rivals[event.term]
             led_us = rival.at_us - leader.at_us
             # With simulated time, all lines are close together. So the limit also depends on how long the leader led.
-            is_soon = event.at_us - rival.at_us <= (
-                min(_CONNECTED_US, led_us / 10) if rival.term in ends else _CONNECTED_US
-            )
+            is_soon = event.at_us - rival.at_us <= (min(_SOON_US, led_us / 10) if rival.term in ends else _SOON_US)
             if is_soon and rival.term == leader.term + 1 and asked > max(won, committed):
                 ends[leader.term] = (
                     (won, tr("{node} becomes the leader of term {term}.", node=leader.node, term=leader.term)),
                     (asked, tr("{time:,} ms later, {node} starts an election.", time=led_us // 1000, node=rival.node)),
-                    (
-                        position,
-                        tr(
-                            "{node} sees term {term} immediately, so it is not cut off.",
-                            node=leader.node,
-                            term=rival.term,
-                        ),
-                    ),
+                    (position, tr("{node} moves to term {term}.", node=leader.node, term=rival.term)),
                 )
     longest = max(
         (list(row) for is_disturbed, row in groupby(ends.values(), bool) if is_disturbed), key=len, default=[]
@@ -71,7 +62,8 @@ def find_unrest(events: Iterable[e.Event]) -> Unrest | None:
     if len(longest) < max(_IN_A_ROW, min(10, 0.6 * len(ends))):
         return None
     effect = tr(
-        "This happens to {count} leaders in a row. Your code probably doesn't reset the election timer.",
+        "This happens {count} times in a row. If your test cuts off nodes or loses messages, this can be normal. "
+        "Otherwise the cause can be a wrong timer.",
         count=len(longest),
     )
     return Unrest(effect, longest[0])

@@ -86,9 +86,10 @@ def _one_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> t
     node, voters = str(broken.node), timeline.header.nodes
     last = timeline.state(broken.proofs[-1][0]).nodes[node]
     first = timeline.state(broken.proofs[0][0]).nodes.get(node, last)
-    same_term = first.current_term == last.current_term
-    forgets = broken.invariant == "Persistent State" and same_term
-    unsaved = broken.invariant == "Saved Before Seen" and not (same_term and first.voted_for == last.voted_for)
+    forgets = broken.invariant == "Persistent State" and first.current_term == last.current_term
+    unsaved = broken.invariant == "Saved Before Seen" and isinstance(
+        timeline.event(broken.proofs[-1][0]), e.VoteGranted
+    )
     if broken.invariant != "Vote Up To Date" and (broken.index or not (forgets or unsaved)):
         return ()
     candidate = str(first.voted_for if forgets else last.voted_for)

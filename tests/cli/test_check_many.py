@@ -222,7 +222,7 @@ def test_the_answer_names_a_late_vote_and_a_snapshot_that_is_not_recorded(states
             line = dict(zip(("node", "term", "role", "commit", "last"), state, strict=True))
             print(json.dumps(line | {"n": n, "vote": "a", "log": [[1, 1, "x"]] * line["last"]}), file=file)
 
-    assert words in raftlab("check a.jsonl").stdout
+    assert words in " ".join(raftlab("check a.jsonl").stdout.split())
 
 
 @pytest.mark.parametrize(

@@ -62,7 +62,7 @@ def test_elections_against_a_connected_leader_point_to_the_timer(path, late_ms, 
     path.write_text(text if has_clock else re.sub(r'"t": [\d.]+, ', "", text))
 
     for result in (run("check", path), run("diagnose", path)):
-        assert (result.exit_code, "reset the election timer" in " ".join(result.stdout.split())) == (0, is_found)
+        assert (result.exit_code, "resets its election timer" in " ".join(result.stdout.split())) == (0, is_found)
 
 
 @pytest.mark.parametrize(
@@ -235,7 +235,7 @@ def test_a_step_has_the_role_of_its_line(path):
             "still has its vote for a",
         ),
         (f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; b term=2", "still has its vote for a"),
-        ("a term=1 role=candidate vote=a; b term=1 role=candidate vote=b", "No line shows a leader"),
+        ("a term=1 role=candidate vote=a; b term=1 role=candidate vote=b", "no node that becomes the leader"),
         (f"{STORED}; a commit=1; a role=follower commit=0", "raftlab has missed the restart"),
         (f"{ELECTED}; a term=2 role=candidate; b term=2", ""),
         (f"{ELECTED}; a log=11; b log=11; a commit=2; a commit=1", ""),
@@ -251,9 +251,9 @@ def test_a_note_appears_only_where_it_fits(path, changes, part):
     ("changes", "parts"),
     [
         (f"{SECOND}; b log=12; c log=12; c log=11", ["with an entry from term 1", "request whose term is lower"]),
-        (f"{SECOND}; a term=2 vote=none; b log=12; c log=12; c log=11", ["At line 12, a is still the leader"]),
+        (f"{SECOND}; a term=2 vote=none; b log=12; c log=12; c log=11", ["At run.jsonl:12, a is still the leader"]),
         (f"{ELECTED}; a log=1; a commit=1", ["more than half"]),
-        (f"{ELECTED}; c term=1 vote=a unsaved=true", ["c has no unsaved changes"]),
+        (f"{ELECTED}; c term=1 vote=a unsaved=true", ["c votes for a, but doesn't save its vote"]),
     ],
 )
 def test_the_answer_names_the_cause(path, changes, parts):
@@ -262,3 +262,83 @@ def test_the_answer_names_the_cause(path, changes, parts):
     text = " ".join(run("check", path).stdout.split())
 
     assert [it for it in parts if it not in text] == []
+
+
+def said(path, changes):
+    path.write_text(recording(changes))
+    return " ".join(run("check", path).stdout.split())
+
+
+def test_many_elections_can_also_come_from_the_network(path):
+    elections = (
+        f"{new} term={term} role=candidate vote={new} ms=300; {old} term={term} role=follower vote={new} ms=1;"
+        f"{new} role=leader"
+        for term, (new, old) in enumerate(["ab", "ba"] * 3, 1)
+    )
+
+    for text in (said(path, ";".join(elections)), " ".join(run("diagnose", path).stdout.split())):
+        assert "If your test cuts off nodes" in text
+        assert not re.search("connected|not cut off|probably", text)
+
+
+def test_a_candidate_without_its_own_vote_is_not_a_missing_line(path):
+    changes = "a term=1 role=candidate; b term=1 role=candidate; a vote=b; b vote=a; a role=leader; b role=leader"
+
+    text = said(path, changes)
+
+    assert check(path).first.invariant == "Election Safety"
+    assert "a is a candidate in term 1, but the recording doesn't show its vote for itself" in text
+    assert "every change" not in text
+
+
+@pytest.mark.parametrize(
+    ("changes", "parts", "wrong"),
+    [
+        (f"{STORED}; a role=follower log=", ["a itself was the leader"], "its leader"),
+        (f"{STORED}; b log=", ["the leader of term 1 has stored the same entry"], "itself"),
+        (
+            f"{ELECTED}; a log=11; a term=3 role=follower vote=none; a log=21",
+            ["a stores entry 1 from term 1.", "with an entry from term 2, but keeps entry 2"],
+            "entry before it",
+        ),
+        (f"{ELECTED}; a log=11; a term=3 role=follower vote=none log=2; a log=21", ["appears twice"], "doesn't delete"),
+        (f"{SECOND}; b log=122; c log=122; b commit=3; c commit=3; c log=1", ["c deletes entry 2"], "snapshot"),
+        (f"{SECOND}; b log=122; c log=122; b commit=3; c commit=3; c log=2", ["the field `first`"], "`boot`"),
+        (f"{STORED}; a commit=1; a role=follower commit=0", ["Start the recorder again"], "`boot`"),
+        ("a term=1 role=candidate vote=a; a role=leader", ["with votes from a."], "line is missing"),
+        (f"{ELECTED}; c term=1 vote=a unsaved=true", ["marks this state of c as not saved"], "AppendEntries|yet"),
+        (f"{ELECTED}; a log=1 unsaved=true; b log=1; a commit=1", ["Without its unsaved copy"], "counts"),
+        (f"{ELECTED}; b log=1; a", ["the next line of a doesn't have this entry"], "has sent"),
+    ],
+)
+def test_the_answer_says_only_what_the_recording_shows(path, changes, parts, wrong):
+    text = said(path, changes)
+
+    assert [it for it in parts if it not in text] == []
+    assert not re.search(wrong, text.replace("votes for itself", ""))
+
+
+def test_a_hint_names_its_recording_if_there_are_several(path):
+    other = path.with_name("other.jsonl")
+    other.write_text(recording(ELECTED))
+    path.write_text(recording("a term=1 role=candidate vote=a"))
+
+    assert "run.jsonl:\nThe recording shows no node" in run("check", other, path).stdout
+
+
+@pytest.mark.parametrize(("later", "has_note"), [("null", True), ("false", False)])
+def test_a_note_says_that_the_code_never_calls_saved(path, later, has_note):
+    text = said(path, f"a unsaved=null; b unsaved=null; c unsaved=null; {ELECTED}; a unsaved={later} log=1")
+    path.write_text("\n".join(path.read_text().splitlines()[3:]))
+
+    assert "Saved Before Seen" not in text
+    assert ["can't check the rule Saved Before Seen" in it for it in check(path).notes] == [True] * has_note
+
+
+def test_the_page_names_the_line_of_a_proof_only_once(path):
+    path.write_text(recording(DOUBLE_VOTE))
+    page = path.with_name("bug.html")
+
+    run("check", path, "--html", page)
+
+    assert "run.jsonl:6</small>" in page.read_text()

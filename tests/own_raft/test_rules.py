@@ -84,7 +84,8 @@ def test_a_bug_breaks_its_rule_first_and_all_faces_agree(tmp_path, rule, changes
     answer, timeline = check(path), open_traces([str(path)]).timeline
 
     first = answer.first
-    assert (first.invariant, first.line, len(first.steps)) == (rule, answer.lines - changes.count("|"), 2)
+    steps = 1 if changes.endswith("unsaved=true") else 2  # One line proves that a change is not saved.
+    assert (first.invariant, first.line, len(first.steps)) == (rule, answer.lines - changes.count("|"), steps)
     assert [timeline.origin(it.event).line for it in first.steps] == [it.line for it in first.steps]
     (finding,) = diagnose(timeline).findings
     assert (finding.headline, finding.main, finding.do_first[0].text) == (first.text, first.event, first.rule.look_at)

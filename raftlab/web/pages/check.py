@@ -78,7 +78,7 @@ class Check(Page):
                         path=_name(path),
                     )
                 )
-        self._answers = sorted(join_nodes(answers), key=lambda it: (not it.broken, not it.notes, it.lines))
+        self._answers = sorted(join_nodes(answers), key=lambda it: (not it.broken, -len(it.notes), it.lines))
         if self._answers:
             self._choose(self._answers[0])
 

@@ -40,16 +40,8 @@ class Disks:
             text = _unsaved_log(state)
         else:
             text = stored("{node} changes its state, but doesn't save the change.", node=node)
-        self._found.add(
-            "Saved Before Seen",
-            text,
-            Proof(old, "unsaved", stored("{node} has no unsaved changes yet.", node=node)),
-            Proof(
-                state,
-                "unsaved",
-                stored("Other nodes can see this state of {node}, but the state isn't on disk.", node=node),
-            ),
-        )
+        proof = Proof(state, "unsaved", stored("The recording marks this state of {node} as not saved.", node=node))
+        self._found.add("Saved Before Seen", text, proof)
 
     def committed(self, state: State) -> None:
         """Check that a leader doesn't count its own unsaved copy of an entry as part of a majority."""
@@ -74,7 +66,10 @@ class Disks:
                 Proof(
                     state,
                     "commit",
-                    stored("{node} counts its own copy of the entry, but this copy is not on disk.", node=state.node),
+                    stored(
+                        "{node} commits this entry. Without its unsaved copy, no majority has the entry.",
+                        node=state.node,
+                    ),
                 ),
                 needs=(Claim.NUMBERED, Claim.EVERY_CHANGE, Claim.VOTERS),
                 index=entry.index,

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING, Final
 
+from raftlab.core.invariants.mirror import listed_in_english
 from raftlab.core.invariants.recorded.state import Claim, Findings, Proof, State
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
@@ -31,6 +32,7 @@ class Elections:
         # The loop below fills `voters` from all lines. So a check also sees the votes of later lines.
         self.voters: defaultdict[tuple[int, str], dict[str, State]] = defaultdict(dict)
         self._found = found
+        self._candidates = {(it.term, it.node) for it in states if it.role is CANDIDATE or it.vote == it.node}
         for state in states:  # A process can still answer while the test is killing it, so include its votes.
             if state.vote is not None and (state.vote != state.previous.vote or state.term != state.previous.term):
                 self.voters[state.term, state.vote].setdefault(state.node, state)
@@ -59,7 +61,7 @@ class Elections:
         skips_term = vote == node and term > old.term + 1 and old.line
         if state.keeps_vote and Claim.NUMBERED in self._found.claims:
             skips_term = False  # The node has probably not reset its vote.
-        if skips_term or (vote not in self.voters[term, vote] and vote != old.vote):
+        if skips_term or ((term, vote) not in self._candidates and vote != old.vote):
             self._found.claims.discard(Claim.EVERY_CHANGE)  # The recording lacks a line from the candidate.
         leader = self.leaders.get(term)
         needs: tuple[Claim, ...] = ()
@@ -118,7 +120,7 @@ class Elections:
             return  # The logs at the moment of the vote are unknown.
         if mine.last_term < state.term and (mine.last_term, mine.last_index) > (theirs.last_term, theirs.last_index):
             text = stored(
-                "{vote} asks for votes. Its log ends with entry {last_index} from term {last_term}.",
+                "{vote} is a candidate. Its log ends with entry {last_index} from term {last_term}.",
                 vote=vote,
                 last_index=theirs.last_index,
                 last_term=theirs.last_term,
@@ -129,7 +131,7 @@ class Elections:
                 Proof(
                     candidate,
                     "last",
-                    text if theirs.last_index else stored("{vote} asks for votes. Its log is empty.", vote=vote),
+                    text if theirs.last_index else stored("{vote} is a candidate. Its log is empty.", vote=vote),
                 ),
                 Proof(
                     state,
@@ -181,8 +183,8 @@ class Elections:
 
     def _leads(self, state: State) -> None:
         node, term, old = state.node, state.term, state.previous
-        votes = len(self._found.nodes_until(state, self.voters[term, node]) | {node})
-        has_minority = 2 * votes <= self.size and self._found.proves_minority(self._against(state))
+        voters = self._found.nodes_until(state, self.voters[term, node])
+        has_minority = 2 * len(voters | {node}) <= self.size and self._found.proves_minority(self._against(state))
         needs = (Claim.EVERY_CHANGE, Claim.VOTERS, Claim.VOTES)
         if has_minority and old.role is LEADER and term > old.term and not state.restarted:
             self._found.add(
@@ -193,8 +195,6 @@ class Elections:
                 needs=needs,
             )
         elif has_minority:
-            if node not in self.voters[term, node]:
-                votes -= 1  # The leader has not voted for itself.
             start = Proof(old, "term", stored("{node} is in term {term}.", node=node, term=old.term))
             if (old.term, old.vote) == (term, node):
                 start = _vote(old.since_vote())
@@ -204,7 +204,7 @@ class Elections:
                     "{node} leads term {term}, but has only {votes} of {size} votes.",
                     node=node,
                     term=term,
-                    votes=votes,
+                    votes=len(voters),
                     size=self.size,
                 ),
                 self._old_vote(state) or start,
@@ -212,8 +212,10 @@ class Elections:
                     state,
                     "role",
                     stored(
-                        "{node} acts as the leader, but a leader needs {needed} votes in term {term}.",
+                        "{node} acts as the leader with votes from {voters}. But it "
+                        "needs {needed} votes in term {term}.",
                         node=node,
+                        voters=listed_in_english(voters),
                         needed=self.size // 2 + 1,
                         term=term,
                     ),

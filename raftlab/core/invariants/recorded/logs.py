@@ -58,43 +58,7 @@ class Logs:
                 self._created(state, entry)
             self._commands.add((entry.term, entry.text))
             if before != other_before and before and other_before:
-                text = stored(
-                    "Two logs have entry {index} from term {term}, but their earlier entries differ.",
-                    index=entry.index,
-                    term=entry.term,
-                )
-                if first.node == state.node:
-                    text = stored(
-                        "{node} replaces entry {index}, but doesn't delete its old entry {kept}.",
-                        node=state.node,
-                        index=entry.index - 1,
-                        kept=entry.index,
-                    )
-                self._found.add(
-                    "Log Matching",
-                    text,
-                    Proof(
-                        first,
-                        "log",
-                        stored(
-                            "{node} stores entry {index}. The entry before it is from term {before}.",
-                            node=first.node,
-                            index=entry.index,
-                            before=other_before,
-                        ),
-                    ),
-                    Proof(
-                        state,
-                        "log",
-                        stored(
-                            "{node} stores entry {index}. The entry before it is from term {before}.",
-                            node=state.node,
-                            index=entry.index,
-                            before=before,
-                        ),
-                    ),
-                    index=entry.index - 1,
-                )
+                self._different_starts(first, other_before, state, entry)
             elif entry.text != other.text and commands_differ(entry.text, other.text):
                 self._found.add(
                     "Log Matching",
@@ -125,6 +89,33 @@ class Logs:
                 )
             before = entry.term
 
+    def _different_starts(self, first: State, first_before: int, state: State, entry: Entry) -> None:
+        """Report an entry that follows one entry in the state `first`, and a different entry in `state`."""
+        old, node, index = state.previous, state.node, entry.index - 1
+        replaced, before = old.log.entry(index), state.log.term_at(index)
+        if replaced and replaced.term != before and old.log.term_at(entry.index) == entry.term:
+            headline = stored(
+                "{node} replaces entry {index}, but doesn't delete its old entry {kept}.",
+                node=node,
+                index=index,
+                kept=entry.index,
+            )
+            text = stored(
+                "{node} replaces this entry with an entry from term {term}, but keeps entry {kept}.",
+                node=node,
+                term=before,
+                kept=entry.index,
+            )
+            proofs = _stores(old, replaced), Proof(state, "log", text)
+        else:
+            headline = stored(
+                "Entry {index} from term {term} appears twice, with different entries before it.",
+                index=entry.index,
+                term=entry.term,
+            )
+            proofs = _stores_after(first, entry, first_before), _stores_after(state, entry, before)
+        self._found.add("Log Matching", headline, *proofs, index=index)
+
     def _created(self, state: State, entry: Entry) -> None:
         """Check a new command that appears first on a node that is not the leader."""
         old, node, index, term = state.previous, state.node, entry.index, entry.term
@@ -136,7 +127,9 @@ class Logs:
         copy = later.log.entry(index)
         if _lacks(later.log, entry) or (copy is not None and commands_differ(copy.text, entry.text)):
             text = stored(
-                "{node} stores entry {index} from term {term}. No leader has sent this entry.",
+                "{node} stores entry {index} from term {term}. {winner} wins this term, but the next line of {winner} "
+                "doesn't have this entry.",
+                winner=winner,
                 node=node,
                 index=index,
                 term=term,
@@ -170,7 +163,20 @@ class Logs:
         elif (
             self.leader_has(state.term, entry) and not state.has_new_snapshot and state.log.term_at(index) != entry.term
         ):
-            text = stored("{node} deletes entry {index}, but its leader has the same entry.", node=node, index=index)
+            leader = self._elections.leaders.get(state.term)
+            text = stored(
+                "{node} deletes entry {index}, but the leader of term {term} has stored the same entry.",
+                node=node,
+                index=index,
+                term=state.term,
+            )
+            if leader is not None and leader.node == node:
+                text = stored(
+                    "{node} deletes entry {index} in term {term}, but {node} itself was the leader of this term.",
+                    node=node,
+                    index=index,
+                    term=state.term,
+                )
             # If the term has changed, the recording may lack a line in which another leader deleted the entry.
             needs = () if state.term == old.term else (Claim.EVERY_CHANGE,)
             self._found.add("Needless Truncation", text, has, deletes, needs=needs, index=index)
@@ -355,6 +361,16 @@ def _committed_log(state: State) -> Log:
 def _stores(state: State, entry: Entry) -> Proof:
     text = stored("{node} stores entry {index} from term {term}.", node=state.node, index=entry.index, term=entry.term)
     return Proof(state.since(entry), "log", text)
+
+
+def _stores_after(state: State, entry: Entry, before: int | None) -> Proof:
+    text = stored(
+        "{node} stores entry {index}. The entry before it is from term {before}.",
+        node=state.node,
+        index=entry.index,
+        before=before,
+    )
+    return Proof(state, "log", text)
 
 
 def _commits(state: State, entry: Entry) -> Proof:

@@ -27,6 +27,7 @@ class Claim(Enum):
     VOTES = auto()  # The lines show each node's vote.
     ONLY_VOTES = auto()  # `vote` is always a real vote, and never just the name of the known leader.
     ENTRIES = auto()  # The lines list all entries.
+    SAVES = auto()  # The code tells the recorder when it saves its state.
 
 
 class State(Struct, gc=False):
