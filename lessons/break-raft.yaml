@@ -199,7 +199,7 @@ famous:
   stale-read:
     title: The stale read
     variant: read-at-once
-    about: A read changes nothing. So why must the leader ask other nodes?
+    about: A read changes no value. So why must the leader ask other nodes?
   membership-2015:
     title: The membership bug of 2015
     variant: change-before-own-commit

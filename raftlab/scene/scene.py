@@ -88,6 +88,7 @@ class Scene(Struct, frozen=True):
     lit: int | None = None
     is_revealed: bool = False
     earlier_terms: tuple[int, ...] = ()
+    shows_time: bool = True
 
 
 class Show:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 from typing import Protocol
 
@@ -160,9 +160,9 @@ class Menus:
         """Repair the network."""
         self._display.give(Heal())
 
-    def more(self, then: Callable[[str], None]) -> None:
-        """Ask the user to choose one of `ACTIONS`, and call `then` with its name."""
-        reasons = {name: why_not(self._cluster, name) for name, it in ACTIONS.items() if self._display.offers(it.word)}
+    def more(self, then: Callable[[str], None], names: Iterable[str] = ACTIONS) -> None:
+        """Ask the user to choose one of the actions in `names`, and call `then` with its name."""
+        reasons = {it: why_not(self._cluster, it) for it in names if self._display.offers(ACTIONS[it].word)}
         options = [
             Option(it, ACTIONS[it].label, reason or ACTIONS[it].note, not reason) for it, reason in reasons.items()
         ]

@@ -90,9 +90,12 @@ class RoomScreen(Acting):
     def _tick(self, elapsed_ms: float) -> None:
         self.room.tick(elapsed_ms)
         if player := self.room.panel().player:
-            self._picture.show(player.scene())
+            self._show_scene(player)
         else:
             self.update_views()
+
+    def _show_scene(self, player: Player) -> None:
+        self._picture.show(replace(player.scene(), shows_time=False))  # Most runs here have no real timers.
 
     def update_views(self) -> None:
         """Redraw the whole screen."""
@@ -109,7 +112,7 @@ class RoomScreen(Acting):
         self._words.show_lines(words)
         width, height = (min(width - 48, 92), height - 3) if is_wide else (width - 4, height - 2 - needed)
         if panel.player:
-            self._picture.show(panel.player.scene())
+            self._show_scene(panel.player)
         elif panel.page:
             gap: list[Line] = [()] if is_wide else []
             self._list.show_lines([row for it in prose(panel.page) for row in (*flow(it, width), *gap)])

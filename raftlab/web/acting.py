@@ -161,7 +161,8 @@ class Acting:
                 yield _KEYS.get(name, "m"), _capital(label), partial(Menus.ask_for, name=name)
         if len(others) > 1:
             only_reads = all(ACTIONS[it].word == "read" for it in others)
-            yield "m", tr("Read a value") if only_reads else tr("More …"), lambda menus: menus.more(menus.ask_for)
+            label, names = (tr("Read a value"), others) if only_reads else (tr("More …"), list(ACTIONS))
+            yield "m", label, lambda menus: menus.more(menus.ask_for, names)
 
     def _begin(self, ask: Callable[[Menus], None]) -> None:
         self._hold()

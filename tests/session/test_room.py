@@ -17,7 +17,7 @@ from raftlab.session.room.secret_run import SecretRun
 from raftlab.tui.home import HomeScreen
 from raftlab.tui.room import RoomScreen
 from tests.explore.companions import finished
-from tests.tui.screens import SMALL, showing, words_on
+from tests.tui.screens import SMALL, WIDE, showing, words_on
 from tests.web.reader import Reader
 
 
@@ -185,7 +185,7 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
         ("read-at-once", "4", "append-without-comparing", "no follower stores an entry after a wrong"),
         ("append-without-comparing", "6", "forget-vote-at-restart", "each term has only one candidate"),
         ("vote-twice", "4", "read-at-once", "Experiment 4 went well, so this rule is on"),
-        ("forget-vote-at-restart", "2", "vote-twice", "would show a problem: One term gets two leaders"),
+        ("forget-vote-at-restart", "2", "vote-twice", "would have gone wrong: One term gets two leaders"),
         ("forget-vote-at-restart", "3", "vote-twice", "experiment 3 would show the same problem. But this rule is on"),
         ("vote-twice", "1", "read-at-once", "Try more experiments"),
     ],
@@ -832,3 +832,32 @@ def test_the_site_keeps_the_game_while_the_reader_visits_another_page() -> None:
     reader.send({"open": "#/break/game"})
 
     assert reader.view.text == before
+
+
+def test_the_site_keeps_the_game_after_a_reload() -> None:
+    reader = Reader("#/break/game")
+    game = reader.host.page.room.game
+    reader.use("Two candidates")
+    for _, command in moves_of(content().experiments[1]):
+        game.give(command)
+    reader.use("Experiments")
+
+    again = Reader("#/break/game", storage=dict(reader.host.browser.storage))
+
+    assert again.view.text == reader.view.text
+    assert again.host.page.room.game.saved() == game.saved()
+    assert "Which rule is off?" in Reader("#/break/game", storage={"game": "nonsense 99"}).view.text
+
+
+def test_the_site_offers_only_reads_behind_the_button_for_a_read() -> None:
+    reader = Reader("#/break/game")
+    reader.use("Your own experiment")
+    reader.use("Read a value")
+
+    assert "start an election" not in reader.view.text
+
+
+async def test_the_terminal_shows_no_time_because_the_timers_are_off() -> None:
+    async with showing(lambda: RoomScreen(Room("game")), WIDE) as (app, pilot):
+        await pilot.press("2", "enter", "enter", "enter")
+        assert not re.search(r"\d\.\d{3} s", words_on(app))

@@ -100,7 +100,7 @@ class CellDrawing:
 
     def _beats(self, canvas: Canvas, scene: Scene) -> None:
         """Draw the progress bar and the time. The bar has one mark for each beat, in the colour of its term."""
-        palette, y, clock = self.palette, self.height - 1, f"{scene.at_us / 1e6:.3f} s"
+        palette, y, clock = self.palette, self.height - 1, f"{scene.at_us / 1e6:.3f} s" if scene.shows_time else ""
         width = max(1, (self.width - 2 * MARGIN - 12) // max(1, len(scene.terms)) - 1)
         for place, term in enumerate(scene.terms):
             letter, ink = "─", palette.faint

@@ -260,6 +260,7 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
                     text=asked.text,
                     index=node.log.last_index,
                 ),
+                tr("Before its first read, a leader must commit an entry of its own term."),
             )
         for sent in step.all(e.MessageSent):
             if isinstance(sent.message, m.ReadIndex):

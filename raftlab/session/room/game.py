@@ -91,6 +91,22 @@ class Game:
         if self.panel in (self._won, self._with_rule):
             self._begin()
 
+    def saved(self) -> str:
+        """Return the secret, the finished experiments and the wrong guesses. Return "" if there is nothing to keep."""
+        numbers = [str(number) for number, it in enumerate(content().experiments, 1) if it in self._results]
+        is_over = self.panel in (self._won, self._with_rule)
+        return " ".join([self._secret, *numbers, *sorted(self._wrong)]) if numbers and not is_over else ""
+
+    def restore(self, saved: str) -> None:
+        """Continue the game that `saved` has returned. Ignore any other text."""
+        secret, *words = saved.split(" ")
+        if secret in self._secrets:
+            self._secrets.sort(key=lambda it: it != secret)
+            self._begin()
+            self._wrong = set(words) & set(self._secrets) - {secret}
+            done = (it for number, it in enumerate(content().experiments, 1) if str(number) in words)
+            self._results = {it: _whole_run(secret, it).broken for it in done}
+
     def _show(self, panel: Callable[[], Panel]) -> None:
         self.panel, self._news = panel, ""
 
@@ -187,8 +203,8 @@ class Game:
                 )
             else:
                 return tr(
-                    "Experiment {number} went well, so this rule is on. Without the rule, this experiment would show "
-                    "a problem: {symptom}",
+                    "Experiment {number} went well, so this rule is on. Without the rule, experiment {number} would "
+                    "have gone wrong: {symptom}",
                     number=number,
                     symptom=_symptom(expected),
                 )

@@ -21,7 +21,10 @@ from raftlab.web.stage import Stage, caption
 
 def open_page(browser: Browser, address: Address) -> Page:
     """Return the page with the list of rules, with one rule, or with the game."""
-    room = browser.kept.setdefault("room", Room())  # The browser's Back button must not end a game.
+    if "room" not in browser.kept:  # The browser's Back button and a reload must not end a game.
+        browser.kept["room"] = Room()
+        browser.kept["room"].game.restore(browser.storage.get("game", ""))
+    room = browser.kept["room"]
     room.open(address.name)
     return RoomPage(browser, room)
 
@@ -40,7 +43,7 @@ class RoomPage(Page):
     title = tr("Break Raft")
 
     def __init__(self, browser: Browser, room: Room) -> None:
-        self.room, self._stage = room, Stage(browser, fits=True)
+        self.room, self._browser, self._stage = room, browser, Stage(browser, fits=True)
         self._acting = _GameActing(room.game.cluster, room.game.give, room.game.hold)
 
     def is_moving(self) -> bool:
@@ -54,6 +57,8 @@ class RoomPage(Page):
         self.room.take(button)
 
     def view(self) -> Element:
+        if (saved := self.room.game.saved()) != self._browser.storage.get("game", ""):
+            self._browser.storage["game"] = saved
         panel = self.room.panel()
         has_main = any("enter" in it.key for it in panel.buttons)
         title = tag("h1", panel.title, tabindex=-1, data_focus=not has_main and panel.id)
