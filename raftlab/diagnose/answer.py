@@ -783,7 +783,7 @@ class _Writer:
                 and not history.period("down", new.peer, new.at_us)
             ):
                 values = {"time": self._time(new.at_us), "old": new.peer, "new": new.node}
-                text = tr("The leader changed on purpose: at {time}, {old} transferred its leadership to {new}.")
+                text = tr("The files also show a planned change: at {time}, {old} transferred its leadership to {new}.")
                 return fill(text, values)
         return ""
 

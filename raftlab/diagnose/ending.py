@@ -64,7 +64,8 @@ def leaders_of_one_term(history: History) -> dict[str, Any]:
         voters = history.voters(second.node, second.at_us)
         is_apart = voters and first.node not in voters
         ignored = (it for it in history.all("other-cluster") if {it.node, it.peer} == {first.node, second.node})
-        if restored or (is_apart and any(ignored)):
+        forced = (history.first("forced-new-cluster", it.node, end_us=it.at_us) for it in (first, second))
+        if restored or (is_apart and any(ignored)) or any(forced):
             leaders = sorted({it.node for it in history.all("leads") if it.values.get("term") == term})
             values = {"first": first.node, "second": second.node, "term": term, "restored": restored}
             return values | {"leaders": leaders, "many": len(leaders) > 2}

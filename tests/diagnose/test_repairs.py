@@ -160,3 +160,10 @@ def test_a_shortened_error_keeps_its_whole_cause() -> None:
     cause = "request timed out, possibly due to previous leader failure"
 
     assert fill("{text}", {"text": f"{'failed to publish ' * 8}error: {cause}"}).endswith(f" … {cause}")
+
+
+def test_a_repaired_split_warns_about_lost_writes_and_explains_two_leaders_of_one_term() -> None:
+    text = as_text(diagnosed(OUTAGES / "forcerepaired-34"), 500)
+
+    assert "Check whether clients have lost writes" in text
+    assert "n2 and n1 both led term 3, but in different clusters." in text

@@ -20,7 +20,7 @@ from raftlab.diagnose.periods import Period, lifetimes, periods
 from raftlab.diagnose.playbook import Action
 from raftlab.scene.colours import DARK
 from raftlab.scene.moment import Moments
-from raftlab.scene.picture import short_name
+from raftlab.scene.picture import Picture, Row, short_name
 from raftlab.session import Lane, Opened
 from raftlab.session.opening import open_traces
 from raftlab.trace import Timeline
@@ -1393,3 +1393,15 @@ def test_a_log_line_with_whole_seconds_gets_no_milliseconds():
     times = {it.text.split()[0] for it in reader.view.walk() if "starts an election" in it.text and it.tag == "button"}
     assert times
     assert not any("." in it for it in times)
+
+
+def test_the_picture_names_the_nodes_that_it_leaves_out(tmp_path):
+    lines = gzip.decompress((OUTAGES / "pause-34" / "n2.log.gz").read_bytes()).splitlines(keepends=True)
+    (tmp_path / "n2.log").write_bytes(b"".join(lines[70:]))
+
+    assert "The picture leaves out" in dropped(tmp_path / "n2.log").view.text
+
+
+def test_the_note_explains_the_crown_of_an_old_leader():
+    assert "An empty crown" not in stepper._notes(Picture((Row("n1", "leader"),)), "").text
+    assert "An empty crown" in stepper._notes(Picture((Row("n1", "old"),)), "").text

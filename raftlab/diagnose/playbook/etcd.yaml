@@ -418,16 +418,18 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: While both clusters accept requests, their data becomes more and more different.
     - text: "{?only_one}{?no_side_chosen}Choose whose data you keep: the old cluster or {node}'s cluster. If you choose the old cluster, stop {node}. If other nodes are down, start them with their old data."
       wipes: true
-      reason: "After you stop {node}, keep a copy of its data. Don't start {node} with this data: the other nodes would stop. When the old cluster has a leader, remove {node} from this cluster. Add {node} again with an empty directory. Risk: with the old cluster, you lose the changes that only {node} has. This includes changes that {node} confirmed to a client."
+      reason: "After you stop {node}, keep a copy of its data. Don't start {node} with this data: the other nodes would stop. When the old cluster has a leader, remove {node} from this cluster and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Risk: with the old cluster, you lose the changes that only {node} has. This includes changes that {node} confirmed to a client."
     - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, add the other nodes to it with empty directories."
       wipes: true
       is_fallback: true
       reason: "Risk: with {node}'s cluster, you lose the changes that only the other nodes have. This includes changes that they confirmed to a client."
     - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with this data."
       wipes: true
-      reason: "If {node} starts with this data, the other nodes stop. Remove {node} from their cluster, and add it again with an empty directory. Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
+      reason: "If {node} starts with this data, the other nodes stop. Remove {node} from their cluster, and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
     - text: "{?several_forced}Choose the cluster whose data you want to keep. Add the other nodes to this cluster with empty directories."
       wipes: true
+    - text: "{?works_again}Check whether clients have lost writes from around {time} or later."
+      reason: Only one cluster's data is left. If only the other cluster had a write, this write is lost, even if it was confirmed.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, the node removes all other nodes from its cluster at each restart.
   certificate-expired:

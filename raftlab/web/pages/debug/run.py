@@ -84,6 +84,9 @@ class RunView:
             lanes = dict.fromkeys(self.stepper.nodes, True)
             found = replace(found, findings=tuple(map(_simulated, found.findings)))
         self.stepper.proofs, self.stepper.missing = {}, missing
+        peers = {it.peer for it in history.signs if it.peer} if has_names else set()
+        in_headline = {it for it in peers if it in found.headline} - set(history.files)
+        self.stepper.without_lines = sorted(in_headline.union(it for it, has_lines in lanes.items() if not has_lines))
         found = replace(found, findings=tuple(self._as_shown(it, history) for it in found.findings))
         ending = state_at_the_end(history)
         self._short = _short_names({*lanes, *self.stepper.nodes, *(it.peer for it in history.signs)})

@@ -26,7 +26,7 @@ from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import Finding, Step
 from raftlab.diagnose.periods import Period
 from raftlab.diagnose.playbook import kinds
-from raftlab.language import sentences, tr
+from raftlab.language import listed, sentences, tr
 from raftlab.scene.colours import term_line
 from raftlab.scene.moment import Moments
 from raftlab.scene.picture import UNTOLD, Picture, Row, short_name, snapshot_text
@@ -95,6 +95,7 @@ class Stepper:
         self.ends: list[Period] = []  # In these periods, a node of a real cluster is down.
         self.findings: Callable[[], list[Finding]] = list
         self.missing: tuple[str, ...] = ()  # These voters have no lines in the files.
+        self.without_lines: list[str] = []  # The diagnosis names these nodes, but they have no log lines.
         self.unnamed: dict[str, str] = {}  # This maps a name such as "unnamed-1" to the node's log file.
         self.proofs: dict[Step, int] = {}
         self.front = "why"
@@ -165,7 +166,7 @@ class Stepper:
         self._found_line: Child = None
         self._now = look(self.lane, self._scan, self._workbench, self.down, level=self._level)
         self._now = replace(self._now, cluster=self._with_missing(self._with_whole_line(self._now.cluster)))
-        when = short_time(self._now.now_us, timeline.header.unit)
+        when = self._in_seconds_if_needed(short_time(self._now.now_us, timeline.header.unit), position)
         reason = tr("{when} · event {position:,} of {count:,}", when=when, position=position, count=len(timeline))
         title, self._quote = self._quoted(position, reads_line=True) or (self._caption(), "")
         scene = self._moments.scene(position, screen_text(title), reason, self._now.cluster)
@@ -173,6 +174,12 @@ class Stepper:
         picture = scene.after.without_pale_nodes()
         picture = replace(picture, rows=tuple(replace(it, is_stopped=self._is_stopped(it)) for it in picture.rows))
         self._scene = replace(scene, before=picture, after=picture)
+
+    def _in_seconds_if_needed(self, time: str, position: int) -> str:
+        """Return `time` without its milliseconds, if the event's log line has only whole seconds."""
+        origin = self.lane.timeline.origin(position)
+        is_whole = origin and re.search(r"\d:\d\d:\d\d(?![.,]\d)", origin.stamp)
+        return time.partition(".")[0] if is_whole and ":" in time else time
 
     def _is_stopped(self, row: Row) -> bool:
         """Return whether a node is down, and the time scale shows no crash for it."""
@@ -349,14 +356,14 @@ class Stepper:
             self._found_line or (self.front == "why" and self._proof()) or self._line(self._marked),
         )
         words = self._with_hits(caption(self._scene))
-        source = tag("cite", self.place(self.lane.position)), " ", tag("q", screen_text(self._quote))
+        source = tag("cite", self.place(self.lane.position)), " ", tr("in short:"), " ", screen_text(self._quote)
         quote = bool(self._quote) and self._with_hits(tag("blockquote", source, tabindex=0))
         content = (
             tag("div.moment", words, steps),
             self._step_line or quote,
             _snapshot_note(self._scene.after),
             picture,
-            _notes(self._scene.after, self._group),
+            _notes(self._scene.after, self._group, self.without_lines),
         )
         moment = tag("div.card", content, data_reveal=self._reveals or None)
         if above:
@@ -426,20 +433,17 @@ class Stepper:
         """Return an event's row. A `step` of the diagnosis replaces the event's own sentence and time."""
         words: Child = marked(screen_text(step.text)) if step else screen_text(self._now.words_at(position))
         if not step and (quoted := self._quoted(position)):
-            words = screen_text(quoted[0]), " ", tag("q", screen_text(quoted[1]))
+            words = screen_text(quoted[0]), " ", tag("samp", screen_text(quoted[1]))
         timeline, is_here = self.lane.timeline, position == self._marked
         event, unit = timeline.event(position), timeline.header.unit
         time = (short_time if unit == "clock" else row_time)((step or event).at_us, unit)
-        origin = timeline.origin(position)
-        if unit == "clock" and origin and re.search(r"\d:\d\d:\d\d(?![.,]\d)", origin.stamp):
-            time = time.partition(".")[0]  # The log line has only whole seconds.
         looks = {
             "cause": position in self._explained.causes, "routine": event.importance() < TURN,
             "alarm": event.importance() >= ALARM, "hit": self._workbench.breakpoints.at(position),
         }  # fmt: skip
         return tag(
             ".".join(["button.event", *(name for name, is_so in looks.items() if is_so)]),
-            tag("time", time), " ",
+            tag("time", self._in_seconds_if_needed(time, position)), " ",
             tag("span", words, " ", tag("small", marked(screen_text(note)))), " ",
             tag("cite", self.place(position)),
             on_click=partial(go, position), aria_current=is_here and "true", data_centre=is_here and str(position),
@@ -613,7 +617,7 @@ def _shown_group(timeline: Timeline) -> str:
     return next((it["chosen"] for it in others if it), "")
 
 
-def _notes(shown: Picture, group: str) -> Child:
+def _notes(shown: Picture, group: str, without_lines: Sequence[str] = ()) -> Child:
     """Return a note that explains the names and the colours of the nodes, and the rare marks that the picture has."""
     notes = []
     if group:
@@ -630,6 +634,11 @@ def _notes(shown: Picture, group: str) -> Child:
         )
         notes.append(screen_text(text.format(new=new, old=original_name(new))))
     notes.append(tr("A node's colour and number show its term. Only a leader has a crown."))
+    if any(row.role == "old" for row in shown.rows):
+        notes.append(tr("An empty crown marks an old leader. This node doesn't know yet that a higher term has begun."))
+    if absent := [it for it in without_lines if it not in drawn]:
+        text = tr("The picture leaves out the nodes without log lines: {nodes}.", nodes=listed(absent))
+        notes.append(screen_text(text))
     if any(row.last == UNTOLD for row in shown.rows):
         notes.append(tr("`?` means that raftlab doesn't know this value."))
     if any(row.is_stopped for row in shown.rows):
