@@ -18,7 +18,7 @@ from raftlab.core.model import CANDIDATE
 from raftlab.language import tr, tr_as
 from raftlab.scene.evidence import evidence
 from raftlab.scene.picture import ASK, JOINT, LONGEST, NO, Bar, Client, Picture, Row, shortened, snapshot_text
-from raftlab.scene.reach import config_of, enough, groups, reached, runs, share_of
+from raftlab.scene.reach import config_of, enough, groups, own_copy, reached, runs, share_of
 from raftlab.scene.story.lines import WRITTEN
 from raftlab.scene.story.words import is_person
 from raftlab.view.quorum import configuration, is_quorum, voters_of
@@ -396,7 +396,8 @@ class Director:
         position = self.after(facts.get("start", beat.position))
         cluster = self.state(position)
         near = [name for name in reached(cluster, node) if name != node]
-        start = self.show(position, index, bars=self._entry_bars(cluster, node, (node,), index))
+        own = own_copy(cluster.nodes[node], index)
+        start = self.show(position, index, bars=self._entry_bars(cluster, node, own, index))
         soon = self.state(self._timeline.index_at(self._timeline.time_of(position) + SOON_US)).nodes
         term = cluster.nodes[node].log.term_at(index)
         late = {it for it in near if soon[it].log.last_index is not UNKNOWN and soon[it].log.term_at(index) != term}
@@ -419,9 +420,10 @@ class Director:
         position = self.before(beat.position + 1)
         cluster = self.state(position)
         who = [name for name in have if name != node]
-        bars = self._entry_bars(cluster, node, (node,), index, who)
+        own = (node,) if node in have else ()
+        bars = self._entry_bars(cluster, node, own, index, who)
         start = self.show(position, index, about=have, bars=bars)
-        end = replace(start, bars=self._entry_bars(cluster, node, (node, *who), index))
+        end = replace(start, bars=self._entry_bars(cluster, node, (*own, *who), index))
         return Act(start, end, _answers(who, node, bars[0].term))
 
     def commit(self, beat: Beat) -> Act:
@@ -566,7 +568,8 @@ class Director:
         position = self.before(beat.position + 1) if confirmed else self.after(beat.position)
         cluster = self.state(position)
         term = cluster.nodes[node].current_term
-        who, already = facts.get("nodes", ()), (*facts.get("own", (node,)), *facts.get("counted", ()))
+        own = facts.get("own", own_copy(cluster.nodes[node], index))
+        who, already = facts.get("nodes", ()), (*own, *facts.get("counted", ()))
         about = (node, *already, *who) if confirmed else ()
         start = self.show(position, index, about=about, bars=_bars(cluster, node, already, term, "confirmed", who))
         if not confirmed:

@@ -19,7 +19,7 @@ from raftlab.language import tr
 from raftlab.scene.acts import Flight
 from raftlab.scene.evidence import evidence, first_proven
 from raftlab.scene.picture import NO, UNTOLD, Bar, Picture, Row, Stage, side_by_side
-from raftlab.scene.reach import config_of, groups, share_of, sides
+from raftlab.scene.reach import config_of, groups, own_copy, share_of, sides
 from raftlab.scene.scene import Flying, Scene
 from raftlab.view.quorum import committed_index, voters_of
 
@@ -187,11 +187,9 @@ def _confirmations(cluster: Cluster, event: Event) -> tuple[Bar, ...]:
     if index > leader.log.last_index or not term:
         return ()
     voters = tuple(voters_of(config_of(cluster, leader.name)))
-    have = tuple(
-        name
-        for name in sorted(voters, key=lambda name: name != leader.name)
-        if name == leader.name or (name in leader.progress and leader.progress[name].match_index >= index)
-    )
+    others = [name for name in voters if name != leader.name and name in leader.progress]
+    own = own_copy(leader, index) if leader.name in voters else ()
+    have = (*own, *(name for name in others if leader.progress[name].match_index >= index))
     blocked = leader.current_term if term != leader.current_term and not done else 0
     title = (
         tr("{leader} counts only term {blocked}", leader=leader.name, blocked=blocked) if blocked else tr("majority")

@@ -65,6 +65,11 @@ def has_stopped_leading(cluster: Cluster, name: str) -> bool:
     return node is not None and (node.status in (CRASHED, REMOVED) or node.role not in (LEADER, UNKNOWN))
 
 
+def own_copy(leader: Node, index: int) -> tuple[str, ...]:
+    """Return (the leader's name,) if its disk has the entry, or else (). Only then does a leader count itself."""
+    return (leader.name,) if leader.durable_index is UNKNOWN or leader.durable_index >= index else ()
+
+
 def config_of(cluster: Cluster, name: str) -> Config:
     """Return the configuration that a node uses to count votes and confirmations."""
     config = cluster.nodes[name].config

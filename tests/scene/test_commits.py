@@ -1,6 +1,7 @@
 """Which entries a picture shows as committed."""
 
 from raftlab.core.log import Entry, Log
+from raftlab.scene.moment import Moments
 from raftlab.scene.story.walk import Commits, Walk
 from tests.scene.shows import show
 
@@ -29,3 +30,21 @@ def test_the_bar_keeps_a_confirmation_from_before_the_repair() -> None:
     commit = next(at for at, beat in enumerate(told.beats) if beat.kind == "entry.commit")
 
     assert told.act(commit).start.bars[0].counted == ("n1", "n2")
+
+
+def test_no_bar_counts_a_leader_whose_disk_lacks_the_entry() -> None:
+    told = show("tests/data/stories/slow-leader-disk.yaml")
+    acts = [told.act(at) for at, beat in enumerate(told.beats) if beat.is_about("entry.")]
+
+    counted = [(act.start.bars[0].counted, act.end.bars[0].counted) for act in acts]
+
+    assert [(len(start), len(end)) for start, end in counted] == [(0, 0), (0, 3), (3, 3)]
+    assert "n1" not in counted[-1][1]
+
+
+def test_the_debugger_counts_a_leader_when_its_disk_has_the_entry() -> None:
+    timeline = show("tests/data/stories/slow-leader-disk.yaml").timeline
+
+    bars = Moments(timeline).scene(timeline.index_at(302_000), "").after.bars
+
+    assert bars[0].counted == ()

@@ -15,6 +15,7 @@ from raftlab.scene.reach import (
     enough,
     has_stopped_leading,
     loses_all,
+    own_copy,
     reached,
     runs,
     share_in_words,
@@ -177,8 +178,7 @@ class Entries:
         walk = self.walk
         config = config_of(walk.cluster, leader.name)
         voters = voters_of(config)
-        on_disk = leader.durable_index is UNKNOWN or leader.durable_index >= entry.index
-        have = [leader.name] if leader.name in voters and on_disk else []
+        have = [name for name in own_copy(leader, entry.index) if name in voters]
         progress = leader.progress.items()
         have += [name for name, it in progress if name in voters and _matches(it.match_index, entry.index)]
         if walk.timeline.header.source == OWN_RAFT:

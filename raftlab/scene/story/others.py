@@ -11,7 +11,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER, Config
 from raftlab.core.rulebook import RULES
 from raftlab.language import sentences, shown, tr, tr_count
-from raftlab.scene.reach import config_of, groups, has_stopped_leading, runs, share_in_words
+from raftlab.scene.reach import config_of, groups, has_stopped_leading, own_copy, runs, share_in_words
 from raftlab.scene.story.words import CHANGE_REFUSED, entry_name, is_person, list_or_count, subject
 from raftlab.trace.looking_back import Past
 from raftlab.view.quorum import is_quorum, majority, voters_of
@@ -149,8 +149,7 @@ class Members:
         if event.peer in self._counted or event.peer not in voters_of(joint[1]):
             return
         self._counted.append(event.peer)
-        durable = self.walk.cluster.nodes[name].durable_index
-        self._own = (name,) if durable is UNKNOWN or durable >= joint[0] else ()
+        self._own = own_copy(self.walk.cluster.nodes[name], joint[0])
         if because := _half_confirmed(joint[1], [*self._own, *self._counted[1:]]):
             if self._half is None:
                 self._half = self._confirm(self._counted[1:], because)
