@@ -141,7 +141,7 @@ class Show:
             beat.facts["is_simple"] = True
             if beat.kind == "entry.old":
                 text = tr("{node} can't commit entry {index} yet.")
-                reason = tr("A new leader commits older entries only together with a new entry. Lesson 7 shows why.")
+                reason = tr("A new leader commits older entries only together with a new entry. Lesson 11 shows why.")
                 beat.sentence, beat.reason = text.format(**beat.facts), reason
                 entry = self.timeline.state(beat.position).nodes[beat.facts["node"]].log.entry(beat.facts["index"])
                 if self.is_lecture and entry:

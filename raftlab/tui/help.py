@@ -11,7 +11,7 @@ from textual.binding import BindingType
 from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.scene.cells.canvas import CROWN
-from raftlab.tui.fitting import right_aligned
+from raftlab.tui.fitting import right_aligned, wrap
 from raftlab.tui.keys import bindings_of, hidden, is_enabled, key_words
 from raftlab.tui.modal import Modal
 from raftlab.tui.pane import Line, Said
@@ -24,6 +24,8 @@ if TYPE_CHECKING:
 
 _KEYS: Final = 10
 """The width of the column with the key names."""
+_GAP: Final = 4
+"""The space between two columns."""
 _TWO_COLUMNS: Final = 124
 """The smallest width that shows the groups in two columns."""
 
@@ -45,9 +47,10 @@ class KeyHelp(Modal[None]):
 
     def lines(self) -> list[Line]:
         parts = [*self._keys(), _signs(sign for owner in self._owners for sign in getattr(owner, "SIGNS", ()))]
+        room = self.app.size.width - 10  # The frame and the margins need the rest.
         if self.app.size.width < _TWO_COLUMNS:
-            return [line for part in parts for line in (*part, ())][:-1]
-        return _side_by_side(parts)
+            return [line for part in parts for line in (*_wrapped(part, room), ())][:-1]
+        return _side_by_side([_wrapped(part, (room - _GAP) // 2) for part in parts])
 
     def _keys(self) -> list[list[Line]]:
         """Return a list of lines for each group of keys."""
@@ -89,6 +92,17 @@ def _signs(of_screen: Iterable[tuple[str, str]]) -> list[Line]:
     return [(Said(tr("signs"), "muted", BOLD),), *rows]
 
 
+def _wrapped(group: list[Line], width: int) -> list[Line]:
+    """Wrap the explanations of a group, so that no line is wider than `width`."""
+    title, *lines = group
+    found = [title]
+    for key, words in lines:
+        first, *more = wrap(words.text.strip(), width - cell_len(key.text) - 3)
+        found.append((key, Said(f"   {first}")))
+        found += [(Said(" " * _KEYS), Said(f"   {row}")) for row in more]
+    return found
+
+
 def _side_by_side(parts: list[list[Line]]) -> list[Line]:
     """Arrange the groups of lines in two columns of about the same height. Keep their order."""
     whole = sum(len(part) + 1 for part in parts)
@@ -97,7 +111,7 @@ def _side_by_side(parts: list[list[Line]]) -> list[Line]:
     for part in parts:
         column = left if not right and len(left) + len(part) / 2 < whole / 2 else right
         column += [*([()] if column else []), *part]
-    width = max(sum(cell_len(said.text) for said in line) for line in left) + 4
+    width = max(sum(cell_len(said.text) for said in line) for line in left) + _GAP
     found: list[Line] = []
     for one, other in zip_longest(left, right, fillvalue=()):
         used = sum(cell_len(said.text) for said in one)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from time import monotonic
 from typing import TYPE_CHECKING, ClassVar, Final
 
 from textual.binding import Binding, BindingType
@@ -45,6 +46,8 @@ BESIDE: Final = (124, 28)
 TEXT_WIDTH: Final = 42
 LEAST_PICTURE: Final = 13
 """The fewest lines that a picture needs."""
+READING_S: Final = 1.0
+"""After an animation, `enter` works again after a pause of this length. So tapping `enter` doesn't skip the result."""
 _WORDS: Final[dict[str, tuple[str, ...]]] = {
     "crash": ("crash",),
     "restart": ("restart",),
@@ -60,8 +63,8 @@ _SPACE: Final = shown("space", "do('space')", tr_as("key", "play"), tr("pause, o
 
 class LearnScreen(Acting):
     BINDINGS: ClassVar[list[BindingType]] = [
-        shown("enter", "do('enter')", tr("go on")),
-        shown("up,down", "choice(1)", tr_as("key", "choose"), tr("choose an answer, or scroll the text"), display="↑↓"),
+        shown("enter", "enter", tr("go on")),
+        shown("down", "choice(1)", tr_as("key", "choose"), tr("choose an answer, or scroll the text"), display="↑↓"),
         hidden("up", "choice(-1)"),
         *Acting.BINDINGS,
         _SPACE,
@@ -73,7 +76,7 @@ class LearnScreen(Acting):
         shown("t", "do('reset')", tr("retry"), tr("start this step again")),
         shown("s", "do('solve')", tr("show the solution"), tr("show the solution")),
         shown("b", "do('back')", tr_as("key", "back"), tr("go back to the previous step")),
-        hidden("n", "do('next')", tr("go to the next step, and skip the animation")),
+        hidden("n", "do('next')", tr("skip the animation. After a solved step, go to the next step")),
         hidden("pageup", "scroll(-5)", tr("scroll the text up")),
         hidden("pagedown", "scroll(5)", tr("scroll the text down")),
         hidden("1", "digit(1)", tr("choose an answer, or type a number"), display="0-9"),
@@ -89,6 +92,7 @@ class LearnScreen(Acting):
         self._front = self._notice = ""
         self._saved = last_change(play.lesson)
         self._turned = False
+        self._enter_from_s = 0.0
         self._clock = Clock(self, lambda: self.show.moving, self._move)
 
     @property
@@ -235,6 +239,7 @@ class LearnScreen(Acting):
         """Advance the animation by `elapsed_ms`."""
         self.show.tick(elapsed_ms)
         if not self.show.telling:
+            self._enter_from_s = monotonic() + READING_S
             self._changed()  # The animation is over, so the tutor's reply can appear.
         elif self._in_front() != self._front:
             self._show_clusters()
@@ -253,8 +258,17 @@ class LearnScreen(Acting):
         getattr(self.controls, name)()
         self._changed()
 
+    def action_enter(self) -> None:
+        """Handle `enter`. Ignore it if the result of an animation has only just appeared."""
+        telling = self.show.telling
+        is_too_early = not telling and self.play.verdict is not None and monotonic() < self._enter_from_s
+        if telling or is_too_early:
+            self._enter_from_s = monotonic() + READING_S
+        if not is_too_early:
+            self.action_do("enter")
+
     def _enter_step(self) -> None:
-        self._reads, self._turned = True, False
+        self._reads, self._turned, self._enter_from_s = True, False, 0.0
 
     def _end(self) -> None:
         """Open the next lesson. After the last lesson, close this screen."""
@@ -465,13 +479,9 @@ class LearnScreen(Acting):
             return None
         if action == "do('reset')" and play.kind != "act":
             return tr("watch again")
-        if (
-            action == "do('enter')"
-            and self.controls.asks
-            and play.step.type_key(self.controls.typed, " ").endswith(" ")
-        ):
+        if action == "enter" and self.controls.asks and play.step.type_key(self.controls.typed, " ").endswith(" "):
             return tr("next number")
-        return self.controls.enter_words if action == "do('enter')" else ""
+        return self.controls.enter_words if action == "enter" else ""
 
     def action_tab(self) -> None:
         """Show the next part that is hidden: the first picture, the second picture, or a long text."""

@@ -12,6 +12,7 @@ from raftlab.tui.cells import REVERSE
 from raftlab.tui.pane import Line, Said
 from raftlab.tui.prose import RIGHT_MARK, prose
 from raftlab.tutor.course import lesson_after
+from raftlab.view.markdown import without_buttons
 
 if TYPE_CHECKING:
     from raftlab.session.lesson_controls import LessonControls
@@ -20,7 +21,7 @@ if TYPE_CHECKING:
 
 def step_lines(controls: LessonControls) -> list[Line]:
     """Return the step's text, its question or goal, and the options for the answer."""
-    lines = prose(controls.play.text)
+    lines = prose(without_buttons(controls.play.text))
     if controls.goal:
         lines += [(), *prose(controls.goal, attributes=BOLD)]
     return lines + _answers(controls)
@@ -30,10 +31,11 @@ def reply_lines(controls: LessonControls) -> list[Line]:
     """Return the lines below the question: the hints, the tutor's reply, and a remark about the last key."""
     lines: list[Line] = []
     for hint in controls.hints:
-        lines += [(), *prose(hint, "muted")]
+        lines += [(), *prose(without_buttons(hint), "muted")]
     if reply := controls.reply():
         right, title, words, where = reply
-        lines += [(), *([(Said(title, "ink" if right else "bad_text", BOLD),)] if title else []), *prose(words)]
+        lines += [(), *([(Said(title, "ink" if right else "bad_text", BOLD),)] if title else [])]
+        lines += prose(without_buttons(words))
         if where:
             lines += [(), *prose(where, "muted")]
     if controls.demos:

@@ -9,6 +9,7 @@ from typing import Final, Literal, NamedTuple
 _MARKS: Final = re.compile(r"(\*\*.+?\*\*|`.+?`|(?<!\w)[*_](?=\S).+?(?<=\S)[*_](?!\w))", re.ASCII)
 _FENCE: Final = re.compile(r"\s*(`{3,}+(?!.*`)|~{3,})(.*)")
 _ITEM: Final = re.compile(r"\s*([-*]|\d+[.)])\s+(.*)")
+_BUTTON: Final = re.compile(r' ?["“][^"“”]+["”] ?[(（](`(?:.|enter|space)`)[)）](\w?)')  # not for people
 
 
 class Block(NamedTuple):
@@ -17,6 +18,11 @@ class Block(NamedTuple):
     kind: Literal["words", "code", "gap"]
     text: str = ""
     mark: str = ""
+
+
+def without_buttons(text: str) -> str:
+    """Replace each button's name by its key: 'Press "Watch" (`enter`)' becomes 'Press `enter`'."""
+    return _BUTTON.sub(lambda it: f" {it[1]} {it[2]}".rstrip(), text)
 
 
 def fence_after(line: str, fence: str) -> str:

@@ -335,7 +335,7 @@ def test_an_early_lesson_explains_an_uncommitted_entry_on_a_majority_without_ter
     show.do(Crash("n1"))
 
     old = next(beat for beat in show.players[0].show.beats if beat.kind == "entry.old")
-    assert old.reason == "A new leader commits older entries only together with a new entry. Lesson 7 shows why."
+    assert old.reason == "A new leader commits older entries only together with a new entry. Lesson 11 shows why."
     assert "n3 sends `z=p` and `z=q` to n2." in [it.sentence for it in show.players[0].show.beats]
 
 

@@ -16,6 +16,7 @@ from raftlab.tutor import Progress
 from raftlab.tutor.lesson_file import read_lesson
 from raftlab.tutor.library import open_lesson
 from raftlab.tutor.text_file import read_words
+from raftlab.view.markdown import without_buttons
 from tests.tui.screens import SMALL, given, showing, watching, words_in
 from tests.tui.test_task_keys import screen_at
 
@@ -44,7 +45,7 @@ async def test_a_task_with_many_keys_still_offers_its_hint() -> None:
 
 async def test_the_sign_for_more_text_covers_no_word() -> None:
     async with showing(lambda: screen_at("commit", 1), size=SMALL) as (app, pilot):
-        await pilot.press("n")
+        await pilot.press("n", "up", "up")
 
         assert "safe for" in words_in(app, "#text")
         assert "↑" in words_in(app, "#text")
@@ -231,3 +232,58 @@ def test_short_logs_of_terms_get_no_long_row_of_indexes(entries: int, columns: i
     show = LessonShow(LessonPlay(lesson, words, Progress()))
 
     assert len(show.players[0].scene().after.columns) == columns
+
+
+def test_the_logs_are_not_the_same_while_a_disk_is_writing() -> None:
+    show = screen_at("disks", 6).show
+    show.solve()
+    show.rest()
+
+    assert show.players[0].scene().sentence == "n1 leads. n3 is still writing entries to its disk."
+
+
+@pytest.mark.parametrize("ends_by_itself", [False, True])
+async def test_tapping_enter_stops_at_the_result(monkeypatch: pytest.MonkeyPatch, ends_by_itself: bool) -> None:
+    now_s = 0.0
+    monkeypatch.setattr("raftlab.tui.learn.monotonic", lambda: now_s)
+    screen = screen_at("commit", 1)
+    async with showing(lambda: screen) as (_, pilot):
+        await pilot.press("enter")
+        while ends_by_itself and screen.show.telling:
+            screen._move(1000)
+        for _ in range(15):
+            now_s += 0.5
+            await pilot.press("enter")
+
+        assert (screen.play.index, screen.show.telling) == (0, False)
+
+        now_s += 2
+        await pilot.press("enter")
+
+        assert screen.play.index == 1
+
+
+@pytest.mark.parametrize("size", [(140, 45), (124, 45), SMALL])
+async def test_the_help_of_a_lesson_cuts_no_line(size: tuple[int, int]) -> None:
+    async with showing(lambda: screen_at("figure-7", 4), size) as (app, pilot):
+        await pilot.press("question_mark")
+        for _ in range(5):
+            assert "…" not in words_in(app, "#box-lines")
+            await pilot.press("pagedown")
+
+
+async def test_the_terminal_names_a_key_and_no_button() -> None:
+    async with showing(lambda: screen_at("why-logs", 1)) as (app, _):
+        assert "Press enter." in words_in(app, "#text")
+
+
+def test_a_key_in_chinese_text_has_spaces_around_it() -> None:
+    assert without_buttons("按“写入一个值”（`p`）写入。按“重试”（`t`）。") == "按 `p` 写入。按 `t`。"
+
+
+async def test_the_up_key_marks_the_option_above() -> None:
+    screen = screen_at("commit", 2)
+    async with showing(lambda: screen) as (_, pilot):
+        await pilot.press("2", "up")
+
+        assert screen.controls.choice == 0

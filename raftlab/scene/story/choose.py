@@ -30,7 +30,7 @@ from raftlab.view.quorum import configuration, is_quorum, majority, voters_of
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from raftlab.core.model import Cluster
+    from raftlab.core.model import Cluster, Node
     from raftlab.core.scenario import StoryLine
     from raftlab.trace import Timeline
 
@@ -432,6 +432,11 @@ def _rivals(cluster: Cluster) -> list[str]:
     return rivals if len(rivals) > 1 else []
 
 
+def _is_writing(node: Node) -> bool:
+    """Return whether the node waits for an fsync, and has entries that are only in its memory."""
+    return node.disk is not None and node.disk.pending is not None and node.durable_index < node.log.last_index
+
+
 def status(cluster: Cluster) -> str:
     """Return a short summary of the cluster: which node leads, and whether the other nodes have its log."""
     leader = cluster.leader()
@@ -484,6 +489,14 @@ def status(cluster: Cluster) -> str:
     caught_up = [cluster.nodes[name] for name in voters if cluster.nodes[name].last_applied == leader.last_applied]
     if cluster.off and any(it.machine.items() != leader.machine.items() for it in caught_up):
         return tr("{leader} leads. The logs are the same, but the nodes have different data.", leader=leader.name)
+    if writing := [name for name in voters if _is_writing(cluster.nodes[name])]:
+        return tr_count(
+            "{leader} leads. {nodes} is still writing entries to its disk.",
+            "{leader} leads. {nodes} are still writing entries to their disks.",
+            len(writing),
+            leader=leader.name,
+            nodes=list_or_count(writing),
+        )
     if len(voters) == len(members(cluster)):
         two, more = (
             tr("{leader} leads, and both nodes have the same log."),
