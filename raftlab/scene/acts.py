@@ -377,7 +377,8 @@ class Director:
         rows = tuple(replace(new, log=old.log, last=old.last) for old, new in pairs)
         end = replace(end, rows=rows, columns=start.columns)
         term = beat.facts["term"]
-        return Act(start, end, (Flight("term", sender, node, str(term), term, back=_is_forward(start, node)),))
+        text = tr("term {term}", term=term)
+        return Act(start, end, (Flight("term", sender, node, text, term, back=_is_forward(start, node)),))
 
     def transfer(self, beat: Beat) -> Act:
         """Show how a leader asks another node to become the leader."""

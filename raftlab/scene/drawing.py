@@ -224,10 +224,7 @@ class Drawing:
         theme, colour = self.theme, self.way_colour(flight)
         if kind == "vote":
             return _ballot(key, theme, -42, -40, 84, 80, term, text)
-        if kind == "term":
-            number = _label(f"{key} text", 0, 13, text, 36, theme.ink)
-            return [Circle(key, 1, 0, 0, 40, theme.ground, colour, 5), number]
-        if kind in ("ask", "no"):
+        if kind in ("ask", "no", "term"):
             return _tag(key, theme, 0, 0, 76, text, colour)
         width = max(124, width_of(text, 34, mono=True) + 32)
         if kind == "snapshot":

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
@@ -115,6 +116,12 @@ def with_buyers(picture: Picture, cluster: Cluster, sold: Sequence[Sale], untold
         own = Client(own.name, tr_as("client", "has a ticket"), own.node)
     tickets = tuple(dict.fromkeys(it.command for it in sold))
     return replace(picture, client=own, waiting=tuple(others), tickets=tickets)
+
+
+def with_named_nodes(picture: Picture, beat: Beat) -> Picture:
+    """Return the picture in which no node that the beat's caption names is pale."""
+    words = re.findall(r"\w+", f"{beat.sentence} {beat.reason}", re.ASCII)
+    return replace(picture, rows=tuple(replace(it, is_dim=False) if it.name in words else it for it in picture.rows))
 
 
 def with_answer(picture: Picture, beat: Beat) -> Picture:

@@ -25,6 +25,7 @@ from raftlab.scene.lecture_details import (
     with_cause_and_buyer,
     with_details,
     with_groups,
+    with_named_nodes,
 )
 from raftlab.scene.picture import Picture, Stage
 from raftlab.scene.reach import reached
@@ -300,6 +301,11 @@ class Show:
         if self.beats[number].kind == "fault" and all(len(it.counted) == len(it.voters) for it in picture.bars):
             picture = replace(picture, bars=())  # The leader reaches every voter, so there is nothing to count.
         picture = with_buyers(picture, cluster, [it for it in sales if it not in untold], untold)
+        if any(it.kind == "read.ask" for it in self.beats):
+            # A node has room for only one client. So a buyer would seem to turn into the reader.
+            picture = replace(picture, waiting=())
+        if self.beats[number].reason in self._own_reasons:
+            picture = with_named_nodes(picture, self.beats[number])
         picture = with_groups(picture, self._groups)
         shown = self.beats[number].facts.get("of") or self.beats[number]
         if self._sales and shown.kind == "read.answer":

@@ -20,6 +20,7 @@ from raftlab.core.rulebook import RULES
 from raftlab.documents.settings import PARAMETERS
 from raftlab.language import tr
 from raftlab.scene.scene import Show
+from raftlab.scene.story.choose import damage_in
 from raftlab.session.changes import LEAST_HEARTBEAT_US, OFFERED
 from raftlab.session.lane import Lane
 from raftlab.session.opening import open_scenario, scenario_names
@@ -55,7 +56,10 @@ class Experiment:
             lane = Lane.begin(replace(it, seed=self.seed, off=(self.off,) if self.off else it.off))
             lane.run_limited(it.end_us or WITHOUT_END_US, MOST_EVENTS)
         if self.setup():  # The scenario's own captions can be wrong for a changed run.
-            show = Show(lane.timeline, "broken rules" if self.off else it.topic)  # not for people
+            # Later, the logs can look healthy again. So the story ends at the moment of the damage.
+            damage = damage_in(lane.timeline, len(lane.timeline))
+            stop = None if damage is None else lane.timeline.index_at(lane.timeline.time_of(damage)) + 1
+            show = Show(lane.timeline, it.topic, stop=stop)
         else:
             show = Show(lane.timeline, it.topic, it.teaches, it.beats)
         self.player = Player(Lane(lane.timeline, title=it.title), show)

@@ -17,7 +17,7 @@ from msgspec.structs import replace
 from raftlab.core.commands import Crash, Heal, Partition, Pause, Propose, Restart, Resume
 from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
-from raftlab.language import tr, tr_as
+from raftlab.language import sentences, tr, tr_as
 from raftlab.scene.hall import PLACES, Key, View
 from raftlab.scene.reach import longer_logs, sides
 from raftlab.scene.story.after_action import YOU, waits_for_new_entry
@@ -232,18 +232,7 @@ class Presenter:
         if self.shows_rules or self.player.next():
             return
         if self.player.has_acted and not self._leaving:
-            self._leaving = True
-            self._message = tr(
-                "No more steps follow. Change the cluster, or press the same key again to continue the lecture."
-            )
-            if longer_logs(self.player.state()):
-                self._message = tr("Press w to give the leader a new entry, or PageDown to continue the lecture.")
-            if count := self.player.question_waits_for:
-                self._message = tr(
-                    "A question appears when {count} nodes are down. Crash a node, or press the same key "
-                    "again to continue.",
-                    count=count,
-                )
+            self._leaving, self._message = True, self._last_step_hint()
         elif not self.part.is_live and self.player.leave_actions():
             self._leaving, self._is_back = False, True
         elif self.at + 1 < len(self.parts):
@@ -254,6 +243,17 @@ class Presenter:
                 self.player.start()
         else:
             self.show_rules()
+
+    def _last_step_hint(self) -> str:
+        """Return what the teacher can do after the last beat of an action, and what the next PageDown will do."""
+        advice = tr("No more steps follow. You can change the cluster.")
+        if count := self.player.question_waits_for:
+            advice = tr("A question appears when {count} nodes are down. Crash a node.", count=count)
+        elif longer_logs(self.player.state()):
+            advice = tr("Press w to give the leader a new entry.")
+        if self.part.is_live:
+            return sentences(advice, tr("Or press PageDown to leave this scene."))
+        return sentences(advice, tr("Or press PageDown to undo your changes."))
 
     def _back(self) -> None:
         if self.shows_rules:

@@ -458,3 +458,30 @@ def test_a_waiting_buyer_must_ask_again_whatever_the_words_beside_the_buyer_are(
     start = replace(start, waiting=tuple(replace(it, words="other words") for it in start.waiting))
     end = with_buyers_of(Act(start, replace(start, waiting=()), ()), ["n1", "n4"]).end
     assert [(it.name, it.words) for it in end.waiting] == [("Bob", "must ask again")]
+
+
+def without_rule(number: int) -> Show:
+    return lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[number - 1].without.begin().show
+
+
+def test_without_the_commit_rule_both_owners_are_committed_and_no_other_ticket_distracts() -> None:
+    show = without_rule(8)
+    end = show.act(len(show.beats) - 1).end
+    assert {it.text for row in end.rows for it in row.log if it.state == "committed"} == {"x=Ann", "x=Bob"}
+    assert (end.marked, end.tickets) == (("x=Ann", "x=Bob"), ())
+
+
+def test_a_reader_takes_the_place_of_no_buyer() -> None:
+    ends = [show.act(step).end for show in (scene(7), without_rule(7)) for step in range(len(show.beats))]
+    assert {it.name for end in ends for it in (end.client, *end.waiting) if it} == {"Dan"}
+
+
+@pytest.mark.parametrize(("number", "step"), [(3, 5), (4, 2), (11, 10)])
+def test_a_node_that_the_author_names_is_not_pale(number: int, step: int) -> None:
+    assert "n4 and n5" in scene(number).beats[step - 1].reason
+    assert not {"n4", "n5"} & {row.name for row in scene(number).act(step - 1).end.rows if row.is_dim}
+
+
+def test_a_message_with_a_higher_term_has_the_word_term() -> None:
+    (step,) = steps(scene(6), "down.term")
+    assert [it.text for it in scene(6).act(step).flights] == ["term 2"]

@@ -799,3 +799,15 @@ def test_a_new_crown_stays_below_the_caption() -> None:
     crowns: list[Any] = [it for frame in frames for it in frame.still if it.key == "s1 crown"]
 
     assert min(y for crown in crowns for y in crown.points[1::2]) > 176
+
+
+@pytest.mark.parametrize("keys", ["1 w", "w", "4 c"])
+def test_the_hint_after_an_action_says_that_the_next_key_undoes_it(keys: str) -> None:
+    it = scenario_at("symmetric-partition", 8)
+    press(it, *keys.split())
+    it.player.go(len(it.player.show.beats))
+    press(it, "pagedown")
+
+    assert "PageDown to undo your changes" in it.view().message
+    press(it, "pagedown")
+    assert not given(it)

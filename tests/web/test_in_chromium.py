@@ -250,6 +250,15 @@ def test_f5_does_not_leave_the_full_screen(visit):
     assert page.evaluate("window.hasLeft")
 
 
+def test_f5_presents_the_step_that_the_reader_watches(visit):
+    page = visit("#/watch/figure-8?step=3")
+    page.wait_for_selector("#next")
+    page.keyboard.press("F5")
+
+    page.wait_for_selector(":fullscreen #screen")
+    assert "#/present/scenario/figure-8?step=3" in page.url
+
+
 def test_no_dotted_link_runs_through_the_label_of_a_vote(visit):
     page = visit("#/watch/figure-8?step=1", reduced_motion="reduce")
     page.wait_for_selector(".links path", state="attached")

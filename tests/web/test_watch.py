@@ -14,7 +14,7 @@ from raftlab.tutor.library import open_lesson
 from raftlab.web.acting import Acting
 from tests.web.reader import Reader
 
-LED = "#/watch/figure-8?step=99"
+LED = "#/watch/figure-8?seed=9&step=99"
 """Here s5 leads, and all nodes run."""
 
 
@@ -81,7 +81,7 @@ def test_playing_stops_at_a_question_until_the_reader_answers():
 
 
 def test_another_run_has_its_own_address_and_none_of_the_authors_sentences():
-    reader = Reader(LED)
+    reader = Reader("#/watch/figure-8?step=99")
     assert "a new leader replaced it" in reader.view.text
     reader.use("Change the seed")
     reader.use("seed", "enter", "3")
@@ -373,3 +373,18 @@ def test_the_final_list_of_rules_has_its_own_address():
 @pytest.mark.parametrize(("step", "has_label"), [(1, False), (2, False), (3, True)])
 def test_the_label_of_a_modified_run_does_not_give_away_an_answer(step: int, has_label: bool) -> None:
     assert ("modified Raft" in Reader(f"#/present/lecture?scene=10&step={step}").view.text) == has_label
+
+
+def test_the_summary_of_figure_8_shows_the_entry_that_it_is_about():
+    show = experiment.Experiment("figure-8", {}).player.show
+    end = show.act(len(show.beats) - 1).end
+    assert "`x=2`" in show.beats[-1].sentence
+    assert [(name, it.text) for name, it in end.deleted] == [("s2", "x=2"), ("s3", "x=2")]
+
+
+def test_a_run_with_a_broken_rule_ends_at_the_damage_and_says_what_happened():
+    show = experiment.Experiment("figure-8", {"off": "commit-old-term-by-counting"}).player.show
+    end = show.act(len(show.beats) - 1).end
+    assert "s2 and s3 delete `x=2`." in [it.sentence for it in show.beats]
+    assert show.beats[-1].sentence.startswith("s5 applies `x=3`")
+    assert [end.row(name).log[1].text for name in ("s1", "s5")] == ["x=2", "x=3"]

@@ -12,7 +12,6 @@ from raftlab.core import events as e
 from raftlab.core.commands import SetTimer
 from raftlab.core.log import UNKNOWN
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
-from raftlab.core.rulebook.rule import GUARANTEES
 from raftlab.language import LANGUAGE, sentences, shown, tr, tr_count
 from raftlab.scene.evidence import first_proven
 from raftlab.scene.reach import config_of, longer_logs, loses_all, members, reached, runs, sides, weakest
@@ -21,7 +20,7 @@ from raftlab.scene.story.elections import Elections
 from raftlab.scene.story.entries import Entries
 from raftlab.scene.story.faults import Faults
 from raftlab.scene.story.found import found_beats, is_found
-from raftlab.scene.story.lines import add_lines, follow
+from raftlab.scene.story.lines import WRITTEN, add_lines, follow
 from raftlab.scene.story.others import Clients, Members, Others
 from raftlab.scene.story.walk import Commits, Walk
 from raftlab.scene.story.words import ABOUT, ONE_ENTRY, SEVERAL, TEXTS, list_or_count, tight
@@ -118,9 +117,7 @@ def tell(
     _lift_causes(found)
     # `teaches` becomes the sentence and the reason of the last beat.
     # If a rule is off, `teaches` can be false, so we don't use it.
-    text, *rest = (
-        re.split(r"(?<=\.) |(?<=。)", teaches, maxsplit=1) if teaches and not cluster.off else [status(cluster)]
-    )
+    text, *rest = _first_sentence_and_rest(teaches) if teaches and not cluster.off else [status(cluster)]
     text = text if text.endswith((".", "。")) else tr("{sentence}.", sentence=text)
     if timeline.header.source == LIVE_ETCD:
         rest = [_why_it_leads(cluster)]
@@ -128,11 +125,10 @@ def tell(
         rest = [_no_majority(cluster) or _why_logs_differ(cluster)]
     facts = {"text": text, "because": "".join(rest), "is_summary": bool(teaches) and not cluster.off}
     # The usual last sentence could hide that a guarantee is broken. So we replace it, unless it names rival leaders.
-    for position in () if _rivals(cluster) else timeline.postings("InvariantBroken"):
-        if position <= end and isinstance(broken := timeline.event(position), e.InvariantBroken):
-            text = tr("This run breaks {invariant}.", invariant=shown(broken.invariant))
-            meaning = GUARANTEES.get(broken.invariant)
-            facts = {"text": text, "because": tr("This guarantee says: {meaning}", meaning=meaning) if meaning else ""}
+    if not _rivals(cluster) and (damage := damage_in(timeline, end)) is not None:
+        facts = _damage_facts(timeline, found, damage, end)
+        if not lines and timeline.time_of(damage) == timeline.time_of(end):  # The last beat would repeat this beat.
+            found = [it for it in found if (it.kind, it.position) != ("broken", damage)]
     found.append(Beat("stays", end, timeline.time_of(end), facts, 99))
     if lines:
         found = add_lines(found, lines, timeline)
@@ -140,6 +136,36 @@ def tell(
     if timeline.header.source == LIVE_ETCD:
         return Story(_explain_terms(_written(_whole_elections(found, beats), cluster), timeline), walk.commits)
     return Story(_written(_whole_elections(found, beats) if whole_elections else beats, cluster), walk.commits)
+
+
+def _first_sentence_and_rest(text: str) -> list[str]:
+    """Split a text after its first sentence. If it has only one sentence, return only this sentence."""
+    return [it for it in re.split(r"(?<=\.) |(?<=。)", text, maxsplit=1) if it]
+
+
+def damage_in(timeline: Timeline, end: int) -> int | None:
+    """Return the position of a run's damage up to the position `end`, or None if the run breaks no guarantee.
+
+    One broken guarantee often leads to another. So the damage is the first break of the guarantee that breaks last.
+    """
+    first: dict[str, int] = {}
+    for position in timeline.postings("InvariantBroken"):
+        if position <= end and isinstance(broken := timeline.event(position), e.InvariantBroken):
+            first.setdefault(broken.invariant, position)
+    return max(first.values(), default=None)
+
+
+def _damage_facts(timeline: Timeline, found: list[Beat], damage: int, end: int) -> dict[str, Any]:
+    """Return the facts of the last beat of a run that breaks a guarantee. They say what has happened."""
+    broken = timeline.event(damage)
+    assert isinstance(broken, e.InvariantBroken)
+    told = (it.facts["text"] for it in found if it.kind == "broken" and it.position == damage)
+    what = next(told, tr("{sentence}.", sentence=shown(broken.text)))
+    verdict = tr("This run breaks {invariant}.", invariant=shown(broken.invariant))
+    if timeline.time_of(end) == broken.at_us:
+        first, *rest = _first_sentence_and_rest(what)
+        return {"text": first, "because": sentences(*rest, verdict)}
+    return {"text": verdict, "because": tr("This happened earlier: {sentence}", sentence=what)}
 
 
 def _no_majority(cluster: Cluster) -> str:
@@ -363,6 +389,8 @@ def _weigh(found: list[Beat], about: tuple[str, ...], *, has_setup: bool) -> Non
                     seen[other] = min(1, seen[other])
             if beat.facts["back"]:
                 beat.weight = max(ENOUGH, beat.weight - 4)  # The results of a restart matter more than the restart.
+        if beat.facts.get("was_committed"):
+            beat.weight = WRITTEN - 1  # A story must never leave out the loss of a committed entry.
         if (kind == "entry.more" and beat.facts["count"] < 2) or (
             beat.is_about("elect.start", "elect.again", "pre.") and beat.facts["is_alone"]
         ):

@@ -388,6 +388,7 @@ class Entries:
         beat = walk.note(
             "log.drop", who=name, nodes=[name], what=what, because=because, node=leader, start=walk.position,
             index=event.from_index, lost=[(entry.index, entry.term, entry.text) for entry in crossed_out],
+            was_committed=is_committed,
         )  # fmt: skip
         if walk.cluster.off:  # Perhaps there are two leaders. So say only whether the entries were committed.
             beat.reason = was

@@ -220,9 +220,10 @@ class ScenarioPage(Page):
             elif any(it.scenario == self._name for it in VARIANTS.values()):
                 note = tr("Break a rule to see why Raft needs it.")
         again = button(tr("Start again"), lambda: self._begin(run.setup()))
-        present = tag("a.button", tr("Present"), href=self._link("present/scenario"), data_fullscreen=True)
+        link = self._link("present/scenario")
+        present = tag("a.button", tr("Present (F5)"), href=link, data_fullscreen=True, data_keys="f5")
         moment = run.options() | {"step": str(self._player.beat + 1)}
-        debug = tag("a.button", tr("What if?"), href=f"#/debug/{self._name}?{urlencode(moment)}")
+        debug = tag("a.button", tr("Open the debugger"), href=f"#/debug/{self._name}?{urlencode(moment)}")
         return tag(
             "div.levers",
             _section(
