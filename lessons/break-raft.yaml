@@ -124,6 +124,7 @@ rules:
     title: Delete only after a conflict
     sentence: A follower deletes entries only if the leader sends different ones.
     protects: Leader Completeness
+    also_breaks: [Linearizable Read]
     why: A late message can have fewer entries than the follower's log. Perhaps the leader has already committed the other entries. So the follower must keep them.
     with_rule: The late message deletes nothing. So the new leader n2 has both committed entries.
     remarks:
@@ -157,7 +158,7 @@ rules:
     title: Save before you answer
     sentence: A node saves its entries and its vote on disk before it answers.
     protects: Leader Completeness
-    also_breaks: [Election Safety, Log Matching]
+    also_breaks: [Election Safety, Log Matching, Linearizable Read]
     why: A leader commits an entry when a majority has confirmed it. But a crash deletes a copy that is only in memory. Then the nodes without the entry can be a majority.
     mistake: n2 confirms `x=1` before saving it. (In this run, votes also leave before they are saved.)
     with_rule: n2 saves `x=1` before it confirms this entry. So the crash deletes nothing, and the new leader n2 has `x=1`.

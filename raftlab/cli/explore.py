@@ -202,7 +202,7 @@ def _print_text(result: Result, trace: str | None) -> None:
 
     say(*result.sentences[1:])
     if result.progress.runs is not None:
-        say(result.progress.words())
+        say(tr("In total, raftlab has simulated {runs:,} runs for this search.", runs=result.progress.runs))
     elif not result.found:
         counts = tr("So two searches with the same limits can count different numbers of states.")
         say(sentences(ABOUT_STATES, counts), result.progress.words())

@@ -146,6 +146,10 @@ def _known_variants(context: click.Context, option: click.Parameter, off: tuple[
     for variant in off:
         if wrong := wrong_variant(variant):
             raise click.UsageError(wrong)
+    if len(off) > 1:
+        from raftlab.engine import Rules
+
+        Rules(off)  # This refuses two variants of the same rule before the command starts its work.
     return off
 
 

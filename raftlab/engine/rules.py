@@ -11,6 +11,7 @@ from collections.abc import Callable
 from typing import Any
 
 from raftlab.core import messages
+from raftlab.core.errors import RaftlabError
 from raftlab.engine import (
     applying,
     durability,
@@ -23,6 +24,7 @@ from raftlab.engine import (
     replication,
     snapshots,
 )
+from raftlab.language import tr
 
 Variants = dict[str, dict[str, Callable[..., Any]]]
 """This type maps a broken variant's name to its replacements, such as {"vote-twice": {"vote_once": vote_for_all}}."""
@@ -39,6 +41,7 @@ class Rules:
 
     Raises:
         KeyError: A name in `off` is not in the table.
+        RaftlabError: Two variants replace the same rule.
     """
 
     randomize_timeout = staticmethod(election.randomize_timeout)
@@ -144,8 +147,12 @@ class Rules:
                 from raftlab.engine.variants import VARIANTS  # A top-level import would be circular.
 
                 variants = VARIANTS
+            replaced_by: dict[str, str] = {}
             for name in off:
                 for rule, function in variants[name].items():
+                    if replaced_by.setdefault(rule, name) != name:
+                        text = tr("`{one}` and `{other}` change the same rule. Use only one of these variants")
+                        raise RaftlabError(text.format(one=replaced_by[rule], other=name))
                     assert hasattr(self, rule), f"the variant {name} replaces {rule}, but there is no such rule"
                     setattr(self, rule, function)
         self.handlers: dict[type[messages.Message], Callable[..., None]] = {

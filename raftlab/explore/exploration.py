@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import asdict
 
-from raftlab.core.errors import RaftlabError
+from raftlab.core.errors import QueryError, RaftlabError
 from raftlab.core.model import LEADER
 from raftlab.core.rulebook.rule import GUARANTEES
 from raftlab.explore.cluster import ClusterModel
@@ -127,7 +127,7 @@ class AllRuns(SearchedRuns):
                     "Also try `messages=2`."
                 )
             )
-        if self.model.n1_begins and self.limits.step == "round":
+        if self.model.n1_begins:
             sentences.append(tr("In each run, n1 starts the first election."))
         if self.limits.elections == "won":
             sentences.append(tr("The search tries only elections that the candidate wins in one round."))
@@ -189,7 +189,9 @@ class AllRuns(SearchedRuns):
             yield tr("No run within the limits reaches `{text}` at the end of a step.", text=self.reach.text)
             yield from self._doubts(self.reach)
             yield from self._needed_limits(self.reach)
-            if self.limits.step == "round":
+            if self.limits.elections == "won":
+                yield tr("To include elections that the candidate doesn't win in one round, try `elections=any`.")
+            elif self.limits.step == "round":
                 yield tr(
                     "One step includes a node's messages and the answers to them. To check the states in the middle "
                     "of a step, try `step=message`."
@@ -297,7 +299,13 @@ def _guarantee(text: str) -> str:
 
 
 def _condition(text: str, limits: Limits) -> Query:
-    query = Query(EXAMPLES.get(text, text))
+    try:
+        query = Query(EXAMPLES.get(text, text))
+    except QueryError as error:
+        if not isinstance(error.__context__, SyntaxError):
+            raise
+        hint = tr("{problem}. A condition can't use events, such as a crash. Ask about the nodes, as in `n1.term > 1`")
+        raise QueryError(hint.format(problem=error)) from None
     nodes = limits.scenario(()).nodes
     unknown = query.unknown_names(nodes) + query.unknown_quoted_nodes(nodes) + query.unknown_fields()
     if unknown:

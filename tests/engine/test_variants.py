@@ -6,6 +6,7 @@ from inspect import signature
 
 import pytest
 
+from raftlab.core.errors import RaftlabError
 from raftlab.core.messages import RequestVoteReply
 from raftlab.core.model import LEADER
 from raftlab.core.rulebook import BY_ID, RULES, VARIANT_IDS, Rule, Variant
@@ -51,3 +52,9 @@ def test_a_candidate_that_counts_answers_needs_a_majority_of_them(size: int) -> 
         arena.receive("n1", "n2", RequestVoteReply(1, True))
 
     assert (arena["n1"].role is LEADER) is (size == 5)
+
+
+def test_two_variants_cannot_replace_the_same_rule() -> None:
+    assert Rules(("vote-twice", "vote-by-length", "vote-twice")).vote_once is VARIANTS["vote-twice"]["vote_once"]
+    with pytest.raises(RaftlabError, match="`config-from-commit` and `forget-vote-at-restart` change the same rule"):
+        Rules(("config-from-commit", "vote-twice", "forget-vote-at-restart"))

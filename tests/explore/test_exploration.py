@@ -521,3 +521,57 @@ def test_any_node_can_begin_if_the_condition_compares_names() -> None:
     runs.advance(1000)
 
     assert runs.progress().depth == 1
+
+
+def story(off: tuple[str, ...], *settings: str) -> list[str]:
+    timeline = finished(explore(off, default_limits(off).changed(settings))).timeline
+    assert timeline is not None
+    return [f"{beat.sentence} {beat.reason}" for beat in tell(timeline).beats]
+
+
+def test_a_node_that_applies_a_request_for_the_first_time_makes_no_mistake() -> None:
+    lines = story(("no-sessions",), "nodes=1")
+
+    resent = next(number for number, line in enumerate(lines) if "again" in line)
+    assert not any("mistake" in line for line in lines[:resent])
+
+
+def test_a_node_that_had_no_vote_is_not_blamed_for_forgetting_it() -> None:
+    off = ("forget-vote-at-restart", "start-from-torn-disk")
+    limits = default_limits(off).changed(["terms=2", "commands=1", "restarts=0"])
+    condition = "n1.commit == 1 and n3.term == 2 and n3.leads and n3.last_index == 0 and n2.last_index == 0"
+    timeline = finished(explore(off, limits, reach=condition)).timeline
+    assert timeline is not None
+
+    for beat in tell(timeline).beats:
+        if "not its vote" in beat.reason:
+            assert timeline.state(beat.facts["start"] - 1).nodes[beat.facts["node"]].voted_for
+
+
+def test_figure_8_says_why_the_old_leader_still_leads_and_why_it_steps_down() -> None:
+    lines = story(("commit-old-term-by-counting",))
+
+    assert next(line for line in lines if "heartbeat" in line).endswith("n1's message to n2 is lost.")
+    assert "n2 gets an answer from n3. n2 sees term 3 and steps down." in lines
+
+
+@pytest.mark.parametrize(
+    ("arguments", "text"),
+    [
+        (["--reach", "n1 crashes"], "A condition can't use events"),
+        (["--reach", "n1.role=='candidate'", "--limit", "elections=won"], "try `elections=any`"),
+        (["--limit", "step=message terms=1 depth=2"], "In each run, n1 starts the first election."),
+        (["--off", "lease-without-drift", "--off", "same-timeout"], "Its timeout ended first"),
+        (["--off", "same-timeout"], "In total, raftlab has simulated"),
+    ],
+)
+def test_the_command_explains_its_answer(arguments: list[str], text: str) -> None:
+    assert text in CliRunner().invoke(main, ["explore", *arguments], catch_exceptions=False).output
+
+
+@pytest.mark.parametrize("command", [["explore"], ["run", "healthy-cluster"], ["soak", "--runs", "1"]])
+def test_a_command_refuses_two_variants_of_one_rule(command: list[str]) -> None:
+    result = CliRunner().invoke(main, [*command, "--off", "acknowledge-before-fsync", "--off", "vote-before-fsync"])
+
+    assert result.exit_code == 2
+    assert "`acknowledge-before-fsync` and `vote-before-fsync` change the same rule" in result.output

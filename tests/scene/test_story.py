@@ -509,7 +509,7 @@ script:
     [
         ("clock-drift", "elect.again", ["n3 asks for votes again and again."] * 2),
         ("one-way-partition", "elect.again", ["n3 asks for votes again and again."]),
-        ("one-way-partition", "elect.many", ["In 2 s, the nodes elect 3 more leaders."]),
+        ("one-way-partition", "elect.many", ["In 2 s, the nodes elect a leader 3 more times."]),
         ("flapping-link", "link", ["Now 90% of the messages from n1 and n2 to n3 get lost."]),
         ("transfer-aborted", "log.catchup", ["n3 gets its 18 missing entries."]),
         ("figure-7", "log.refuse", ["Node a refuses a message from leader1."]),
@@ -694,3 +694,12 @@ def test_an_old_leader_that_crashes_is_not_called_the_leader() -> None:
     story = told_with("", "500ms, partition: [[n1], [n2, n3]]", "1500ms, crash: n1")
 
     assert "n1 crashes." in [it.sentence for it in story.beats]
+
+
+def test_a_story_does_not_explain_an_election_with_chance_if_a_clock_is_fast() -> None:
+    lane = Lane.begin(replace(open_scenario("split-vote"), clocks={"n1": 1_000_100}))
+    lane.move_to(2_000_000)
+    beats = Show(lane.timeline).beats
+
+    assert "elect.split" in [beat.kind for beat in beats]
+    assert [beat.reason for beat in beats if "random" in beat.reason] == []

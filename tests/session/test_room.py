@@ -327,6 +327,7 @@ def test_the_end_of_a_run_repeats_the_prediction_and_judges_it(variant: str, gue
 
 @pytest.mark.parametrize("variant", ["vote-twice", "forget-vote-at-restart", "stand-without-raising-term",
                                      "lead-on-in-higher-term", "vote-without-comparing", "append-without-comparing",
+                                     pytest.param("truncate-without-conflict", marks=pytest.mark.soak),
                                      pytest.param("count-vote-twice", marks=pytest.mark.soak)])  # fmt: skip
 def test_a_search_finds_each_other_problem_that_the_room_credits(variant: str) -> None:
     assert content().rules[variant].also_breaks
@@ -339,6 +340,13 @@ def test_a_search_finds_each_other_problem_that_the_room_credits(variant: str) -
         search.advance(200_000)
 
         assert search.result().property == guarantee
+
+
+@pytest.mark.soak
+def test_a_search_finds_an_old_answer_if_a_node_answers_before_it_saves() -> None:
+    off = ("acknowledge-before-fsync",)
+    assert "Linearizable Read" in content().rules[off[0]].also_breaks
+    assert finished(explore(off, default_limits(off).changed(["reads=1"]), "Linearizable Read")).found
 
 
 def test_a_search_finds_different_logs_if_a_node_answers_before_it_saves() -> None:
@@ -500,7 +508,7 @@ def test_after_a_repair_the_game_says_what_makes_two_leaders_talk(secret: str, c
 
     room.game.give(command)
 
-    assert any("n1 steps down." in beat.reason for beat in room.game.run.player.show.beats)
+    assert any(re.search(r"n1 (sees term 2 and )?steps down\.", it.reason) for it in room.game.run.player.show.beats)
 
 
 def test_figure_8_needs_no_late_message() -> None:

@@ -324,7 +324,7 @@ class Elections:
                 if is_first and election.cause != _BY_HAND:
                     election.cause = (
                         tr("Its random timeout ended first, so it starts term {term}.", term=election.term)
-                        if self._is_random
+                        if self._is_random(terms[split][0], election)
                         else tr("Its timeout ended first, so it starts term {term}.", term=election.term)
                     )
                     if (failed := _failed_terms(terms, split)) > 2:  # The story tells only the first failures.
@@ -334,11 +334,14 @@ class Elections:
                 if election.won:
                     del tries[election.node]  # The winner's next election won't count as a repetition.
 
-    @property
-    def _is_random(self) -> bool:
-        """Return whether the election timeouts are random."""
-        parameters = self.walk.cluster.parameters
-        return parameters.election_timeout_min_us < parameters.election_timeout_max_us
+    def _is_random(self, *elections: Election) -> bool:
+        """Return whether only chance decides whose timeout ends first, at the start of each of these elections."""
+        return all(
+            cluster.parameters.election_timeout_min_us < cluster.parameters.election_timeout_max_us
+            and "same-timeout" not in cluster.off
+            and len({node.clock_rate_ppm for node in cluster.nodes.values()}) == 1
+            for cluster in (self.walk.timeline.state(it.position) for it in elections)
+        )
 
     def _is_rival(self, one: Election, other: Election) -> bool:
         """Return whether two elections of the same term start close together and overlap."""
@@ -412,7 +415,7 @@ class Elections:
             return  # The run ends here, so the result is unknown.
         if len({weakest(it.config, it.yes) for it in group}) == 1:
             wait = tr("After a timeout, the candidates can ask again in a new term.")
-            if self._is_random:
+            if self._is_random(first):
                 wait = tr("Each node waits a random time. The node that finishes first starts a new election.")
             yes, n, title = weakest(first.config, first.yes)
             text = _SPLIT[title].format(yes=yes, n=n, need=majority(n))

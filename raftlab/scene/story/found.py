@@ -20,9 +20,10 @@ from raftlab.view.message_words import is_heartbeat
 from raftlab.view.quorum import majority, voters_of
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Iterable, Iterator, Sequence
 
     from raftlab.core.log import Entry, Log
+    from raftlab.core.model import Node
     from raftlab.trace import Timeline
 
 LONGEST_REASON: Final = 85
@@ -175,7 +176,9 @@ def _told(steps: list[NodeStep], *, is_on_time: bool = False, has_details: bool 
         missing = beat.facts.get("missing", ())
         # Without one of these notes, the story can be false. So keep them all, but say each note only once.
         notes = list(dict.fromkeys(beat.facts["notes"]))
-        for note in (*missing, *_votes_on_their_way(beat, steps)):
+        if beat.facts.get("misses_leader"):  # Otherwise the reader wonders why the old leader doesn't step down.
+            notes.append(missing[0])
+        for note in [it for it in (*missing, *_votes_on_their_way(beat, steps)) if it not in notes]:
             if not notes or cells(tight(sentences(*notes, note))) <= LONGEST_REASON:
                 notes.append(note)
         # Lost messages come last. Otherwise "The votes are on their way" seems to be about a lost message.
@@ -211,6 +214,11 @@ class NodeStep:
         """Return whether a leader takes a higher term and stays the leader. Only a broken rule allows this."""
         return self.before.role is self.after.role is LEADER and self.after.current_term > self.before.current_term
 
+    def loses_messages_to(self) -> list[str]:
+        """Return the nodes that get none of their messages from this step. Ignore a new leader's first messages."""
+        sent = [] if self.all(e.BecameLeader) else self.all(e.MessageSent)
+        return sorted({it.to for it in sent} - {it.to for it in sent if it.fate == "deliver"})
+
     def new_entries(self) -> list[Entry]:
         """Return the entries that the node stores."""
         several = [entry for event in self.all(e.EntriesAppended) for entry in event.entries]
@@ -228,7 +236,9 @@ def _tell(step: NodeStep, beats: list[Beat], *, is_on_time: bool, has_details: b
     if not isinstance(first, e.MessageReceived):
         words = _own_step(step, has_timers=not is_on_time)
         if words:
-            beats.append(step.beat(*words, missing=list(_missing(step)), sends=range(step.start, step.last + 1)))
+            sends, leaders = range(step.start, step.last + 1), step.timeline.state(step.start).leaders()
+            misses_leader = any(it.name in step.loses_messages_to() for it in leaders)
+            beats.append(step.beat(*words, missing=list(_missing(step)), sends=sends, misses_leader=misses_leader))
     else:
         notes, cause = [*_effects(step), *(_details(step, first.sender) if has_details else ())], first.cause or 0
         is_copy = isinstance(step.timeline.event(cause), e.MessageDuplicated)
@@ -349,8 +359,7 @@ def _voter_changes(old: Config, new: Config, index: int) -> Iterator[str]:
 def _missing(step: NodeStep) -> Iterator[str]:
     """Yield sentences about the messages of a step that are lost, are slow, or wait for the disk."""
     sent = [] if step.all(e.BecameLeader) else step.all(e.MessageSent)
-    lost = sorted({it.to for it in sent} - {it.to for it in sent if it.fate == "deliver"})
-    if lost:
+    if lost := step.loses_messages_to():
         yield (
             tr("{sender}'s message to {name} is lost.", sender=sent[0].node, name=lost[0])
             if len(lost) == 1
@@ -388,7 +397,9 @@ def _effects(step: NodeStep) -> Iterator[str]:
     message = getattr(step.events[0], "message", None)
     steps_down = old.role is LEADER and new.role is not LEADER
     if steps_down and new.current_term > old.current_term:
-        yield tr("{name} steps down.", name=name)
+        is_request = isinstance(message, _REQUESTS)  # The story has already named the term of a request's sender.
+        text = tr("{name} steps down.") if is_request else tr("{name} sees term {term} and steps down.")
+        yield text.format(name=name, term=new.current_term)
     if step.leads_on():
         yield tr("The message has a higher term, so {name} moves to term {term}.", name=name, term=new.current_term)
     if old.role is CANDIDATE and step.all(e.BecameFollower) and new.current_term == old.current_term and new.leader:
@@ -673,21 +684,27 @@ def _mistake(step: NodeStep) -> str:
 
 def _wrong_steps(steps: list[NodeStep], off: tuple[str, ...], variant: str) -> dict[NodeStep, list[e.Event]]:
     """Find the important steps in which a variant makes its mistake. Map each step to the events of correct Raft."""
-    correct = {step: _played(step, tuple(it for it in off if it != variant)) for step in steps}
-    wrong = [it for it in steps if _differ(_played(it, off), correct[it])]
+    others = tuple(it for it in off if it != variant)
+    correct: dict[NodeStep, list[e.Event]] = {}
+    for step in steps:
+        real, again, with_rule = _outcome(step.after, step.events), _played(step, off), _played(step, others)
+        # A replay proves a mistake only if it can repeat the real step, and this one rule changes the outcome.
+        if again and with_rule and _outcome(*again) == real != _outcome(*with_rule):
+            correct[step] = with_rule[1]
+    wrong = list(correct)
     restarts = {it.name: it.start for it in steps if it.all(e.NodeRestarted)}
     # A shortest run has no needless restart. So the important mistake is probably on the node that restarts.
     last = ([it for it in wrong if it.start <= restarts.get(it.name, 0)] or wrong)[-1:]
     return {it: correct[it] for it in wrong if it in last or _matters(it, correct[it])}
 
 
-def _differ(played: list[e.Event], correct: list[e.Event]) -> bool:
-    """Return whether two replays of a step differ. Ignore extra heartbeats in `played`."""
-    one, other = (
-        [type(it) for it in events if not (isinstance(it, e.MessageSent) and is_heartbeat(it.message))]
-        for events in (played, correct)
-    )
-    return played != correct and not (len(played) > len(correct) and one == other)
+def _outcome(node: Node, events: Sequence[e.Event]) -> tuple[object, ...]:
+    """Return what a step achieves. Leave out timers, sessions and heartbeats: a difference there is no mistake yet."""
+    sent = [(it.to, it.message) for it in events if isinstance(it, e.MessageSent) and not is_heartbeat(it.message)]
+    answers = [it.value for it in events if isinstance(it, e.ReadAnswered)]
+    matches = {peer: it.match_index for peer, it in node.progress.items()}
+    election = (node.status, node.role, node.current_term, node.voted_for, node.config)
+    return election, node.log, node.commit_index, node.machine.items(), matches, sent, answers
 
 
 def _matters(step: NodeStep, correct: list[e.Event]) -> bool:
@@ -700,17 +717,18 @@ def _matters(step: NodeStep, correct: list[e.Event]) -> bool:
     )
 
 
-def _played(step: NodeStep, off: tuple[str, ...]) -> list[e.Event]:
-    """Replay a step with the rules in `off` turned off, and return its events. Return no events if the replay fails."""
+def _played(step: NodeStep, off: tuple[str, ...]) -> tuple[Node, list[e.Event]] | None:
+    """Replay a step with the rules in `off` turned off. Return the node and its events, or None if the replay fails."""
     from raftlab.engine import Rules  # We import this late, because other stories don't need the engine.
     from raftlab.sim import Simulation
 
     events: list[e.Event] = []
+    before = step.timeline.state(step.start - 1)
     try:
-        Simulation.resume(step.timeline.state(step.start - 1), events.append, done=step.events[:1], rules=Rules(off))
+        simulation = Simulation.resume(before, events.append, done=step.events[:1], rules=Rules(off))
     except (AssertionError, IndexError, KeyError, RaftlabError):
-        return []  # Even correct rules can fail if the state is already broken, or comes from a damaged file.
-    return [it for it in events if not isinstance(it, e.TimerSet)]  # In a search, the length of a timer has no effect.
+        return None  # Even correct rules can fail if the state is already broken, or comes from a damaged file.
+    return simulation.cluster.nodes[step.name], events
 
 
 def _voters(config: Config) -> str:

@@ -34,7 +34,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "elect.again": (7, "{text}", tr("Each election needs a higher term. {node} is in term {term} now.")),
     "elect.many": (
         9,
-        tr("In {time} s, the nodes elect {count} more leaders."),
+        tr("In {time} s, the nodes elect a leader {count} more times."),
         tr("The cluster is in term {term} now."),
     ),
     "elect.seen": (9, tr("{yes} of {n} nodes vote for {node} in term {term}."), ""),
