@@ -127,8 +127,6 @@ def tell(
     # The usual last sentence could hide that a guarantee is broken. So we replace it, unless it names rival leaders.
     if not _rivals(cluster) and (damage := damage_in(timeline, end)) is not None:
         facts = _damage_facts(timeline, found, damage, end)
-        if not lines and timeline.time_of(damage) == timeline.time_of(end):  # The last beat would repeat this beat.
-            found = [it for it in found if (it.kind, it.position) != ("broken", damage)]
     found.append(Beat("stays", end, timeline.time_of(end), facts, 99))
     if lines:
         found = add_lines(found, lines, timeline)
