@@ -269,7 +269,7 @@ KINDS: Final = {
     "keys": (tr("The keys in the store"), _keys),
     "sessions": (tr("The last request that each node has applied"), _sessions),
     "voters": (tr("The list of voters that each node uses"), _voters),
-    "hears": (tr("The links that work"), _hears),
+    "hears": (tr("The working links of these nodes"), _hears),
     "clients": (tr("What the clients know"), _clients),
 }
 """This maps a table's name in lesson.yaml to its heading and to the function that makes its rows."""
