@@ -198,7 +198,7 @@ def why_not(cluster: Cluster, name: str) -> str:
 
 def node_refusal(cluster: Cluster, name: str, node: str) -> str:
     """Return why an action isn't possible on this node now, or "" if it is possible."""
-    if name == "timer" and cluster.nodes[node].status is not UP:
+    if name in ("timer", "snapshot") and cluster.nodes[node].status is not UP:
         return tr("doesn't run")
     if name == "timer" and cluster.nodes[node].role is LEADER:
         return tr("is a leader already")

@@ -116,10 +116,15 @@ class LessonControls:
     @property
     def remark(self) -> str:
         """Return the reply to the learner's last action."""
-        still = tr("It is your turn. The simulation waits until you act or press `space`.")
+        return self.said or self._why_it_waits()
+
+    def _why_it_waits(self) -> str:
+        """Return what the simulation waits for, or "" if it isn't the learner's turn."""
+        if not self.show.learners_turn:
+            return ""
         if self.show.stands_still:
-            still = tr("The task isn't finished yet. The simulation waits. Act now, or press `space` to watch.")
-        return self.said or (still if self.show.learners_turn else "")
+            return tr("The task isn't finished yet. The simulation waits. Act now, or press `space` to watch.")
+        return tr("It is your turn. The simulation waits until you act or press `space`.")
 
     def reply(self) -> tuple[bool, str, str, str] | None:
         """Return the verdict to show, or None if there is none yet.
@@ -190,9 +195,8 @@ class LessonControls:
         play = self.play
         if play.kind != "act":
             return play.step.wanted
-        return sentences(
-            play.step.wanted, tr("Press h for a hint.") if play.hints_left else tr("Press s for the solution.")
-        )
+        offer = tr("Press h for a hint.") if play.hints_left else tr("Press s for the solution.")
+        return sentences(self._why_it_waits() or play.step.wanted, offer)
 
     def back(self) -> None:
         """Go to the previous step."""

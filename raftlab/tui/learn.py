@@ -21,7 +21,7 @@ from raftlab.tui.acting import Acting
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.bars import TitleLine
 from raftlab.tui.chooser import Chooser, Option
-from raftlab.tui.keys import KeyLine, hidden, shown
+from raftlab.tui.keys import KeyLine, bindings_of, hidden, is_enabled, key_words, shown
 from raftlab.tui.modal import is_open
 from raftlab.tui.playing import Clock
 from raftlab.tui.prompt import Prompt
@@ -58,12 +58,15 @@ _WORDS: Final[dict[str, tuple[str, ...]]] = {
     "more": tuple(dict.fromkeys(it.word for it in ACTIONS.values() if it.word not in WITH_KEY)),
 }
 """Maps the action of a key to its commands. The key works if the current step allows one of these commands."""
+MOST_COMMANDS: Final = 4
+"""If a task allows more commands, the last line of a small terminal has no room for all their keys."""
+_ENTER: Final = shown("enter", "enter", tr("go on"))
 _SPACE: Final = shown("space", "do('space')", tr_as("key", "play"), tr("pause, or let time run"))
 
 
 class LearnScreen(Acting):
     BINDINGS: ClassVar[list[BindingType]] = [
-        shown("enter", "enter", tr("go on")),
+        _ENTER,
         shown("down", "choice(1)", tr_as("key", "choose"), tr("choose an answer, or scroll the text"), display="↑↓"),
         hidden("up", "choice(-1)"),
         *Acting.BINDINGS,
@@ -108,6 +111,10 @@ class LearnScreen(Acting):
     @property
     def _cannot_save(self) -> bool:
         return bool(self.play.progress.notice) and not self.play.progress.is_saved
+
+    @property
+    def _is_crowded(self) -> bool:
+        return not self.beside and len(self.play.allowed) > MOST_COMMANDS
 
     def compose(self) -> ComposeResult:
         yield TitleLine(id="title")
@@ -362,10 +369,16 @@ class LearnScreen(Acting):
     # -- the board ----------------------------------------------------------------------------------------
 
     def changing_keys(self) -> list[Binding]:
-        """Return the first keys of the last line: `space` if the task needs another action, and the board's keys."""
+        """Return the first keys of the last line: `space` if the task needs another action, and the board's keys.
+
+        If some keys have no room, the keys that the step's text names come first, too.
+        """
         names = {"down": "↑↓", "right": "←→"}
         keys = [key for key in self.controls.board_keys().values() if key.label]
         first = [_SPACE] if self.show.learners_turn else []
+        if self._is_crowded:
+            named = [it for it in bindings_of(self) if f"`{key_words(it)}`" in self.play.text and it in Acting.BINDINGS]
+            first += [it for it in (_ENTER, *named) if is_enabled(self, it)]
         return first + [shown(it.key, f"board({it.key!r})", it.label, display=names.get(it.key)) for it in keys]
 
     def on_key(self, event: events.Key) -> None:
@@ -462,7 +475,7 @@ class LearnScreen(Acting):
             if words == {"read"}:
                 return tr("read a value")
             labels = [it.label for it in ACTIONS.values() if it.word in words]
-            return labels[0] if len(labels) == 1 else ""
+            return labels[0] if len(labels) == 1 and not self._is_crowded else ""
         if action == "ask_for('set')":
             return set_label(play.step.parameters)
         if action == "do('solve')":

@@ -32,8 +32,9 @@ def prose(text: str, ink: str = "ink", attributes: int = 0) -> list[Line]:
 def marked(line: str, ink: str = "ink", attributes: int = 0) -> Line:
     """Convert the Markdown in one line, such as **bold**, into pieces with styles."""
     return tuple(
-        Said(text, "gold_text" if style == "code" else ink, attributes | _STYLES.get(style, 0))
-        for style, text in spans(line)
+        Said(text, "gold_text" if "code" in (outer, inner) else ink, attributes | _STYLES.get(outer, 0))
+        for outer, part in spans(line)
+        for inner, text in (spans(part) if outer == "strong" else [("", part)])
     )
 
 

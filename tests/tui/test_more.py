@@ -108,7 +108,7 @@ async def test_who_leads_and_who_is_crashed_says_why_it_cant_be_chosen() -> None
         await pilot.press("escape", "c", "5", "m", "7")
         await pilot.pause()
 
-        assert "n5 is crashed" in line(app, "n5 crashed")
+        assert "doesn't run" in line(app, "n5 crashed")
 
 
 async def test_a_wish_that_is_refused_keeps_the_line_open_and_says_why() -> None:

@@ -6,6 +6,7 @@ from raftlab.core.commands import Propose
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.tui.keys import bindings_of
 from raftlab.tui.learn import LearnScreen
+from raftlab.tui.prose import prose
 from raftlab.tutor import Progress, open_lesson
 from tests.tui.screens import given, showing, watching, words_in, words_on
 
@@ -103,3 +104,31 @@ async def test_a_small_screen_shows_the_cities() -> None:
         await pilot.press("1", "enter")
 
         assert "Berlin" in words_on(app)
+
+
+async def test_a_small_terminal_shows_the_keys_that_the_task_names() -> None:
+    async with showing(lambda: screen_at("snapshots", 4), (80, 24)) as (app, pilot):
+        assert "p write   m more" in words_in(app, "KeyLine")
+
+        await pilot.press("c", "3", "n")
+
+        assert "space wait   c crash   r restart   p write   m more" in words_in(app, "KeyLine")
+
+
+async def test_the_list_of_nodes_has_room_for_why_a_crashed_node_takes_no_snapshot() -> None:
+    async with showing(lambda: screen_at("snapshots", 4), (80, 24)) as (app, pilot):
+        await pilot.press("c", "3", "n", "m")
+
+        assert "n3 crashed    doesn't run" in words_on(app)
+
+
+async def test_enter_offers_space_if_the_simulation_waits() -> None:
+    screen = screen_at("cost", 4)
+    async with showing(lambda: screen) as (_, pilot):
+        await pilot.press("m", "1", "enter", "p", "enter", "n", "enter")
+
+        assert "press `space`" in screen.controls.remark
+
+
+def test_code_inside_bold_text_loses_its_backticks() -> None:
+    assert "".join(it.text for it in prose("**a `x` b**")[0]) == "a x b"
