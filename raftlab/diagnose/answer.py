@@ -449,21 +449,14 @@ class _Writer:
 
     def _other_repairs(self, to_start: list[str]) -> dict[str, Any]:
         """Return the values that separate the nodes which need a repair from the nodes which only need a start."""
-        failed: dict[str, Case] = {}
+        failed = set()
         for it, outcome in self.outcomes.items():
             is_down = "ends" in it.marks and not self.history.first("started", it.node, it.last.at_us + 1)
             # If both repairs delete data, each finding could tell the reader to follow the other one first.
             wipes = any(action.wipes for action in self.system.advice.get(it.kind, ()))
             if it.node in to_start and is_down and not wipes and not outcome.works_again:
-                failed[it.node] = it
-        if not failed:
-            return {}
-        first = failed[min(failed)]
-        return {
-            "to_start": [it for it in to_start if it not in failed],
-            "to_repair": sorted(failed),
-            "other_trouble": fill(kinds()[first.kind].headline, self._values(first)),
-        }
+                failed.add(it.node)
+        return {"to_start": [it for it in to_start if it not in failed], "to_repair": sorted(failed)}
 
     def _how_it_ended(self, cases: list[Case]) -> str:
         """Return a sentence that says if the trouble has ended. `diagnose` joins only cases that ended alike."""

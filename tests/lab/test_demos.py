@@ -63,7 +63,7 @@ async def test_a_lesson_opens_its_demonstration_and_ends_it(installed: bool, mon
         await until(lambda: run.is_over)
 
         assert pilot.app.screen is lesson
-        assert (len(run.steps), "pip install" in run.problem) == (int(installed), not installed)
+        assert (len(run.steps), "apt install" in run.problem) == (int(installed), not installed)
 
 
 async def test_the_live_cluster_of_a_lesson_ends_with_its_picture() -> None:

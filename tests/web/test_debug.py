@@ -1200,9 +1200,9 @@ def test_a_note_explains_the_stripes_that_replace_the_bar_of_a_snapshot():
 
 
 def test_a_short_id_does_not_look_like_a_number():
-    short = run._short_names({"4587a0c8d9ee1f04", "5b6620c8d9ee1f04"})
+    short = run._short_names({"4587a0c8d9ee1f04", "5b6620c8d9ee1f04", "6587001234ee1f04"})
 
-    assert sorted(short.values()) == ["458…", "5b6"]
+    assert sorted(short.values()) == ["4587a", "5b6", "658…"]
 
 
 def test_a_note_gives_the_name_in_raft_for_the_message_in_a_log_line():
@@ -1405,3 +1405,10 @@ def test_the_picture_names_the_nodes_that_it_leaves_out(tmp_path):
 def test_the_note_explains_the_crown_of_an_old_leader():
     assert "An empty crown" not in stepper._notes(Picture((Row("n1", "leader"),)), "").text
     assert "An empty crown" in stepper._notes(Picture((Row("n1", "old"),)), "").text
+
+
+def test_a_failed_start_comes_after_the_stop_of_the_old_process():
+    events = open_traces([str(OUTAGES / "porttaken-34")]).timeline.events(0)
+    names = [getattr(it, "text", type(it).__name__) for it in events if it.node == "n2"]
+
+    assert names.index("NodeCrashed") < next(at for at, it in enumerate(names) if it.startswith("fatal"))

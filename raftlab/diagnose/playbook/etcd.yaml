@@ -175,16 +175,16 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?copy_can_run}If {node} has a copy of {owner}'s data, stop {node}."
       reason: "Risk: if another node is down, the cluster can lose its majority until that node runs again."
     - text: "{?owner_can_be_down}If {owner} is down, start it with its old data."
-      reason: &old-progress If the node stops with the error `tocommit`, restart the leader and try again.
+      reason: "If {owner} then stops with the error `tocommit`, restart the leader, and start {owner} again."
     - text: "If {node} has a copy of {owner}'s data, wait until the other nodes have a leader. Then remove {node} from the cluster. Add it again with an empty data directory."
       wipes: true
-      reason: A data directory contains the ID of its node. So no other node can use this directory.
+      reason: "Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with `--initial-cluster-state=existing`. A data directory contains the ID of its node, so no other node can use it."
   unexpected-commit:
     - text: "Check whether a process on another machine has {node}'s ID. Don't remove {node}, and don't delete its data."
       command: etcdctl --endpoints=EACH_NODE endpoint status -w table
       reason: "The column `ID` shows the ID of each process. The ID of {node} is `{id}`."
     - text: "If another process has this ID, stop that process. Then start {node} with its old data."
-      reason: *old-progress
+      reason: "If {node} then stops with the error `tocommit`, restart the leader, and start {node} again."
     - {text: "Give raftlab the log files of all nodes. Each file must include the same 5 minutes.", is_fallback: true}
   empty-majority:
     - text: "If {rest} still <rest:runs|run>, stop <rest:it|them> at once. Then copy <rest:its|their> data <rest:directory|directories> to a safe place."
@@ -213,7 +213,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &repair
       - text: "{?too_few}The cluster has another problem: data is missing on {misplaced}. Look for the old data directory, with its folder `member/wal`. If you find it, correct `--data-dir` or the mount."
         reason: "With this data, the cluster can have a majority again. This step deletes nothing."
-      - text: "{?too_few}The cluster needs a majority, so it needs {to_repair}. First follow the advice for this finding: {other_trouble}"
+      - text: "{?too_few}The cluster needs a majority, so it needs {to_repair}. First follow the advice in the finding about {to_repair}."
         reason: "Without this repair, the next start can fail again."
       - text: &start-others "{?too_few}The cluster needs a majority. If {to_start} <to_start:is|are> down and <to_start:has|have> good data, start <to_start:it|them>."
         reason: &needs-majority "Without a majority, you can't remove or add a node."

@@ -517,7 +517,7 @@ already-running:
     - "{?first.fatal}An attempt to start {node} failed: another process had locked a file that {node} needed."
     - "{node} waited for its database file. Perhaps another process had locked this file."
   together: "{nodes} could not start: another process was using {address}."
-  steps: {<<: *line-steps, stop: *stops}
+  steps: {<<: *line-steps, last: *again, stop: *stops}
 version-skew:
   until: works-again
   when: [find_unused_id]

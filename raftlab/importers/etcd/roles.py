@@ -25,7 +25,9 @@ if TYPE_CHECKING:
 REPEATS: Final = stored("a Raft line that repeats earlier lines")
 NO_STATE: Final = stored("a Raft line that says nothing about the state")
 _CHANGES: Final = ("became_", "leader_", "new_raft", "process_")
-_EARLY_ERRORS: Final = ("error verifying flags", "error listing data dir", "flag provided")  # not for people
+_EARLY_ERRORS: Final = (
+    "error verifying flags", "error listing data dir", "flag provided", "listen tcp", "discovery failed",
+)  # fmt: skip # not for people
 """etcd can stop with these errors before it logs its start."""
 _NO_FLAG: Final = re.compile("^--(?=etcd-version=|listen-peer-urls=[^/]+$)")
 """These settings must not look like flags. etcd has no flag for its version, and refuses a URL without `http://`."""

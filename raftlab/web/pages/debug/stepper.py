@@ -217,7 +217,7 @@ class Stepper:
         return None
 
     def _with_whole_line(self, cluster: Cluster) -> Cluster:
-        """Return the cluster, and add the last entry that the current log line names. A later event records it."""
+        """Return the cluster, and add the last entry or the crash that the current log line shows in a later event."""
         timeline, here = self.lane.timeline, self.lane.position
         for position in range(here + 1, min(here + 10, len(timeline))):
             event = timeline.event(position)
@@ -227,6 +227,9 @@ class Stepper:
                 cluster = cluster.copy()
                 end = NodeObserved(0, event.node, None, None, last_index=event.last_index, last_term=event.last_term)
                 end.evolve(cluster)
+            elif isinstance(event, NodeCrashed):
+                cluster = cluster.copy()
+                event.evolve(cluster)
         return cluster
 
     def _with_missing(self, cluster: Cluster) -> Cluster:
@@ -573,6 +576,7 @@ class Stepper:
         is_off = not breakpoints.enabled
         node = next((it for it in self.nodes if it.isidentifier()), "NODE")
         hint = tr("Type a condition, such as `no leader`, `term > 2` or `{node}.leads`.", node=node)
+        hint = sentences(hint, tr("raftlab stops at each event that makes the condition true."))
         runs = (
             button(tr("Run back"), partial(self._run, -1), disabled=is_off, data_keys="R"),
             button(tr("Run to the next breakpoint"), partial(self._run, 1), main=True, disabled=is_off, data_keys="r"),
