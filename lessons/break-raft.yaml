@@ -1,7 +1,7 @@
 # The Break Raft room (docs/break-raft.md). Each rule has the name of its broken variant.
 words:
   - A **node** is one computer, such as n1. All nodes together are the **cluster**.
-  - A **client** sends **commands**, such as `x=1`. Each node lists them in its **log**. A command in a log is an **entry**, and its place is its **index**.
+  - A **client** sends **commands**, such as `x=1`, or **reads** a value. A node lists commands in its **log**. Each is an **entry**, and its place is its **index**.
   - The **leader** is the node that takes commands. It copies them to the other nodes, the **followers**. Its **heartbeat** is a message without entries.
   - If a follower hears no leader, its **timer** runs out, and it starts an **election**. As a **candidate**, it votes for itself, and asks each node for a **vote** (a box with `?`). With a majority of votes, it leads.
   - A **majority** is more than half of the nodes, such as 2 of 3 nodes.
@@ -9,7 +9,7 @@ words:
   - A leader **commits** an entry of its term when a majority has it. Now it must never be lost. Each node can **apply** it (run its command).
   - A log is **behind** if its last entry is from an earlier leader (a lower term). In a tie, the shorter log is behind.
   - A **run** is one order of events. A **guarantee** must hold in every run.
-  - A leader's crown is yellow. An old leader's crown is grey. The number beside a node's name is its term.
+  - A leader's crown is yellow. An old leader's crown has no colour. The number beside a node's name is its term.
   - An entry's colour and number show its term. When a leader commits the entry, all its copies change from dashed to filled at the same time.
   - The bar below a picture has one piece for each picture of the run.
 
@@ -248,7 +248,7 @@ experiments:
       cut n1: The next step cuts off n1, so that n1 misses the next election.
       elect n2: The next step elects a new leader for n2 and n3.
       write n2: The next step changes `x` while n1 is cut off.
-    answer: n1 sends heartbeats to check that it still leads, but gets no reply. So n1 doesn't answer. Two leaders do no harm here. n2 and n3 are in a higher term, so n1 can't commit new entries.
+    answer: n1 sends heartbeats to check that it still leads, but gets no reply. So n1 doesn't answer. n1 and n2 both lead, but this does no harm. With its lower term, n1 can't commit new entries.
     finds: read-at-once
     hint: n1 reaches no other node. Should n1 answer the client?
   - title: A second election
@@ -271,8 +271,8 @@ experiments:
     moves: [heal all, write n3]
     purposes:
       heal all: The next step lets the new leader n3 reach n1.
-      write n3: The next step makes n3 send a new entry 2 to n1.
-    answer: n1 notices the difference, and refuses entry 2. So n3 sends entry 1, too. This entry replaces `x=1`, which was never committed.
+      write n3: The next step makes n3 send a new entry 2. The message also names the term of n3's entry 1.
+    answer: n3's message names the term of entry 1. So n1 notices the difference, and refuses entry 2. Then n3 sends entry 1, too. This entry replaces `x=1`, which was never committed.
     finds: append-without-comparing
     hint: Compare entry 1 on n1 and on n3. Should n1 accept entry 2?
     damage: n1 would apply `x=1` instead of `x=2`.

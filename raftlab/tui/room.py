@@ -53,7 +53,7 @@ class RoomScreen(Acting):
         hidden("enter", "press('enter')", tr("choose the marked line, or continue")),
         hidden("right,space", "next", tr("show the next picture")),
         hidden("left", "press('left')", tr("show the previous picture")),
-        hidden("escape", "press('escape')", tr("go back to the list")),
+        hidden("escape", "press('escape')", tr("go back")),
         *(hidden(key, f"press('{key}')") for key in "1234567ghnuwL"),
         shown("e", "ask_for('timer')", tr_as("key", "election"), tr("start an election on a node")),
         # A narrow window leaves out the last keys. So the key for a repair comes directly after the key for its fault.
@@ -160,6 +160,8 @@ class RoomScreen(Acting):
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
         if action == "ask_for":
             return parameters[0] in ALLOWED and self.room.panel().can_act
+        if (action, parameters) == ("press", ("escape",)):
+            return any("escape" in it.key for it in self.room.panel().buttons)
         return self.room.panel().can_act if action in _ACTIONS else action != "freeze"
 
     def action_move(self, way: int) -> None:
@@ -259,4 +261,6 @@ def _words(panel: Panel, *, is_wide: bool) -> list[Line]:
     if is_wide:
         keys = prose(tr("You can also change the cluster. The bottom line shows the keys."), "muted") * panel.can_act
         return lines + others + [line for it in (*legend, *keys) for line in ((), it)]
+    if panel.can_act and not any("enter" in it.key for it in panel.buttons):  # The last line has too little room.
+        legend = prose(tr("There are more keys, such as `p` to write and `m` to read."), "muted") + legend
     return [line for line in (*lines, tuple(said for it in others for said in it), *prose(panel.harm), *legend) if line]

@@ -277,7 +277,7 @@ async def test_all_words_fit_in_a_small_terminal_and_the_experiment_waits() -> N
         await pilot.pause()
         assert "A node is one computer" in words_on(app)
         assert all(
-            it in words_on(app) for it in ("heartbeat", "for itself", "box with ?", "is grey", "dashed", "same time.")
+            it in words_on(app) for it in ("heartbeat", "for itself", "box with ?", "no colour", "dashed", "same time.")
         )
         await pilot.press("escape")
         await pilot.pause()
@@ -504,7 +504,7 @@ def test_after_a_repair_the_game_says_what_makes_two_leaders_talk(secret: str, c
     for it in (SetTimer("n1", 0), Partition((("n1",), ("n2", "n3"))), SetTimer("n2", 0), Heal()):
         room.game.give(it)
     assert "the timers are off" in room.panel().note
-    assert room.game.run.player.show.beats[-1].reason.endswith("when it gets a command.")
+    assert room.game.run.player.show.beats[-1].reason.endswith("until a client asks it for something.")
 
     room.game.give(command)
 

@@ -73,3 +73,17 @@ async def test_p_sends_a_command_in_an_experiment() -> None:
         await pilot.pause()
 
         assert isinstance(room.game.run.commands[-1], Propose)
+
+
+def test_the_help_offers_escape_only_where_it_works() -> None:
+    room = Room("game")
+    screen = RoomScreen(room)
+    assert "escape" in disabled_keys(screen)
+    room.take(room.panel().options[0])
+    assert "escape" not in disabled_keys(screen)
+
+
+async def test_a_small_terminal_names_the_keys_that_its_last_line_leaves_out() -> None:
+    async with showing(lambda: RoomScreen(Room("game")), SMALL) as (app, pilot):
+        await pilot.press("7")
+        assert "p to write and m to read" in words_on(app)

@@ -539,7 +539,7 @@ def _results(step: NodeStep) -> Iterator[Beat]:
     name, old, new = step.name, step.before, step.after
     if step.all(e.BecameLeader) and old.role is LEADER:
         yield step.beat(
-            tr("{name} now leads term {current_term}, without an election.", name=name, current_term=new.current_term),
+            tr("{name} moves to term {current_term}, but stays the leader.", name=name, current_term=new.current_term),
             kind="found.still",
         )
     elif step.all(e.BecameLeader):

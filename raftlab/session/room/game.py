@@ -322,7 +322,7 @@ class Game:
         player, experiment = self.run.player, _experiment_for(self._secret)[1]
         main, news = Button(tr("Next"), partial(step_on, player), "enter"), ""
         if is_last(player):
-            main = Button(tr("Play again"), self._begin, "enter")
+            main = Button(tr("Play again"), self._begin, "enter g")
             news = tr("**With the rule on:** {text}", text=experiment.answer)
         buttons, switch = [main, self._previous_button(), _LEAVE], (content().rules[self._secret].sentence, True)
         look: Literal["good", "plain"] = "good" if news else "plain"
