@@ -26,8 +26,9 @@ REPEATS: Final = stored("a Raft line that repeats earlier lines")
 NO_STATE: Final = stored("a Raft line that says nothing about the state")
 _CHANGES: Final = ("became_", "leader_", "new_raft", "process_")
 _EARLY_ERRORS: Final = (
-    "error verifying flags", "error listing data dir", "flag provided", "listen tcp", "discovery failed",
-)  # fmt: skip # not for people
+    "error verifying flags", "error listing data dir", "flag provided",  # not for people
+    "listen tcp", "discovery failed",  # not for people
+)  # fmt: skip
 """etcd can stop with these errors before it logs its start."""
 _NO_FLAG: Final = re.compile("^--(?=etcd-version=|listen-peer-urls=[^/]+$)")
 """These settings must not look like flags. etcd has no flag for its version, and refuses a URL without `http://`."""
