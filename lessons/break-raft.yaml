@@ -66,6 +66,8 @@ groups:
     rules: [vote-twice, forget-vote-at-restart, count-vote-twice, stand-without-raising-term, lead-on-in-higher-term, vote-without-comparing]
   - title: Switch off a rule for the log
     rules: [append-without-comparing, truncate-without-conflict, commit-past-message, acknowledge-past-message, commit-old-term-by-counting, acknowledge-before-fsync]
+  - title: Switch off the rule for reads
+    rules: [read-at-once]
 
 rules:
   vote-twice:
@@ -218,7 +220,7 @@ experiments:
     purposes:
       cut n3: The next step cuts off n3, so that n3 misses the command.
       cut n1: The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
-    answer: n2 refuses to vote for n3, because n3's log is behind.
+    answer: n2 refuses to vote for n3, because n3's log is behind. As the leader, n3 could delete the committed `x=1`.
     finds: vote-without-comparing
     hint: Look at the logs of n2 and n3. Should n2 vote for n3?
   - title: Two candidates
@@ -227,7 +229,7 @@ experiments:
     purposes:
       cut n3: The next step cuts off n3, so that n3 stays in term 0.
       cut n1: The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
-    answer: n2 has already voted in term 1, so only n1 wins.
+    answer: n2 has already voted in term 1, so only n1 wins. With a second vote from n2, term 1 would have two leaders.
     finds: vote-twice
     hint: No node restarts. Which candidates get a vote from n2?
   - title: A voter that restarts
@@ -237,7 +239,7 @@ experiments:
       cut n3: The next step cuts off n3, so that n3 stays in term 0.
       crash n2: The next step crashes n2, so that n2 keeps only what is on its disk.
       cut n1: The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
-    answer: n2 still knows its vote for n1, so n3 loses.
+    answer: n2 still knows its vote for n1, so n3 loses. If n2 forgot this vote, term 1 would have two leaders.
     finds: forget-vote-at-restart
     hint: n2 votes twice. Does n2 also vote twice in experiment 2, without a restart?
   - title: A leader that is cut off
@@ -248,7 +250,7 @@ experiments:
       cut n1: The next step cuts off n1, so that n1 misses the next election.
       elect n2: The next step elects a new leader for n2 and n3.
       write n2: The next step changes `x` while n1 is cut off.
-    answer: n1 sends heartbeats to check that it still leads, but gets no reply. So n1 doesn't answer. n1 and n2 both lead, but this does no harm. With its lower term, n1 can't commit new entries.
+    answer: n1 sends heartbeats to check that it still leads, but gets no reply. So n1 doesn't answer with its old value. n1 can't commit new entries either, because n2 and n3 are in a higher term.
     finds: read-at-once
     hint: n1 reaches no other node. Should n1 answer the client?
   - title: A second election
@@ -259,7 +261,7 @@ experiments:
       elect n2: The next step elects a new leader for n2 and n3.
       heal all: The next step lets the new leader reach n1.
       write n2: The next step makes n2 send a message to n1.
-    answer: n1 sees the higher term, and becomes a follower.
+    answer: n1 sees term 2, and becomes a follower. If n1 stayed the leader in term 2, this term would have two leaders.
     finds: lead-on-in-higher-term
     hint: n1 has won only term 1. What is n1's role in term 2?
   - title: An entry from an old leader
@@ -270,7 +272,7 @@ experiments:
     start: Only n1 stored `x=1`. Leader n2 committed `x=2` in term 2. Later, n3 won term 3.
     moves: [heal all, write n3]
     purposes:
-      heal all: The next step lets the new leader n3 reach n1.
+      heal all: n1 led term 1, and n2 led term 2. The next step lets the new leader n3 reach n1.
       write n3: The next step makes n3 send a new entry 2. The message also names the term of n3's entry 1.
     answer: n3's message names the term of entry 1. So n1 notices the difference, and refuses entry 2. Then n3 sends entry 1, too. This entry replaces `x=1`, which was never committed.
     finds: append-without-comparing

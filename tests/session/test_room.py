@@ -547,7 +547,7 @@ def test_the_reason_for_the_rule_of_2015_names_the_lists_of_its_run() -> None:
     assert "n1 and n3 are a majority of one list" in room.panel().news
 
 
-@pytest.mark.parametrize(("keys", "name"), [(["down", "down", "home"], "game"), (["end"], "acknowledge-before-fsync")])
+@pytest.mark.parametrize(("keys", "name"), [(["down", "down", "home"], "game"), (["end"], "read-at-once")])
 async def test_home_and_end_go_to_the_ends_of_the_list(keys: list[str], name: str) -> None:
     room = Room()
     async with showing(lambda: RoomScreen(room), SMALL) as (_, pilot):
@@ -869,3 +869,13 @@ async def test_the_terminal_shows_no_time_because_the_timers_are_off() -> None:
     async with showing(lambda: RoomScreen(Room("game")), WIDE) as (app, pilot):
         await pilot.press("2", "enter", "enter", "enter")
         assert not re.search(r"\d\.\d{3} s", words_on(app))
+
+
+def test_each_rule_of_the_game_is_a_switch_in_the_room() -> None:
+    assert set(suspects()) <= {name for names in content().groups.values() for name in names}
+
+
+def test_the_list_for_a_guess_names_the_experiments_that_went_well() -> None:
+    room = after_experiment("vote-twice", "4")
+    press(room, "n")
+    assert "These experiments went well: 4." in room.panel().text

@@ -10,7 +10,7 @@ from raftlab.core.commands import AnyCommand, Crash, Heal, Partition, Propose, R
 from raftlab.core.errors import CommandError
 from raftlab.core.model import Cluster
 from raftlab.explore import GUARANTEES
-from raftlab.language import sentences, shown, tr
+from raftlab.language import listed, sentences, shown, tr
 from raftlab.session.room.content import Experiment, content, harm_of
 from raftlab.session.room.panel import Button, Panel, is_last, paragraphs, start_at_difference, step_on
 from raftlab.session.room.secret_run import NODES, SecretRun
@@ -288,11 +288,11 @@ class Game:
             button = partial(Button, rule.title, partial(self._guess, name), str(number), rule.sentence)
             options.append(button(tr("not this rule"), "bad") if name in self._wrong else button())
         seen = [f"- {_symptom(name)} ({_numbered(it)})" for it, name in self._results.items() if name]
-        text = (
-            paragraphs(tr("Your experiments have shown:"), "\n".join(seen))
-            if seen
-            else tr("No experiment has gone wrong yet.")
-        )
+        text = tr("No experiment has gone wrong yet.")
+        if seen:
+            text = paragraphs(tr("Your experiments have shown:"), "\n".join(seen))
+        if good := [str(at) for at, it in enumerate(content().experiments, 1) if self._results.get(it) == ""]:
+            text = paragraphs(text, tr("These experiments went well: {numbers}.", numbers=listed(good)))
         back = Button(tr("Back"), partial(self._show, before), "escape")
         buttons, heading = [self._hint_button(), back], tr("Which rule do the nodes ignore?")
         return Panel("guessing", tr("Name the rule"), text, self._news, buttons, heading=heading, options=options)
@@ -337,12 +337,8 @@ def _explained(guarantee: str) -> str:
     """Say in plain words what a broken guarantee means, and what harm follows."""
     if guarantee not in content().symptoms:
         return tr("**{name}** means: {meaning}", name=shown(guarantee), meaning=GUARANTEES[guarantee])
-    problem = tr(
-        "**{symptom}** Raft guarantees that this never happens. The guarantee is called {name}.",
-        symptom=content().symptoms[guarantee],
-        name=shown(guarantee),
-    )
-    return sentences(problem, content().harms.get(guarantee, ""))
+    promise = tr("With all its rules, Raft prevents this. The guarantee is called {name}.", name=shown(guarantee))
+    return sentences(f"**{content().symptoms[guarantee]}**", content().harms.get(guarantee, ""), promise)
 
 
 def _why_harmless(variant: str, experiment: Experiment) -> str:
