@@ -332,7 +332,7 @@ def test_the_check_for_a_leader_needs_no_leader(kind: str) -> None:
 @pytest.mark.parametrize(
     ("name", "pattern"),
     [
-        ("addstop-35", r"3\. Otherwise: If there is still no leader.*4\. Otherwise: Wait 5 minutes"),
+        ("addstop-35", r"3\. Otherwise: If there is still no leader.*4\. Otherwise: Do this only if"),
         ("nofile-34", r"Then: When \w+ has run again for a few minutes, find the client"),
     ],
 )

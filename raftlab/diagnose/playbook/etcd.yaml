@@ -410,7 +410,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   forced-new-cluster:
     - text: "{?several_forced}Stop the clients, and keep the data of all nodes. Remove `--force-new-cluster` on all nodes."
       reason: "Each cluster can have keys that the other clusters don't have."
-    - text: "{?only_one}{?gone}Keep the data of {gone}, although etcd tells you to delete this data."
+    - text: "{?only_one}{?gone}Keep the data of {gone}, although etcd tells you to delete this data. Stop the clients until you have finished the repair."
       reason: "This data can contain changes that {node} doesn't have."
     - text: "{?only_one}{?all_gone}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, the node removes all other nodes from its cluster at each restart.
@@ -572,7 +572,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?not_back}{?no_address}If there is still no leader and {new} isn't running, start this node with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."
       is_fallback: true
       reason: *all-urls
-    - text: "{?not_back}Wait 5 minutes, and continue only if there is still no leader. Stop all nodes, and copy {node}'s data. Start {node} with `--force-new-cluster`. Use this flag for only one start."
+    - text: "{?not_back}Do this only if the earlier steps have failed, and there is still no leader after 5 minutes. Stop all nodes, and copy {node}'s data. Start {node} with `--force-new-cluster`. Use this flag for only one start."
       is_fallback: true
       wipes: true
       command: *force

@@ -221,7 +221,7 @@ def election_due(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 def quorum_not_active(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit a note that no majority has answered the leader. The leader steps down in its next line."""
-    text = stored("this node steps down: no majority has answered in time")
+    text = stored("this leader notices that no majority has answered in time")
     member.triggered(member.emit(e.SourceNoted, text=text, rule="check_quorum"), fact)
 
 
