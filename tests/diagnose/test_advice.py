@@ -100,7 +100,7 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
 @pytest.mark.parametrize(
     ("name", "words"),
     [
-        ("addstop-35", "5 minutes, and continue only if there is still no leader"),
+        ("addstop-35", "there is still no leader after 5 minutes"),
         ("newips-35", "If there is no leader after 5 minutes, stop all nodes."),
         ("emptyrepair-35", "Do this first: If n2 still runs, stop it at once."),
         ("forcenew-35", "Otherwise: If you choose n3's cluster"),
