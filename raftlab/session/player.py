@@ -76,6 +76,7 @@ class Player:
         self._by_key = True
         self._presses = 0
         self._before: list[tuple[Lane, Show, int, AnyCommand | None]] = []
+        self._ahead: list[tuple[Lane, Show, int, AnyCommand | None]] = []  # `back` has left these actions.
         self._search: Thread | None = None
         self._found: Show | Exception | None = None
 
@@ -111,7 +112,20 @@ class Player:
     @property
     def at_end(self) -> bool:
         """Return whether the last beat shows its result."""
-        return self.beat == len(self.show.beats) - 1 and self.at_ms >= self._result_ms()
+        return self._is_last and self.at_ms >= self._result_ms()
+
+    @property
+    def _action_follows(self) -> bool:
+        return bool(self._ahead) and self._ahead[-1][2] == self.beat
+
+    @property
+    def _is_last(self) -> bool:
+        return self.beat == len(self.show.beats) - 1 and not self._action_follows
+
+    @property
+    def can_undo(self) -> bool:
+        """Return whether there is an action before or after this beat."""
+        return bool(self._before or self._ahead)
 
     @property
     def has_acted(self) -> bool:
@@ -191,10 +205,10 @@ class Player:
         if self.playing:
             if self.at_ms < self.show.duration_ms(self.beat, by_key=self._by_key):
                 return
-            if self.beat == len(self.show.beats) - 1:
+            if self._is_last:
                 self.playing = self._moves = False
             else:
-                self._begin(self.beat + 1, by_key=False)
+                self._begin_next(by_key=False)
         elif self.at_ms >= self._result_ms():
             self.at_ms, self._moves = float(self._result_ms()), False
 
@@ -215,13 +229,22 @@ class Player:
                 return True
             self.finish()  # Nothing moves in this beat, so its result is already on the screen.
         question = self.show.beats[self.beat].question
-        if question is not None and self._presses <= len(question.options):
+        if question is not None and self._presses <= len(question.options) and not self._action_follows:
             self._presses += 1  # Each press highlights the next option. The last press reveals the answer.
             return True
-        if self.beat == len(self.show.beats) - 1:
+        if self._is_last:
             return False
-        self._begin(self.beat + 1, by_key=True)
+        self._begin_next(by_key=True)
         return True
+
+    def _begin_next(self, *, by_key: bool) -> None:
+        if self._action_follows:
+            lane, show, beat, command = self._ahead.pop()
+            self._before.append((self.lane, self.show, beat, command))
+            self.lane, self.show = lane, show
+            self._begin(0, by_key=by_key)
+        else:
+            self._begin(self.beat + 1, by_key=by_key)
 
     def reveal(self) -> None:
         """Show the answer to a question at once, without highlighting each option first."""
@@ -230,11 +253,20 @@ class Player:
             self._presses = len(question.options) + 1
 
     def back(self) -> bool:
-        """Show the result of the previous beat. Return False if this is the first beat."""
-        if self.beat == 0:
-            self.at_ms, self.playing, self._moves = 0.0, False, False
+        """Show the result of the previous beat. Return False if this is the first beat of the run.
+
+        If this goes back to the moment before an action, `next` shows the action again.
+        """
+        if self.beat:
+            self.go(self.beat - 1)
+        elif self._before:
+            lane, show, beat, command = self._before.pop()
+            self._ahead.append((self.lane, self.show, beat, command))
+            self.lane, self.show = lane, show
+            self.go(beat)
+        else:
+            self.rewind()
             return False
-        self.go(self.beat - 1)
         return True
 
     def go(self, beat: int) -> None:
@@ -304,6 +336,7 @@ class Player:
         lane.move_to(until_us)
         is_lecture, is_counting = self.show.is_lecture, self.show.beats[self.beat].is_about(*ANSWERS)
         self._before.append((self.lane, self.show, self.beat, command))
+        self._ahead.clear()
         self.lane = lane
         stop = end_of_story(lane.timeline, position) if is_lecture else None
         self.show = Show(lane.timeline, start=position + 1, stop=stop, is_lecture=is_lecture)
@@ -342,14 +375,17 @@ class Player:
         self._begin(0, by_key=True)
 
     def undo(self) -> bool:
-        """Go back to the moment before the last action. Return False if there was none."""
-        if not self._before:
+        """Go back to the moment before the last action. Forget all later actions. Return False if there was none."""
+        if not self.can_undo:
             return False
-        self.lane, self.show, beat, _ = self._before.pop()
-        self.go(beat)
+        self._ahead.clear()
+        if self._before:
+            self.lane, self.show, beat, _ = self._before.pop()
+            self.go(beat)
         return True
 
     def leave_actions(self) -> bool:
         """Go back to the moment before the first action. Return False if there was none."""
         del self._before[1:]
+        self._ahead.clear()
         return self.undo()

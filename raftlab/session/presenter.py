@@ -258,7 +258,7 @@ class Presenter:
     def _back(self) -> None:
         if self.shows_rules:
             self.shows_rules = False
-        elif self.player.back() or self.player.undo():
+        elif self.player.back():
             return
         elif self.part.lecture:
             self.slide = "scene"

@@ -87,8 +87,7 @@ class WatchScreen(Acting):
         self.update_views()
 
     def action_back(self) -> None:
-        if not self.player.back():
-            self.player.undo()
+        self.player.back()
         self.update_views()
 
     def action_play(self) -> None:

@@ -620,3 +620,23 @@ def test_the_commit_of_the_new_list_is_a_step_of_its_own() -> None:
 
 def test_slow_messages_stay_in_the_picture() -> None:
     assert [it.flight.target for it in scene_of(at_first("ann-buys", "entry.send")).flying] == ["n4", "n5"]
+
+
+@pytest.mark.parametrize("steps", [1, 2, 3])
+def test_page_down_shows_the_actions_again_after_page_up(steps: int) -> None:
+    it = at_first("promise", "elect.win")
+    press(it, "w", "2", "c")
+    before = it.view(), it.player.actions
+    press(it, *["pageup"] * steps, *["pagedown"] * steps)
+
+    assert (it.view(), it.player.actions) == before
+
+
+@pytest.mark.parametrize(("keys", "count"), [(["u"], 0), (["2", "c", "u"], 0), (["2", "c"], 1)])
+def test_undo_or_another_action_ends_an_action_that_page_up_has_left(keys: list[str], count: int) -> None:
+    it = at_first("promise", "elect.win")
+    press(it, "w", "pageup", *keys)
+    assert it.view().message != "There is nothing to undo."
+
+    press(it, "pagedown")
+    assert len(it.player.actions) == count

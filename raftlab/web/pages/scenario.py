@@ -91,10 +91,6 @@ class ScenarioPage(Page):
         elif not self._player.next():
             act_within_limits(self._player, None)
 
-    def _back(self) -> None:
-        if not self._player.back():
-            self._player.undo()
-
     def _play(self) -> None:
         if self._player.scene().is_revealed:
             self._player.next()
@@ -194,7 +190,7 @@ class ScenarioPage(Page):
         whole = tag("a.muted", tr("Open in raftlab"), href=self._browser.site + self._link(), target="_blank")
         return tag(
             "div.transport",
-            button("←", closing(self._back), data_keys="left pageup", aria_label=tr("Back")),
+            button("←", closing(player.back), data_keys="left pageup", aria_label=tr("Back")),
             button(
                 label, closing(self._next), main=True, id="next", data_keys="right pagedown enter",
                 data_focus=not self._is_embedded, data_opens_in_place=True,
@@ -206,7 +202,7 @@ class ScenarioPage(Page):
         )  # fmt: skip
 
     def _undo(self) -> Element:
-        return button(tr("Undo"), self._closing(self._player.undo), data_keys="u", disabled=not self._player.actions)
+        return button(tr("Undo"), self._closing(self._player.undo), data_keys="u", disabled=not self._player.can_undo)
 
     def _tools(self) -> Element:
         run = self._run
