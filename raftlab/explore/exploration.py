@@ -216,14 +216,18 @@ class AllRuns(SearchedRuns):
                 "steps. So the result says nothing about runs that have such a step."
             )
         for variant in () if self.reach else self.off:
-            has_default_limits = self.limits == default_limits((variant,))
             if needs_clocks(variant):
                 yield tr("This search has no clocks, so it can't show what `{variant}` breaks.", variant=variant)
-            elif has_default_limits and self.guarantee not in (None, AIMS.get((variant,))):
-                yield tr(
-                    "But `{variant}` is not safe. To see what it breaks, search without `--property`.", variant=variant
-                )
-            elif has_default_limits and not self.done:
+            elif self.guarantee not in (None, AIMS.get((variant,))):
+                yield (
+                    tr("But `{variant}` is not safe. To see what it breaks, search without `--property`.")
+                    if self._is_standard
+                    else tr(
+                        "But `{variant}` is not safe. To see what it breaks, search without `--property` and without "
+                        "`--limit`."
+                    )
+                ).format(variant=variant)
+            elif self.limits == default_limits((variant,)) and not self.done:
                 yield tr("But `{variant}` is not safe. Let the search run longer.", variant=variant)
             else:
                 needed = self._pasteable(default_limits((variant,)))

@@ -73,33 +73,17 @@ SETTINGS: Final = {
     "no-pre-vote": Setting(
         replace(_LED, parameters=Parameters(pre_vote=True)),
         tuple(SetLink(one, other, cut=True) for one, other in permutations(_THREE, 2)),
-        (
-            tr(
-                "These runs use the setting `pre-vote: true`. But `--off no-pre-vote` "
-                "makes the nodes ignore this setting."
-            ),
-        ),
+        (tr("These runs use the setting `pre-vote: true`."),),
     ),
     "no-check-quorum": Setting(
         replace(_LED, nodes=_FOUR, parameters=Parameters(pre_vote=True, check_quorum=True)),
         _cuts(_FOUR),
-        (
-            tr(
-                "These runs use 4 nodes, `pre-vote: true` and `check-quorum: true`. "
-                "But `--off no-check-quorum` makes the leader ignore the last setting."
-            ),
-        ),
+        (tr("These runs use 4 nodes, `pre-vote: true` and `check-quorum: true`."),),
     ),
     "listen-to-anybody": Setting(
         replace(_LED, nodes=_FOUR, parameters=Parameters(vote_heeds_leader=True)),
         (*_CRASHES, *(ChangeMembers(voters) for voters in combinations(_FOUR, 3))),
-        (
-            tr(
-                "These runs use 4 nodes and the setting `vote-heeds-leader: true`. But "
-                "`--off listen-to-anybody` makes the nodes ignore this setting."
-            ),
-            _JOINT,
-        ),
+        (_JOINT, tr("These runs use 4 nodes and the setting `vote-heeds-leader: true`.")),
     ),
     "learner-refuses-vote": Setting(
         replace(_LED, learners=("n3",), parameters=Parameters(catch_up_rounds=0)),
@@ -138,6 +122,12 @@ SETTINGS: Final = {
     ),
 }
 """This table has the setup for each broken rule that depends on timing."""
+_IGNORED: Final = {
+    "no-pre-vote": "pre_vote",
+    "no-check-quorum": "check_quorum",
+    "listen-to-anybody": "vote_heeds_leader",
+}
+"""Each of these variants makes the nodes ignore one field of `Parameters`."""
 
 
 class RandomRuns:
@@ -168,7 +158,7 @@ class RandomRuns:
             sentences = [
                 tr("No random run has broken {name} so far.", name=shown(name)),
                 tr("This is not a proof: perhaps another run breaks this guarantee."),
-                *self.setting.about,
+                *self._about_settings(),
             ]
             return Result(False, False, None, None, self.progress(), limits, tuple(sentences))
         timeline, text = self.play(found)
@@ -181,7 +171,7 @@ class RandomRuns:
             sentences.append(
                 tr("With all rules on, the cluster confirms at least 90% of the last commands in the same run.")
             )
-        sentences += self.setting.about
+        sentences += self._about_settings()
         sentences.append(
             tr(
                 "This problem depends on time, so raftlab tried random runs instead of all runs. Perhaps a "
@@ -189,6 +179,14 @@ class RandomRuns:
             )
         )
         return Result(True, False, name, timeline, self.progress(), limits, tuple(sentences))
+
+    def _about_settings(self) -> Iterator[str]:
+        """Yield sentences that name the settings of these runs, and each setting that a broken rule cancels."""
+        yield from self.setting.about
+        for variant, field in _IGNORED.items():
+            if variant in self.off and getattr(self.setting.scenario.parameters, field):
+                text = tr("But `--off {variant}` makes the nodes ignore the setting `{setting}`.")
+                yield text.format(variant=variant, setting=field.replace("_", "-"))
 
     def play(self, scenario: Scenario) -> tuple[Timeline, str]:
         """Return the trace of a scenario, and a text that says how it breaks the guarantee (or "")."""

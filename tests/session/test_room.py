@@ -59,6 +59,7 @@ def test_a_reader_predicts_watches_and_checks_the_true_rule(guess: str, verdict:
     reader.wait()
     assert "found no run that goes wrong" in reader.view.text
     assert all(it in reader.view.text for it in ("for 3 nodes", "no term higher than 1", "not a proof"))
+    assert "commands and faults" not in reader.view.text  # The limits of this search allow none.
     reader.use("Back")
     assert "With the rule on:" in reader.view.text
     reader.use("Back")
@@ -742,7 +743,7 @@ WITH_THE_RULE = {
     "vote-without-comparing": "n3 refuses to vote: n2's log is behind",
     "append-without-comparing": "n1 deletes `x=1`. n1 stores `x=2` as entry 1. n1 stores `x=3`",
     "truncate-without-conflict": "late message from n1. The message has only",
-    "commit-past-message": "n1 steps down. n2's message to n3 is lost",
+    "commit-past-message": "names no previous entry. n1 steps down.",
     "acknowledge-past-message": "without entries. n1 steps down. n2's log is empty",
     "commit-old-term-by-counting": "n1 sends `x=1`. n3 stores `x=1`. But",
     "acknowledge-before-fsync": "n2 saves `x=1` on its disk. Now n2 can confirm",

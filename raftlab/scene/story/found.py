@@ -45,9 +45,10 @@ def found_beats(timeline: Timeline, stop: int) -> list[Beat]:
     """Return the beats of the events before `stop`."""
     steps = _steps(timeline, 1, stop)
     # The condition of `--reach` can ask about any part of a node. So its story also tells the small changes.
-    beats = _told(steps, has_details=timeline.header.found not in ("", *GUARANTEES))
+    is_reach = timeline.header.found not in ("", *GUARANTEES)
+    beats = _told(steps, has_details=is_reach)
     findings = [broken for step in steps for broken in step.all(e.InvariantBroken)]
-    if findings:  # Without a broken invariant, we can't say which mistake matters.
+    if findings or is_reach:
         _add_mistakes(steps, beats)
     # One step can break several invariants. The story ends with the invariant that the search has reported.
     for broken in ([it for it in findings if it.invariant == timeline.header.found] or findings)[-1:]:
@@ -325,15 +326,35 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
             else tr("{name} saves its term and vote on its disk.", name=name),
             *([tr("{name} has not saved {entries} yet.", name=name, entries=_named(later))] if later else []),
         )
-    if isinstance(step.events[0], e.TimerFired) and step.all(e.MessageSent):
-        arriving = [it.message for it in step.all(e.MessageSent) if it.fate == "deliver"]
-        entries = [entry for it in arriving if isinstance(it, m.AppendEntries) for entry in it.entries]
-        return (
-            tr("{name} sends {entries}.", name=name, entries=_named(entries))
-            if entries
-            else tr("{name} sends a heartbeat: a message without entries.", name=name),
-        )
-    return ()
+    return tuple(_sent(step)) if isinstance(step.events[0], e.TimerFired) else ()
+
+
+def _sent(step: NodeStep) -> Iterator[str]:
+    """Yield sentences that say what a leader sends. If some messages arrive, leave out the lost ones."""
+    name, arriving = step.name, [it for it in step.all(e.MessageSent) if it.fate == "deliver"]
+    sent = arriving or step.all(e.MessageSent)
+    if entries := [entry for it in sent if isinstance(it.message, m.AppendEntries) for entry in it.message.entries]:
+        yield tr("{name} sends {entries}.", name=name, entries=_named(entries))
+    if behind := sorted({it.to for it in sent if isinstance(it.message, m.InstallSnapshot)}):
+        yield tr("{name} sends its snapshot to {nodes}.", name=name, nodes=list_or_count(behind, 9))
+    for it in arriving:
+        message = it.message
+        # Such a heartbeat calls an entry committed, but the follower can't check that it has the same entry.
+        if (
+            isinstance(message, m.AppendEntries)
+            and is_heartbeat(message)
+            and message.leader_commit > message.prev_log_index
+        ):
+            text = tr("{name}'s heartbeat tells {peer}: “Entry {index} is committed”.")
+            yield text.format(name=name, peer=it.to, index=message.leader_commit)
+            yield (
+                tr("It has no entries, and its previous entry is entry {index}.", index=message.prev_log_index)
+                if message.prev_log_index
+                else tr("It has no entries and names no previous entry.")
+            )
+            return
+    if sent and all(is_heartbeat(it.message) for it in sent):
+        yield tr("{name} sends a heartbeat: a message without entries.", name=name)
 
 
 def _list_sentence(name: str, config: Config) -> str:
@@ -384,7 +405,7 @@ def _arrival(event: e.MessageReceived, *, is_copy: bool, is_late: bool) -> str:
         return tr("{name} gets another copy of an old message from {sender}.", name=name, sender=sender)
     if is_late:
         return tr("{name} gets a late message from {sender}.", name=name, sender=sender)
-    if isinstance(message, _REQUESTS):
+    if isinstance(message, (*_REQUESTS, m.ReadIndex)):
         return tr("{name} gets a message from {sender}.", name=name, sender=sender)
     return tr("{name} gets an answer from {sender}.", name=name, sender=sender)
 
@@ -484,6 +505,8 @@ def _effects(step: NodeStep) -> Iterator[str]:
                 else tr("{name} confirms entry {index}, although {leader}'s log is empty.")
             )
             yield text.format(name=name, index=answer.match_index, leader=leader.name)
+        elif answer.success and (unsaved := new.log.between(new.durable_index + 1, answer.match_index)):
+            yield tr("{name} confirms {entries} without waiting for its disk.", name=name, entries=_named(unsaved))
     if step.all(e.SnapshotInstalled):
         yield tr("{name} installs the leader's snapshot.", name=name)
     elif step.all(e.CommitAdvanced):
@@ -700,7 +723,9 @@ def _wrong_steps(steps: list[NodeStep], off: tuple[str, ...], variant: str) -> d
 
 def _outcome(node: Node, events: Sequence[e.Event]) -> tuple[object, ...]:
     """Return what a step achieves. Leave out timers, sessions and heartbeats: a difference there is no mistake yet."""
-    sent = [(it.to, it.message) for it in events if isinstance(it, e.MessageSent) and not is_heartbeat(it.message)]
+    # The rule `send_heartbeat` can also send entries again.
+    sends = [it for it in events if isinstance(it, e.MessageSent) and it.rule != "send_heartbeat"]
+    sent = [(it.to, it.message) for it in sends if not is_heartbeat(it.message)]
     answers = [it.value for it in events if isinstance(it, e.ReadAnswered)]
     matches = {peer: it.match_index for peer, it in node.progress.items()}
     election = (node.status, node.role, node.current_term, node.voted_for, node.config)

@@ -212,8 +212,7 @@ def _not_tried(search: Exploration) -> str:
         return tr("But the search stopped early, because there are too many runs. So this is not a proof.")
     if isinstance(search, AllRuns):
         return tr(
-            "But the search tried no term higher than {term}, and at most a few commands and faults. So this "
-            "is not a proof.",
+            "But the search had limits. For example, it tried no term higher than {term}. So this is not a proof.",
             term=search.limits.terms,
         )
     return ""
