@@ -32,7 +32,7 @@ from raftlab.scene.reach import reached
 from raftlab.scene.story import recite, tell
 from raftlab.scene.story.beat import LETTERS, Beat, Question
 from raftlab.scene.story.words import WITHOUT_TERM, entry_name
-from raftlab.scene.tickets import sales_in
+from raftlab.scene.tickets import buyer_without_ticket, sales_in
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
@@ -183,7 +183,10 @@ class Show:
                 beat.reason = beat.reason if ring in beat.reason else sentences(beat.reason, ring)
 
     def explain_filled_copies(self) -> None:
-        """If a commit fills an entry on a node that has taken no part in it, say why."""
+        """If a commit fills an entry on a node that has taken no part in it, say why.
+
+        If the buyer of this entry gets no ticket, say that instead.
+        """
         for number, beat in enumerate(self.beats):
             if beat.is_about(*_COMMITS):
                 informed = {*reached(self.timeline.state(beat.position), beat.facts["node"]), *beat.facts["voters"]}
@@ -201,6 +204,13 @@ class Show:
                         )
                     who = listed(sorted(name for name, it in filled if it.index == last.index))
                     beat.reason = text.format(what=f"`{last.text}`", who=who)
+                    if last.term < self._term(beat) and (buyer := buyer_without_ticket(self.timeline, last)):
+                        beat.reason = tr(
+                            "{what} is committed, too. But nobody has told {person}, "
+                            "so {person} must ask again for the ticket.",
+                            what=f"`{last.text}`",
+                            person=buyer,
+                        )
 
     def show_all_nodes(self, number: int) -> None:
         """Dim no node in the last picture of this beat."""

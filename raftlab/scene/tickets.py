@@ -11,11 +11,12 @@ from raftlab.language import tr
 from raftlab.scene.measure import width_of
 from raftlab.scene.places import WIDE
 from raftlab.scene.shapes import Box, Shape, Text
+from raftlab.scene.story.after_action import YOU
 from raftlab.scene.story.words import is_person
 
 if TYPE_CHECKING:
     from raftlab.scene.colours import Theme
-    from raftlab.scene.picture import Picture
+    from raftlab.scene.picture import Cell, Picture
     from raftlab.trace import Timeline
 
 _LEFT: Final = 720
@@ -52,6 +53,13 @@ def sales_in(timeline: Timeline) -> list[Sale]:
         if it.outcome == "ok" and buyer_of(command):
             found.append(Sale(position, str(it.node), it.client, command, it.index))
     return sorted([*found, *_late_sales(timeline)], key=lambda it: it.position)
+
+
+def buyer_without_ticket(timeline: Timeline, entry: Cell) -> str:
+    """Return the buyer of `entry`, if this buyer gets no ticket for it in the whole run. Otherwise return ""."""
+    command = entry.command or entry.text
+    is_sold = any(it.command == command for it in sales_in(timeline))
+    return "" if is_sold or buyer_of(command) == YOU else buyer_of(command)
 
 
 def _late_sales(timeline: Timeline) -> list[Sale]:

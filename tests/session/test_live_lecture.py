@@ -509,11 +509,11 @@ def test_no_log_of_the_live_scene_has_a_buyer_twice(keys: str) -> None:
 
 def test_the_caption_names_an_older_entry_that_is_filled_on_a_cut_off_node() -> None:
     it = at_first("crash-any-node", "own")
-    press(it, "1", "c", *["pagedown"] * 3, "4", "/", "w", *["pagedown"] * 3)
+    press(it, "w", "1", "c", *["pagedown"] * 2, "4", "/", "w", *["pagedown"] * 2)
 
     assert (scene_of(it).sentence, scene_of(it).reason) == (
-        "n3 commits Dan's entry.",
-        "Eva's entry is committed, too, so we draw it filled. But n4 can't know about the commit.",
+        "n3 commits `You2`.",
+        "Your entry is committed, too, so we draw it filled. But n1 and n4 can't know about the commit.",
     )
 
 
@@ -640,3 +640,12 @@ def test_undo_or_another_action_ends_an_action_that_page_up_has_left(keys: list[
 
     press(it, "pagedown")
     assert len(it.player.actions) == count
+
+
+@pytest.mark.parametrize("keys", ["3c..1c", "1c...4/w"])
+def test_the_caption_says_why_a_buyer_with_a_committed_entry_has_no_ticket(keys: str) -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, *("pagedown" if key == "." else key for key in keys))
+
+    reasons = [beat.reason for beat in it.player.show.beats]
+    assert "Eva's entry is committed, too. But nobody has told Eva, so Eva must ask again for the ticket." in reasons
