@@ -1349,7 +1349,7 @@ def test_the_labels_of_a_time_scale_without_times_have_room(tmp_path):
     [
         ("wipe-34", "Set --initial-cluster to the value that etcdctl member add printed."),
         ("addtypo-35", "--initial-cluster must list"),
-        ("addtypo-35", "The cluster expects this node at"),
+        ("addtypo-35", "The cluster expects"),
     ],
 )
 def test_the_advice_for_an_added_node_names_its_settings(name, words):

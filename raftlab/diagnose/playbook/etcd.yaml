@@ -564,12 +564,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?not_back}{?only_stopped}Start {also} with <also:its|their> old data."
     - text: "{?not_back}{?state_unknown}Check whether {also} <also:is|are> running. If a node is down, start it with its old data."
       reason: If the node can't start, or runs but doesn't answer, give raftlab its log file.
-    - text: "{?not_back}{?also}When the cluster has a leader again, remove {new} and skip the next steps."
+    - text: "{?not_back}{?also}When the cluster has a leader again, remove {new}. Then you need no further step."
       command: "etcdctl member remove {new_id}"
-    - text: "{?not_back}If there is still no leader and {new} isn't running, start this node with `--initial-cluster-state=existing`. The cluster expects this node at `{new_address}`."
+    - text: "{?not_back}If there is still no leader and {new} isn't running, start {new} with `--initial-cluster-state=existing`. The cluster expects {new} at `{new_address}`."
       is_fallback: true
-      reason: &all-urls "`--initial-cluster` must list the name and the peer URL of each node, including this node. Without a majority, you can't remove this node or change its address."
-    - text: "{?not_back}{?no_address}If there is still no leader and {new} isn't running, start this node with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."
+      reason: &all-urls "`--initial-cluster` must list the name and the peer URL of each node, including {new}. Without a majority, you can't remove {new} or change its address."
+    - text: "{?not_back}{?no_address}If there is still no leader and {new} isn't running, start {new} with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."
       is_fallback: true
       reason: *all-urls
     - text: "{?not_back}Do this only if the earlier steps have failed, and there is still no leader after 5 minutes. Stop all nodes, and copy {node}'s data. Start {node} with `--force-new-cluster`. Use this flag for only one start."
@@ -584,7 +584,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "If the network is fast, look for a busy disk or CPU on each node.", command: iostat -x 1 5}
   many-elections: *measure-delay
   file-limit:
-    - text: Raise the limit for open files. Set `LimitNOFILE=65536` in etcd's systemd service.
+    - text: Check etcd's limit for open files. If it is below 65536, set `LimitNOFILE=65536` in etcd's systemd service.
       reason: Then run `systemctl daemon-reload`. etcd gets the new limit only at its next start.
     - text: "{?ends}{?not_back}If {node} is still down, start it with its old data."
     - text: *start-others

@@ -899,7 +899,7 @@ late-answers:
   when: [answers_come_late, name_all_who_search]
   unless: [any, late-answers]
   headline: "The elections of {nodes} failed, because the answers to the vote requests came too late."
-  effect: &no-leader ["The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} on, {node} finds no leader. The last log line about this is from {end}."]
+  effect: &no-leader ["The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} on, {node} finds no leader. At {end}, it still has none."]
   steps:
     late: "{node} ignores {late.peer}'s answer: {node} is already in a higher term."
     first_try: "{node} begins to ask for votes. It asks at least {tries}."

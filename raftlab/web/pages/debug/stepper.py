@@ -364,6 +364,7 @@ class Stepper:
         content = (
             tag("div.moment", words, steps),
             self._step_line or quote,
+            self._why_down(),
             _snapshot_note(self._scene.after),
             picture,
             _notes(self._scene.after, self._group, self.without_lines),
@@ -461,7 +462,7 @@ class Stepper:
             return self._list(self._row(self.proofs[it], self.seek, step=it) for it in self.findings()[0].steps)
         explained, here = self._explained, self.lane.position
         effects = [self._row(it, self._visit) for it in explained.effects]
-        causes, event = explained.causes, self.lane.timeline.event(here)
+        causes = explained.causes
         asked = self.lane.timeline.event(self._asked)
         # A step can point to a later event than its proof. Show the step's text at the proof.
         chains = (
@@ -474,14 +475,6 @@ class Stepper:
         # If several findings are about the same nodes, only the newest one can explain a warning.
         newest = (it for it in begun if not any(new.nodes == it.nodes and new.from_us > it.from_us for new in begun))
         ongoing = next((it for it in newest if asked.at_us <= it.to_us + 10_000), None)
-        nodes = with_ends(self.lane.state(), here, self.down).nodes
-        down = ""
-        if (
-            isinstance(event, SourceNoted)
-            and (writer := nodes.get(event.node or ""))
-            and writer.status is Status.CRASHED
-        ):
-            down = (_ENDS if event.text.startswith("fatal: ") else _NOT_RUNNING).format(node=event.node)
         remark = len(causes) == 1 and tr("The trace names no earlier event as the cause of this event.")
         if steps := next(chains, {}) if remark else {}:
             causes, remark = {}, self._asked in steps and tr("This event is a step of the diagnosis:")
@@ -496,11 +489,16 @@ class Stepper:
             bool(effects) and tag("p.muted", tr("It led to")),
             effects,
         )
-        return (
-            bool(down) and tag("p.muted", down),
-            rows,
-            here != self._asked and tag("div", button(tr("Explain this event"), partial(self.seek, here))),
-        )
+        return rows, here != self._asked and tag("div", button(tr("Explain this event"), partial(self.seek, here)))
+
+    def _why_down(self) -> Child:
+        """Return a note if the current log line comes from a node that the picture shows as down."""
+        event = self._now.event
+        if not isinstance(event, SourceNoted) or self._is_named_by_step:
+            return None
+        writer = self._now.cluster.nodes.get(event.node or "")
+        note = _ENDS if event.text.startswith("fatal: ") else _NOT_RUNNING
+        return bool(writer and writer.status is Status.CRASHED) and tag("p.muted", note.format(node=event.node))
 
     def _events(self) -> Child:
         def choose(level: str) -> None:
