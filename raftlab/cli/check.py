@@ -88,7 +88,7 @@ class _WithTestCommand(click.Command):
 @click.option(
     "--strict",
     is_flag=True,
-    help=tr("With --gradescope, a test gets its point only if it passes, has a recording and breaks no rule."),
+    help=tr("With --gradescope, give no point if a test has no recording, or if the recording shows a broken rule."),
 )
 @click.option(
     "--html",

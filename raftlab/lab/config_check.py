@@ -150,7 +150,11 @@ def _addresses(config: ConfigFile) -> Iterator[_Found]:
             text = tr("`https` needs a certificate. Set <{side}cert-file> and <{side}key-file>.", side=side)
             yield "error", listen, text
         if any(map(_needs_dns, listens)):
-            yield "error", listen, tr("<{listen}> can't use a host name. Write a valid IP address.", listen=listen)
+            yield (
+                "error",
+                listen,
+                tr("<{listen}> can't use this host name. Write a valid IP address or `localhost`.", listen=listen),
+            )
         elif config.value("proxy") != "off":
             continue
         elif not side and config.line(listen) and not config.line(advertise) and not config.is_yaml:

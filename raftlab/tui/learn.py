@@ -337,7 +337,7 @@ class LearnScreen(Acting):
             self.controls.said = tr("Your report is `{name}`, in the folder where you started raftlab.", name=path.name)
         except OSError as error:
             self.controls.said = tr(
-                "raftlab can't write here: {strerror}. Use `raftlab progress report FILE.html`.",
+                "raftlab can't write in the current folder: {strerror}. Use `raftlab progress report FILE.html`.",
                 strerror=error.strerror,
             )
         except RaftlabError as error:
