@@ -3,7 +3,7 @@ words:
   - A **node** is one computer, such as n1. All nodes together are the **cluster**.
   - A **client** sends **commands**, such as `x=1`, or **reads** a value. A node lists commands in its **log**. Each is an **entry**, and its place is its **index**.
   - The **leader** is the node that takes commands. It copies them to the other nodes, the **followers**. Its **heartbeat** is a message without entries.
-  - If a follower hears no leader, its **timer** runs out, and it starts an **election**. As a **candidate**, it votes for itself, and asks each node for a **vote** (a box with `?`). With a majority of votes, it leads.
+  - If a follower hears no leader, its **timer** runs out, and it starts an **election**. As a **candidate**, it votes for itself, and asks each node for a **vote** (a box with `?`). It leads as soon as a majority's votes arrive.
   - A **majority** is more than half of the nodes, such as 2 of 3 nodes.
   - A **term** is a counter on each node. A candidate adds 1 to its term. A node that sees a higher term takes this term, and becomes a follower.
   - A leader **commits** an entry of its term when a majority has it. Now it must never be lost. Each node can **apply** it (run its command).
@@ -16,7 +16,7 @@ words:
 symptoms:
   Election Safety: One term gets two leaders.
   Leader Completeness: A new leader doesn't have a committed entry.
-  Log Matching: Two logs share an entry, but their earlier entries differ.
+  Log Matching: Two logs have the same entry, but differ before this entry.
   State Machine Safety: Two nodes apply different commands at the same index.
   Linearizable Read: A client reads an old value.
   Liveness: The data stays correct, but many commands fail.
@@ -27,7 +27,7 @@ harms:
   Leader Completeness: A committed entry can get lost, even if a client has already heard "done".
   Log Matching: The nodes don't notice the difference, so they can apply different commands.
   State Machine Safety: The nodes can then have different data, and give different answers.
-  Linearizable Read: The client can't tell that the value is old, and can make a wrong decision.
+  Linearizable Read: The client can't tell that the value is old. A linearizable read is never old.
 
 # How a second guarantee can break. Each key has the guarantee that the rule protects, and the user's prediction.
 # If a rule needs an example of its own, the key has the rule's name instead of the guarantee.
@@ -171,7 +171,7 @@ rules:
     sentence: A new leader commits an entry of its term before it adds or removes a voter.
     protects: Leader Completeness
     also_breaks: [Election Safety, Log Matching]
-    why: Here, n2 misses n1's change, and makes another change. So n1 and n3 are a majority of one list, and n2 and n4 of the other. With the rule, n2 must first commit an entry of term 2. Then no leader can commit n1's change.
+    why: Here, n2 misses n1's change, and makes another change. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list. With the rule, n2 must first commit an entry of term 2. Then no leader can commit n1's change.
     with_rule: n1 and n2 have committed no entry, so each of them refuses to change the voters. The list still has 4 voters. So n1 would also need the vote of n2 or n4, but these requests get lost here.
     on_limits: [commands=1, depth=6]
     on_note: This search adds one command, so that a leader can commit and then change the voters. It tries only short runs, so it can miss rival changes.
@@ -179,7 +179,7 @@ rules:
     title: Ask before a read
     sentence: A leader answers a read only if a majority still follows it.
     protects: Linearizable Read
-    why: A leader that is cut off can miss a new leader's data. So a leader asks a majority first. Any majority includes a node that voted for the new leader, and knows the higher term.
+    why: A leader that is cut off can miss a new leader's data. So a leader first asks a majority whether it still leads. Any majority includes a node that voted for the new leader, and would say no.
     with_rule: n1 asks the other nodes before it answers. It learns about term 2, and steps down. So the client gets no old value.
     remarks:
       8: "n1 first sends heartbeats. n2 and n3 refuse them: they are in term 2."
@@ -220,7 +220,7 @@ experiments:
     purposes:
       cut n3: The next step cuts off n3, so that n3 misses the command.
       cut n1: The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
-    answer: n2 refuses to vote for n3, because n3's log is behind. As the leader, n3 could delete the committed `x=1`.
+    answer: n2 refuses to vote for n3, because n3's log is behind. If n3 became the leader, the committed `x=1` could get lost.
     finds: vote-without-comparing
     hint: Look at the logs of n2 and n3. Should n2 vote for n3?
   - title: Two candidates
@@ -250,7 +250,7 @@ experiments:
       cut n1: The next step cuts off n1, so that n1 misses the next election.
       elect n2: The next step elects a new leader for n2 and n3.
       write n2: The next step changes `x` while n1 is cut off.
-    answer: n1 sends heartbeats to check that it still leads, but gets no reply. So n1 doesn't answer with its old value. n1 can't commit new entries either, because n2 and n3 are in a higher term.
+    answer: n1 sends heartbeats to check that it still leads, but gets no reply. So n1 doesn't answer. That is right, because n1 has only the old value of `x`.
     finds: read-at-once
     hint: n1 reaches no other node. Should n1 answer the client?
   - title: A second election

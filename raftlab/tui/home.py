@@ -234,10 +234,9 @@ class HomeScreen(Screen[None]):
 
     def action_break(self) -> None:
         """Open the screen "Break Raft"."""
-        from raftlab.session.room import Room
-        from raftlab.tui.room import RoomScreen
+        from raftlab.tui.room import RoomScreen, room_with_saved_game
 
-        self._room = self._room or Room()  # A game that isn't finished continues.
+        self._room = self._room or room_with_saved_game()  # A game that isn't finished continues.
         self._room.open("")
         self.app.push_screen(RoomScreen(self._room))
 

@@ -322,10 +322,9 @@ class LearnScreen(Acting):
         open_demo(self, self.controls.demos)
 
     def action_game(self) -> None:
-        from raftlab.session.room import Room
-        from raftlab.tui.room import RoomScreen
+        from raftlab.tui.room import RoomScreen, room_with_saved_game
 
-        self.app.push_screen(RoomScreen(Room("game")))
+        self.app.push_screen(RoomScreen(room_with_saved_game("game")))
 
     def action_report(self) -> None:
         Prompt(tr("Your name for the report:"), empty=True).ask(self, self._write_report)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
+from pathlib import Path
 from typing import TYPE_CHECKING, ClassVar, Final
 
 from msgspec.structs import replace
@@ -9,8 +11,9 @@ from rich.cells import cell_len
 from textual.binding import Binding, BindingType
 from textual.containers import Container
 
-from raftlab.core.errors import CommandError
+from raftlab.core.errors import CommandError, RaftlabError
 from raftlab.core.widths import padded
+from raftlab.files import read_saved_file, whole_file
 from raftlab.language import tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.session.room import Button, Panel, Room
@@ -25,6 +28,7 @@ from raftlab.tui.pane import Line, Pane, Said
 from raftlab.tui.playing import Clock
 from raftlab.tui.prose import ProsePane, flow, prose
 from raftlab.tui.scene_view import LEAST, SceneView
+from raftlab.tutor.progress import state_directory
 
 if TYPE_CHECKING:
     from textual import events
@@ -40,6 +44,18 @@ _ACTIONS: Final = ("crash", "restart", "cut", "heal", "propose", "more")
 _ON, _OFF = tr_as("switch", "on"), tr_as("switch", "off")
 _GREEN: Final = 3
 """This term's colour is green."""
+
+
+def _game_file() -> Path:
+    return state_directory() / "game.txt"
+
+
+def room_with_saved_game(name: str = "") -> Room:
+    """Open a page of the room. If the player has left a game before its end, this game continues."""
+    room = Room(name)
+    with suppress(OSError, RaftlabError, UnicodeError):
+        room.game.restore(read_saved_file(_game_file()).decode())
+    return room
 
 
 class RoomScreen(Acting):
@@ -78,6 +94,7 @@ class RoomScreen(Acting):
         self._clock = Clock(self, room.is_moving, self._tick)
         self._cursors: dict[str, int] = {}
         self._rows: dict[int, int] = {}
+        self._saved = room.game.saved()
 
     def compose(self) -> ComposeResult:
         yield TitleLine(id="title")
@@ -101,6 +118,7 @@ class RoomScreen(Acting):
         """Redraw the whole screen."""
         if not is_open(self):
             return
+        self._save_game()
         panel, (width, height) = self.room.panel(), self.size
         is_wide = width >= _WIDE
         if is_wide and not (panel.player or panel.options or panel.page):  # The right side would be empty.
@@ -121,6 +139,14 @@ class RoomScreen(Acting):
         self.query_one(TitleLine).show(tr("Break Raft"), panel.title if self.room.name else "")
         self.query_one(KeyLine).redraw()
         self._clock.follow()
+
+    def _save_game(self) -> None:
+        if self._saved != (saved := self.room.game.saved()):
+            self._saved = saved
+            with suppress(OSError, RaftlabError):  # The player can go on without a file.
+                _game_file().parent.mkdir(parents=True, exist_ok=True)
+                with whole_file(_game_file()) as file:
+                    file.write(saved.encode())
 
     def _options(self, panel: Panel, width: int, height: int) -> list[Line]:
         """Return the lines of the list, and scroll to the cursor.

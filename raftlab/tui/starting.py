@@ -91,11 +91,10 @@ def home_screen() -> None:
 
 def break_raft(name: str) -> None:
     """Show the screen "Break Raft". Raise RaftlabError if `name` is unknown."""
-    from raftlab.session.room import Room
-    from raftlab.tui.room import RoomScreen
+    from raftlab.tui.room import RoomScreen, room_with_saved_game
 
     require_size("raftlab break")  # not for people
-    room = Room(name)
+    room = room_with_saved_game(name)
     _run(lambda: RoomScreen(room))
 
 

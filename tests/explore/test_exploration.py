@@ -193,7 +193,9 @@ def test_a_vote_on_its_way_is_not_mistaken_for_a_lost_message() -> None:
     timeline = breaks("several-at-once").timeline
     assert timeline is not None
 
-    assert tell(timeline).beats[0].reason == "n2 votes for n1. n2's vote is on its way. n1's message to n3 is lost."
+    assert (
+        tell(timeline).beats[0].reason == "n2 votes for n1. n2's vote hasn't arrived yet. n1's message to n3 is lost."
+    )
 
 
 def test_a_variant_about_time_is_not_blamed_in_a_search() -> None:

@@ -177,7 +177,12 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
 @pytest.mark.parametrize(
     ("secret", "key", "guess", "answer"),
     [
-        ("lead-on-in-higher-term", "6", "append-without-comparing", "a different problem: Two logs share an entry"),
+        (
+            "lead-on-in-higher-term",
+            "6",
+            "append-without-comparing",
+            "a different problem: Two logs have the same entry",
+        ),
         ("vote-twice", "2", "forget-vote-at-restart", "can't explain why experiment 2 went wrong. No node restarts"),
         ("vote-twice", "2", "read-at-once", "No client reads"),
         ("read-at-once", "4", "vote-twice", "each term has only one candidate"),
@@ -393,8 +398,8 @@ async def test_the_longest_verdict_and_its_keys_fit_in_a_small_terminal() -> Non
 def test_a_caption_says_that_the_votes_have_not_arrived_yet() -> None:
     beats = [after_experiment("vote-twice", key).game.run.player.show.beats for key in "12"]
 
-    assert beats[0][1].reason == "n2 votes for n1. n3 votes for n1. The votes are on their way."
-    assert "'s vote is on its way." in beats[1][2].reason
+    assert beats[0][1].reason == "n2 votes for n1. n3 votes for n1. The votes haven't arrived yet."
+    assert "'s vote hasn't arrived yet." in beats[1][2].reason
     assert beats[0][-1].reason == "n2 refuses to vote: n3's log is behind. n3's message to n1 is lost."
 
 
@@ -545,7 +550,7 @@ def test_the_reason_for_the_rule_of_2015_names_the_lists_of_its_run() -> None:
     sentences = {beat.sentence for beat in player.show.beats}
 
     assert {"n1 stores a new list of voters: n1, n2, n3.", "n2 stores a new list of voters: n1, n2, n4."} <= sentences
-    assert "n1 and n3 are a majority of one list" in room.panel().news
+    assert "n1 and n3 are a majority of n1's list" in room.panel().news
 
 
 @pytest.mark.parametrize(("keys", "name"), [(["down", "down", "home"], "game"), (["end"], "read-at-once")])

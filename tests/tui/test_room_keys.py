@@ -8,7 +8,7 @@ from raftlab.session.room.trial import Trial
 from raftlab.tui.home import HomeScreen
 from raftlab.tui.keys import bindings_of, is_enabled
 from raftlab.tui.pane import Pane
-from raftlab.tui.room import RoomScreen
+from raftlab.tui.room import RoomScreen, room_with_saved_game
 from tests.tui.screens import SMALL, WIDE, showing, words_on
 
 
@@ -87,3 +87,11 @@ async def test_a_small_terminal_names_the_keys_that_its_last_line_leaves_out() -
     async with showing(lambda: RoomScreen(Room("game")), SMALL) as (app, pilot):
         await pilot.press("7")
         assert "p to write and m to read" in words_on(app)
+
+
+async def test_a_game_continues_after_raftlab_has_ended() -> None:
+    first = room_with_saved_game("game")
+    async with showing(lambda: RoomScreen(first), SMALL) as (_, pilot):
+        await pilot.press("h")
+
+    assert room_with_saved_game("").game.saved() == first.game.saved() != ""

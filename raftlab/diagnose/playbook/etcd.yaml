@@ -213,7 +213,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - &repair
       - text: "{?too_few}The cluster has another problem: data is missing on {misplaced}. Look for the old data directory, with its folder `member/wal`. If you find it, correct `--data-dir` or the mount."
         reason: "With this data, the cluster can have a majority again. This step deletes nothing."
-      - text: "{?too_few}The cluster needs a majority, so it needs {to_repair}. First follow the advice in the finding about {to_repair}."
+      - text: "{?too_few}Without {to_repair}, the cluster has no majority. So repair {to_repair} first: this report has separate advice for that."
         reason: "Without this repair, the next start can fail again."
       - text: &start-others "{?too_few}The cluster needs a majority. If {to_start} <to_start:is|are> down and <to_start:has|have> good data, start <to_start:it|them>."
         reason: &needs-majority "Without a majority, you can't remove or add a node."

@@ -182,7 +182,7 @@ def _told(steps: list[NodeStep], *, is_on_time: bool = False, has_details: bool 
         for note in [it for it in (*missing, *_votes_on_their_way(beat, steps)) if it not in notes]:
             if not notes or cells(tight(sentences(*notes, note))) <= LONGEST_REASON:
                 notes.append(note)
-        # Lost messages come last. Otherwise "The votes are on their way" seems to be about a lost message.
+        # Lost messages come last. Otherwise "The votes haven't arrived yet" seems to be about a lost message.
         beat.reason = tight(sentences(*sorted(notes, key=lambda note: note in missing)))
     return beats
 
@@ -192,8 +192,8 @@ def _votes_on_their_way(beat: Beat, steps: list[NodeStep]) -> Iterator[str]:
     voters = [it for it in steps if it.start in beat.facts["arrivals"] and it.all(e.VoteGranted)]
     votes = [it for step in voters for it in step.all(e.MessageSent) if isinstance(it.message, m.RequestVoteReply)]
     if voters and sum(it.fate == "deliver" and (it.due_us or 0) > beat.at_us for it in votes) == len(voters):
-        one = tr("{name}'s vote is on its way.", name=voters[0].name)
-        yield one if len(voters) == 1 else tr("The votes are on their way.")
+        one = tr("{name}'s vote hasn't arrived yet.", name=voters[0].name)
+        yield one if len(voters) == 1 else tr("The votes haven't arrived yet.")
 
 
 class NodeStep:

@@ -82,7 +82,7 @@ class Game:
         self._results: dict[Experiment, str] = {}
         self._wrong: set[str] = set()
         self._bad_run: SecretRun | None = None
-        self._hints = 0
+        self._hints, self._is_restored = 0, False
         self._try(_OWN)
         self._show(self._experiments)
 
@@ -95,7 +95,8 @@ class Game:
         """Return the secret, the finished experiments and the wrong guesses. Return "" if there is nothing to keep."""
         numbers = [str(number) for number, it in enumerate(content().experiments, 1) if it in self._results]
         is_over = self.panel in (self._won, self._with_rule)
-        return " ".join([self._secret, *numbers, *sorted(self._wrong)]) if numbers and not is_over else ""
+        has_begun = self._is_restored or self._results or self._hints or self._wrong
+        return " ".join([self._secret, *numbers, *sorted(self._wrong)]) if has_begun and not is_over else ""
 
     def restore(self, saved: str) -> None:
         """Continue the game that `saved` has returned. Ignore any other text."""
@@ -103,6 +104,7 @@ class Game:
         if secret in self._secrets:
             self._secrets.sort(key=lambda it: it != secret)
             self._begin()
+            self._is_restored = True
             self._wrong = set(words) & set(self._secrets) - {secret}
             done = (it for number, it in enumerate(content().experiments, 1) if str(number) in words)
             self._results = {it: _whole_run(secret, it).broken for it in done}
