@@ -33,7 +33,7 @@ harms:
 # If a rule needs an example of its own, the key has the rule's name instead of the guarantee.
 examples:
   Election Safety, Leader Completeness: One leader of a term commits an entry. The other leader has a different entry with the same index and term. So its log looks new enough, and it wins the next election.
-  Election Safety, Log Matching: Both leaders of a term create entries. So the same index and term no longer mean the same entry.
+  Election Safety, Log Matching: Each leader of the term creates its own entry 1. A follower stores one leader's entry 1, and then the other leader's entry 2. Now the follower and this second leader have the same entry 2, but they differ at entry 1.
   Election Safety, State Machine Safety: Both leaders of a term commit their own command at the same index.
   Election Safety, Linearizable Read: One leader commits a new value. The other leader still answers with the old value.
   Leader Completeness, State Machine Safety: A node has applied the committed entry. The new leader commits another command at this index.
@@ -41,7 +41,7 @@ examples:
   Leader Completeness, Election Safety: A crash deletes a vote that isn't on disk yet. Then the node votes again in the same term.
   change-before-own-commit, Election Safety: Two nodes use different lists of voters. In the same term, each gets a majority of its own list.
   change-before-own-commit, Log Matching: Two nodes with different lists of voters win the same term. Both store an empty entry at the same index, but their earlier entries differ.
-  Leader Completeness, Log Matching: A crash deletes a vote. Then a term gets two leaders, and they create different entries.
+  Leader Completeness, Log Matching: A crash deletes a vote. Then a term gets two leaders. A follower stores one leader's entry 1, and then the other leader's entry 2.
   Log Matching, State Machine Safety: The leader commits the shared entry. Then each node applies its own earlier entries.
   Log Matching, Leader Completeness: The follower with the wrong earlier entry wins the next election.
 

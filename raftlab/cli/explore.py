@@ -197,7 +197,9 @@ def _print_text(result: Result, trace: str | None) -> None:
         beats = [
             (tr("{sentence}.", sentence=it.sentence.rstrip(".。")), it.reason) for it in tell(result.timeline).beats
         ]
-        say("", *(f"  {sentences(*beat)}" for beat in beats), "")
+        nodes = len(result.timeline.state(0).nodes)
+        size = [(tr("The cluster has {count} nodes.", count=nodes), "")] if nodes > 3 else []
+        say("", *(f"  {sentences(*beat)}" for beat in size + beats), "")
     from raftlab.explore.result import ABOUT_STATES
 
     say(*result.sentences[1:])

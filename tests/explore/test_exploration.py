@@ -420,9 +420,10 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--off no-pre-vote", 1, "n1 and n2 will send their votes, but the network will lose them."),
         ("--off listen-to-anybody", 1, "n1 deletes `x=13`. No leader has committed it."),
         ("--off start-from-torn-disk", 1, "n1 crashes. The crash damages its disk."),
-        ("--off no-check-quorum", 1, "reaches all nodes. All messages between n1 and n3 are lost now."),
         ("--off quorum-of-the-union", 1, "Entry 1 has both lists"),
         ("--off lease-without-drift", 1, "`clock-drift: 50%`"),
+        ("--off no-check-quorum", 1, "The cluster has 4 nodes.\n  n1 becomes"),
+        ("--off no-check-quorum", 1, "Now only n4 reaches all nodes. The cause: All messages between n1 and n3"),
         ("--off vote-twice --property leader-completeness --limit terms=2 --limit commands=2", 1, "leads term 2, but"),
         (
             "--off commit-old-term-by-counting --property state-machine-safety",

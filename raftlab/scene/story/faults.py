@@ -280,7 +280,8 @@ class Faults:
                 "If you include the node itself, that is {most} of {total} nodes.", most=most + 1, total=n
             )
         if len(best) < len(live) / 2 and most > 1:
-            return _only(best, near[best[0]], n), _on_links(new, "cut") if len(new) == 2 else ""
+            cause = tr("The cause: {sentence}", sentence=_on_links(new, "cut")) if len(new) == 2 else ""
+            return _only(best, near[best[0]], n), cause
         return _on_links(new, "cut"), ""
 
     def _machines(self, now: list[tuple[e.Event, Role | None]]) -> list[str]:
