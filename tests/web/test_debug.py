@@ -450,7 +450,7 @@ def test_why_shows_a_step_of_the_diagnosis_only_in_the_words_of_the_diagnosis():
 
 def test_why_explains_the_lines_of_a_node_that_cannot_start():
     reader = dropped(OUTAGES / "disc-35" / "n1.log.gz")
-    assert "n1 is starting or stopping, so the picture shows that n1 is down." in reader.view.text
+    assert "n1 writes this line while it starts or stops." in reader.view.text
 
     reader.use("Next event")
     reader.use("Next event")

@@ -162,6 +162,7 @@ def name_all_who_stop(case: Case) -> bool:
     case.values["refusals"] = refusals = _refusals_of_old_data(case)
     case.values["gone"] = sorted({*gone, *(it.node for it in refusals)})
     case.mark("told", case.marks.get("told") or next(iter(refusals), None))
+    case.values["also_told"] = sorted({it.node for it in told} - {it.node for it in told[:1]})
     leads = old_side_leader(case.history, case.node)
     stop = case.history.period("down", case.node, case.history.end_us)
     if leads and stop and "back" not in stop.marks and not case.history.first("down", leads.node, leads.at_us):

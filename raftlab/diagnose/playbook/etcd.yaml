@@ -564,7 +564,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?not_back}{?only_stopped}Start {also} with <also:its|their> old data."
     - text: "{?not_back}{?state_unknown}Check whether {also} <also:is|are> running. If a node is down, start it with its old data."
       reason: If the node can't start, or runs but doesn't answer, give raftlab its log file.
-    - text: "{?not_back}{?also}When the cluster has a leader again, remove {new}. Then you need no further step."
+    - text: "{?not_back}{?also}When the cluster has a leader again, remove {new}. If this works, skip all later steps."
       command: "etcdctl member remove {new_id}"
     - text: "{?not_back}If there is still no leader and {new} isn't running, start {new} with `--initial-cluster-state=existing`. The cluster expects {new} at `{new_address}`."
       is_fallback: true

@@ -67,7 +67,7 @@ wrong-id:
   effect: "The files show this at {first.time}. The process used {owner}'s data or a copy of it, or the address was wrong."
   steps:
     first: "The process has the ID of {owner}. So it refuses a connection from a node that expects {node}."
-    stop: &stops [*begins, "{?stop.seen}{?stop.is_crash}{stop.witness} loses contact with {node}, so {node} seems to end suddenly.", "{?stop.seen}{?stop.is_crash}{node} seems to end suddenly.", "{?stop.seen}{node} stops."]
+    stop: &stops [*begins, "{?stop.seen}{?stop.is_crash}{stop.witness} loses contact with {node}. Probably {node}'s process has ended suddenly.", "{?stop.seen}{?stop.is_crash}{node} seems to end suddenly.", "{?stop.seen}{node} stops."]
     panic:
       - "{?copy_fails}The process at {node}'s address stops. The leader expects {owner}'s newest entries there, but they are missing."
       - "A process with {owner}'s ID stops: it lacks entries that {owner} had confirmed."
@@ -291,7 +291,7 @@ forced-new-cluster:
     - "{node} was started with `--force-new-cluster`, and formed a cluster without the other nodes."
   together: "{nodes} were started with `--force-new-cluster`. Each node formed its own cluster."
   effect: ["{?rival}From {time} on, two clusters could accept writes. Each cluster had its own data.", "From {time} on, {node} was in its own, separate cluster. {gone} stopped because of this.", "From {time} on, {node} was in its own, separate cluster."]
-  steps: {first: "{node} removes all other nodes from its cluster.", told: "{told} learns that it was removed, and stops.", rival: "{rival} is still running. The files don't show that it has stepped down.", stop: *stops, elected: "{elected} is the only voter in its cluster, and elects itself."}
+  steps: {first: "{node} removes all other nodes from its cluster.", told: ["{told} learns that it was removed, and stops. The same happens to {also_told}.", "{told} learns that it was removed, and stops."], rival: "{rival} is still running. The files don't show that it has stepped down.", stop: *stops, elected: "{elected} is the only voter in its cluster, and elects itself."}
 certificate-expired:
   until: works-again
   about: peer

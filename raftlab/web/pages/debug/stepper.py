@@ -58,7 +58,9 @@ _WENT_ON: Final = {
     -1: tr("The search started again at the last event."),
 }
 _ENDS: Final = tr("This error stops {node}, so the picture shows that {node} is down.")
-_NOT_RUNNING: Final = tr("{node} is starting or stopping, so the picture shows that {node} is down.")
+_NOT_RUNNING: Final = tr(
+    "{node} writes this line while it starts or stops. At such a time, the picture shows {node} as down."
+)
 _LEVELS: Final = {
     "warning": tr("{node} logs a warning."),
     "error": tr("{node} logs an error."),
@@ -636,6 +638,8 @@ def _notes(shown: Picture, group: str, without_lines: Sequence[str] = ()) -> Chi
         )
         notes.append(screen_text(text.format(new=new, old=original_name(new))))
     notes.append(tr("A node's colour and number show its term. Only a leader has a crown."))
+    if any(row.role != "follower" for row in shown.rows):
+        notes.append(tr("A dotted line connects a node with its own log."))
     if any(row.role == "old" for row in shown.rows):
         notes.append(tr("An empty crown marks an old leader. This node doesn't know yet that a higher term has begun."))
     if absent := [it for it in without_lines if it not in drawn]:
