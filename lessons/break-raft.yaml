@@ -27,7 +27,7 @@ harms:
   Leader Completeness: A committed entry can get lost, even if a client has already heard "done".
   Log Matching: The nodes don't notice the difference, so they can apply different commands.
   State Machine Safety: The nodes can then have different data, and give different answers.
-  Linearizable Read: The client can't tell that the value is old. A linearizable read is never old.
+  Linearizable Read: The client can't tell that the value is old. (Correct reads are called linearizable.)
 
 # How a second guarantee can break. Each key has the guarantee that the rule protects, and the user's prediction.
 # If a rule needs an example of its own, the key has the rule's name instead of the guarantee.
@@ -269,10 +269,10 @@ experiments:
     # Only a leader that won with entry 1 in its log sends entry 2 alone. So the preparation needs a third election.
     # Without the crash, "Step down" would decide this election: with that rule off, n2 stays the leader.
     preparation: [elect n1, cut n1, write n1, elect n2, write n2, crash n2, restart n2, elect n3]
-    start: Only n1 stored `x=1`. Leader n2 committed `x=2` in term 2. Later, n3 won term 3.
+    start: The old leader n1 is cut off, and has `x=1`. The new leader n3 has `x=2` instead.
     moves: [heal all, write n3]
     purposes:
-      heal all: n1 led term 1, and n2 led term 2. The next step lets the new leader n3 reach n1.
+      heal all: Earlier, n2 led term 2 and committed `x=2`. Then n2 restarted, so n3 won term 3. The next step lets n3 reach n1.
       write n3: The next step makes n3 send a new entry 2. The message also names the term of n3's entry 1.
     answer: n3's message names the term of entry 1. So n1 notices the difference, and refuses entry 2. Then n3 sends entry 1, too. This entry replaces `x=1`, which was never committed.
     finds: append-without-comparing

@@ -694,7 +694,7 @@ def test_experiment_6_starts_with_the_logs_that_its_first_picture_describes(secr
 
     assert [it.log.entry(1).text for it in room.game.cluster().nodes.values()] == ["x=1", "x=2", "x=2"]
     assert [it.reason for it in room.game.run.player.show.beats] == [content().experiments[5].start]
-    assert "Leader n2 committed `x=2`" in content().experiments[5].start
+    assert "The new leader n3 has `x=2`" in content().experiments[5].start
     assert "n3 won term 3" in content().experiments[5].start
     leader = room.game.cluster().nodes["n3"]
     assert (leader.role.value, leader.current_term, leader.log.entry(1).term) == ("leader", 3, 2)
@@ -885,3 +885,8 @@ def test_the_list_for_a_guess_names_the_experiments_that_went_well() -> None:
     room = after_experiment("vote-twice", "4")
     press(room, "n")
     assert "These experiments went well: 4." in room.panel().text
+
+
+def test_an_experiment_that_another_problem_stops_says_that_its_question_has_no_answer() -> None:
+    assert "without an answer" in after_experiment("lead-on-in-higher-term", "6").panel().news
+    assert "without an answer" not in after_experiment("append-without-comparing", "6").panel().news

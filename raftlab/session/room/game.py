@@ -257,6 +257,8 @@ class Game:
             buttons = [Button(tr("Next"), partial(step_on, player), "enter"), guess]
         elif self.run.broken:
             stop = tr("The experiment stops at the first problem, even if messages are on their way.")
+            if experiment is not _OWN and content().rules[experiment.finds].protects != self.run.broken:
+                stop = tr("This other problem comes first, so the experiment stops without an answer to its question.")
             question = tr("Which node made a mistake? You can go back and look.")
             news = paragraphs(_explained(self.run.broken), "" if self._news else sentences(stop, question))
             buttons = [Button(guess.label, guess.then, "enter n")]
