@@ -695,7 +695,7 @@ def test_experiment_6_starts_with_the_logs_that_its_first_picture_describes(secr
     assert [it.log.entry(1).text for it in room.game.cluster().nodes.values()] == ["x=1", "x=2", "x=2"]
     assert [it.reason for it in room.game.run.player.show.beats] == [content().experiments[5].start]
     assert "The new leader n3 has `x=2`" in content().experiments[5].start
-    assert "n3 won term 3" in content().experiments[5].start
+    assert "n3 won term 3" in content().experiments[5].purposes["heal all"]
     leader = room.game.cluster().nodes["n3"]
     assert (leader.role.value, leader.current_term, leader.log.entry(1).term) == ("leader", 3, 2)
     assert "Undo step" not in [it.label for it in room.panel().buttons]
