@@ -272,8 +272,8 @@ experiments:
     start: The old leader n1 is cut off, and has `x=1`. The new leader n3 has `x=2` instead.
     moves: [heal all, write n3]
     purposes:
-      heal all: Earlier, n2 led term 2 and committed `x=2`. Then n2 restarted, so n3 won term 3. The next step lets n3 reach n1.
-      write n3: The next step makes n3 send a new entry 2. The message also names the term of n3's entry 1.
+      heal all: Earlier, n2 led term 2 and committed `x=2`. Then n3 won term 3. The next step lets n3 reach n1.
+      write n3: The next step makes n3 send entry 2. If n1's entry 1 differs from n3's, n1 must refuse entry 2.
     answer: n3's message names the term of entry 1. So n1 notices the difference, and refuses entry 2. Then n3 sends entry 1, too. This entry replaces `x=1`, which was never committed.
     finds: append-without-comparing
     hint: Compare entry 1 on n1 and on n3. Should n1 accept entry 2?

@@ -406,10 +406,13 @@ class Show:
         if not beat.is_about(*_COMMITS) or beat.question or not self.act(number).flights:
             return ""
         leader, index = self.timeline.state(beat.position).nodes[beat.facts["node"]], beat.facts["index"]
-        if leader.log.entry(index) and leader.log.term_at(index) != leader.current_term and not self._hides_terms:
+        entry = leader.log.entry(index)
+        if entry and entry.term != leader.current_term and not self._hides_terms:
             if beat.facts.get("is_simple"):
                 return tr("{node} waits until a majority has a new entry.", node=leader.name)
             return tr("{node} waits until a majority has an entry of its own term.", node=leader.name)
+        if entry and self.is_lecture:
+            return tr("{node} waits until a majority has confirmed {what}.", node=leader.name, what=entry_name(entry))
         return tr("{node} waits until a majority has confirmed entry {index}.", node=leader.name, index=index)
 
     def moving_ms(self, number: int) -> int:

@@ -479,6 +479,7 @@ class Presenter:
         return Partition(tuple(group for group in found if group))
 
     def _do(self, command: AnyCommand) -> None:
+        has_more_steps = not (self.player.has_acted or self.player.at_end or self.player.show.is_lecture)
         try:
             self._give_command(self.player, command)
         except CommandError as error:
@@ -486,6 +487,8 @@ class Presenter:
         else:
             if self._skipped:  # After two quick keys, the students haven't read that beat.
                 self._message = tr("Just before that: {quotation}", quotation=self._skipped)
+            elif has_more_steps and self.player.has_acted:
+                self._message = tr("Your action replaces the prepared steps. Press u to return to them.")
         self._skipped = ""
 
     # -- what the students see ------------------------------------------------------------------------------------

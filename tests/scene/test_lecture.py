@@ -295,6 +295,10 @@ def test_no_caption_announces_a_sale_while_its_messages_still_fly(number: int) -
     assert {it.sentence for it in frames} == {show.lead_in(step), show.beats[step].sentence}
 
 
+def test_the_caption_before_a_commit_names_the_command() -> None:
+    assert scene(4).lead_in(1) == "n1 waits until a majority has confirmed `x=Ann`."
+
+
 def test_the_hall_sees_which_voters_confirm_the_new_list() -> None:
     (step,) = steps(scene(11), "down.left")
     act = scene(11).act(step)

@@ -45,7 +45,7 @@ def test_figure_8_says_that_three_copies_are_not_enough() -> None:
     old = next(beat for beat in beats if beat.kind == "entry.old")
     drop = next(beat for beat in beats if beat.kind == "log.drop")
 
-    assert old.sentence == "Entry 2 is on 3 of 5 nodes. It is still not committed."
+    assert old.sentence == "3 of 5 nodes have `x=2`. It is still not committed."
     assert drop.sentence == "s2 and s3 delete `x=2`."
     assert old.position < drop.position
     assert beats[beats.index(old) - 1].question is not None
@@ -399,7 +399,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         ("lease-refusal", "n2 does not vote for n3.", "n2 heard from the leader a short time ago."),
         (
             "old-entry-on-every-node",
-            "Entry 1 is on 3 of 3 nodes. It is still not committed.",
+            "3 of 3 nodes have `x=1`. It is still not committed.",
             "Entry 1 is from term 1. First, a majority must store an entry of n2's own term.",
         ),
         (

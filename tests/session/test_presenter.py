@@ -354,7 +354,8 @@ def test_keys_do_things_to_the_cluster(before: tuple[Any, ...], keys: tuple[str,
     press(it, *keys)
 
     assert given(it) == [*before, *commands]
-    assert bool(it.view().message) is (not commands)
+    is_refused = it.view().message and not it.view().message.startswith("Your action replaces")
+    assert bool(is_refused) is (not commands)
 
 
 @pytest.mark.parametrize(
@@ -811,3 +812,12 @@ def test_the_hint_after_an_action_says_that_the_next_key_undoes_it(keys: str) ->
     assert "PageDown to undo your changes" in it.view().message
     press(it, "pagedown")
     assert not given(it)
+
+
+def test_the_first_action_in_a_scenario_says_that_it_replaces_the_prepared_steps() -> None:
+    it = scenario_at("symmetric-partition", 2)
+    press(it, "5", "c")
+    assert it.view().message == "Your action replaces the prepared steps. Press u to return to them."
+
+    press(it, "4", "c")
+    assert "prepared" not in it.view().message

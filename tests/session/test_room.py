@@ -420,11 +420,11 @@ async def test_experiment_6_explains_its_moves_its_end_and_the_damage_in_a_small
     room = game_with("append-without-comparing")
     async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
         await pilot.press("6")
-        while "new entry 2" not in room.panel().note:
+        while "send entry 2" not in room.panel().note:
             press(room, "enter")
         app.screen.update_views()
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("new entry 2", "esc Experiments"))
+        assert all(it in words_on(app) for it in ("send entry 2", "esc Experiments"))
         while not room.panel().news:
             press(room, "enter")
         app.screen.update_views()

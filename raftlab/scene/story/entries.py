@@ -319,12 +319,12 @@ class Entries:
                     term=entry.term,
                 )
             copies = count_words(config, have)
-            text = tr("Entry {index} is on {copies} nodes. It is still not committed.")
+            text = tr("{copies} nodes have {what}. It is still not committed.")
             if config.learners:
-                text = tr("Entry {index} is on {copies} voters. It is still not committed.")
+                text = tr("{copies} voters have {what}. It is still not committed.")
             walk.note(
                 "entry.old", node=leader.name, index=index, copies=copies, voters=have, term=leader.current_term,
-                old=entry.term, because=because, text=text.format(index=index, copies=copies),
+                old=entry.term, because=because, text=text.format(what=entry_name(entry), copies=copies),
             )  # fmt: skip
 
     def _can_be_replaced(self, entry: Entry, config: Config) -> bool:

@@ -310,7 +310,10 @@ class Game:
         if self.run.commands == [command for _, command in moves_of(experiment)]:
             picture = sentences(tr("The picture shows experiment {number}.", number=number), damage)
         else:
-            picture = tr("The picture shows the last run in which something went wrong.")
+            picture = sentences(
+                tr("The picture shows the last run in which something went wrong."),
+                tr("Experiment {number} tests this rule directly.", number=number),
+            )
         return Panel(
             "won",
             title=tr("You found it!"),
