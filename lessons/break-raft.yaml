@@ -15,7 +15,7 @@ words:
 
 symptoms:
   Election Safety: One term gets two leaders.
-  Leader Completeness: A new leader doesn't have a committed entry.
+  Leader Completeness: A new leader is missing a committed entry.
   Log Matching: Two logs have the same entry, but differ before this entry.
   State Machine Safety: Two nodes apply different commands at the same index.
   Linearizable Read: A client reads an old value.
@@ -24,7 +24,7 @@ symptoms:
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
   Election Safety: If both leaders get commands, followers can accept entries from both. Then nodes can apply different commands.
-  Leader Completeness: A committed entry can get lost, even if a client has already heard "done".
+  Leader Completeness: The leader can overwrite it, even if a client has heard "done".
   Log Matching: The nodes don't notice the difference, so they can apply different commands.
   State Machine Safety: The nodes can then have different data, and give different answers.
   Linearizable Read: The client can't tell that the value is old. (Correct reads are called linearizable.)
@@ -261,7 +261,7 @@ experiments:
       elect n2: The next step elects a new leader for n2 and n3.
       heal all: The next step lets the new leader reach n1.
       write n2: The next step makes n2 send a message to n1.
-    answer: n1 sees term 2, and becomes a follower. If n1 stayed the leader in term 2, this term would have two leaders.
+    answer: n1 sees term 2, and becomes a follower. If n1 took term 2 but kept its crown, this term would have two leaders.
     finds: lead-on-in-higher-term
     hint: n1 has won only term 1. What is n1's role in term 2?
   - title: An entry from an old leader
@@ -272,7 +272,7 @@ experiments:
     start: The old leader n1 is cut off, and has `x=1`. The new leader n3 has `x=2` instead.
     moves: [heal all, write n3]
     purposes:
-      heal all: Earlier, n2 led term 2 and committed `x=2`. Then n3 won term 3. The next step lets n3 reach n1.
+      heal all: The picture starts after three elections. Only the different entries matter here. The next step lets n3 reach n1.
       write n3: The next step makes n3 send entry 2. If n1's entry 1 differs from n3's, n1 must refuse entry 2.
     answer: n3's message names the term of entry 1. So n1 notices the difference, and refuses entry 2. Then n3 sends entry 1, too. This entry replaces `x=1`, which was never committed.
     finds: append-without-comparing

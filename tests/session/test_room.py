@@ -392,7 +392,7 @@ def test_no_run_breaks_a_guarantee_that_the_room_calls_safe(variant: str) -> Non
 async def test_the_longest_verdict_and_its_keys_fit_in_a_small_terminal() -> None:
     async with showing(lambda: RoomScreen(at_the_end("vote-without-comparing", "1")), SMALL) as (app, pilot):
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("Your prediction", "A new leader doesn't", "enter Next", "All rules"))
+        assert all(it in words_on(app) for it in ("Your prediction", "A new leader is", "enter Next", "All rules"))
 
 
 def test_a_caption_says_that_the_votes_have_not_arrived_yet() -> None:
@@ -695,7 +695,7 @@ def test_experiment_6_starts_with_the_logs_that_its_first_picture_describes(secr
     assert [it.log.entry(1).text for it in room.game.cluster().nodes.values()] == ["x=1", "x=2", "x=2"]
     assert [it.reason for it in room.game.run.player.show.beats] == [content().experiments[5].start]
     assert "The new leader n3 has `x=2`" in content().experiments[5].start
-    assert "n3 won term 3" in content().experiments[5].purposes["heal all"]
+    assert "after three elections" in content().experiments[5].purposes["heal all"]
     leader = room.game.cluster().nodes["n3"]
     assert (leader.role.value, leader.current_term, leader.log.entry(1).term) == ("leader", 3, 2)
     assert "Undo step" not in [it.label for it in room.panel().buttons]

@@ -579,6 +579,8 @@ def _results(step: NodeStep) -> Iterator[Beat]:
         has_changes = any(isinstance(it, e.ConfigChanged) for it in step.timeline)
         if has_changes or len(voters) != len(step.timeline.header.nodes):
             notes.append(tr("Its list of voters is: {voters}.", voters=_voters(new.config)))
+        elif majority(len(voters)) <= len(new.votes) == len(yes) < len(voters):
+            notes.append(tr("It doesn't wait for more votes."))
         empty = [entry.index for entry in step.new_entries() if entry.kind == "noop"]
         longer = notes + [tr("It stores an empty entry {index}.", index=index) for index in empty]
         if cells(sentences(*longer)) <= LONGEST_REASON:
