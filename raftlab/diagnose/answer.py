@@ -52,6 +52,8 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 MOST_STEPS: Final = 4
+MIXED_IDS: Final = ("second-process", "swapped", "wrong-id")
+"""In these kinds of trouble, a process has the ID of another node. So messages can reach the wrong process."""
 _LONGEST_VALUE: Final = 160
 _NO_TROUBLE: Final = tr(
     "raftlab found no trouble in these files. But some pauses and failed requests don't appear in such files."
@@ -840,7 +842,7 @@ class _Writer:
             "time": self._time(case.start_us), "end": self._time(case.end_us),
             "not_back": "back" not in case.marks, **nodes_with_data(case, running),
             "belongs": case.node not in history.gone() and not has_left(history, case.node),
-            "has_log_files": not self.is_live, "not_our_cut": not history.first("cut", end_us=case.end_us),
+            "has_log_files": not self.is_live, "cause_unknown": not self._is_explained(case),
             "too_few": too_few, "enough": not too_few, "several": len(case.voters) != 1,
             "still_searches": any("back" not in it.marks for it in history.all("search", case.node)[-1:]),
             "no_leader_yet": not history.first("new-leader") and bool(start and start.values.get("term") == 0),
@@ -876,6 +878,12 @@ class _Writer:
             values |= {f"{mark}.{key}": value for key, value in sign.values.items()}
             values |= {mark: sign.node or True, f"{mark}.time": self._time(sign.at_us)}
         return values
+
+    def _is_explained(self, case: Case) -> bool:
+        """Return whether a cut link or a wrong ID can explain why the node didn't hear the leader."""
+        mixed = (it for it in self.outcomes if it.kind in MIXED_IDS and case.node in it.nodes)
+        is_mixed = any(it.start_us <= case.end_us and case.start_us <= it.end_us for it in mixed)
+        return is_mixed or bool(self.history.first("cut", end_us=case.end_us))
 
     def step(self, text: str, sign: Sign, at_us: int) -> Step:
         """Return a step with this text, and with the file and line that prove the event `sign`."""

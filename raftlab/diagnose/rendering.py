@@ -15,6 +15,8 @@ if TYPE_CHECKING:
     from raftlab.diagnose.answer import Diagnosis, Finding
     from raftlab.diagnose.playbook import Action
 
+AFTER_MAIN: Final = tr("Begin with the advice for the main finding. Then:")
+"""The advice for another finding begins with these words, because it can do harm while the main trouble goes on."""
 _IN_FULL: Final = 3
 """The terminal shows the steps and the advice for at most this many findings."""
 
@@ -46,7 +48,7 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
         for count, action in enumerate(finding.do_first):
             head = f"  {count + 1}. " if len(finding.do_first) > 1 else "  "
             below = " " * max(4, len(head))
-            add(labelled(action, count), head)
+            add(labelled(action, count, is_main=not number), head)
             add(_once(action.note, noted), below)
             risk, reason = action.around_command()
             add(risk, below)
@@ -68,17 +70,19 @@ def as_markdown(diagnosis: Diagnosis) -> str:
         parts.append("\n".join(f"{count}. {it.when} {_escaped(it.text)} (`{place}`)" for count, (it, place) in steps))
         for count, action in enumerate(finding.do_first):
             later = tr("**Otherwise:** {text}") if action.is_fallback else tr("**Then:** {text}")
-            form = later if count else tr("**Do this first:** {text}")
+            first = f"**{AFTER_MAIN}** {{text}}" if number else tr("**Do this first:** {text}")
+            form = later if count else first
             parts.append(form.format(text=_escaped(action.text)))
             risk, reason = map(_escaped, action.around_command())
             parts += [_once(action.note, noted), risk, indent(action.command, " " * 4), reason]
     return "\n\n".join(filter(None, parts)) or _escaped(diagnosis.headline)
 
 
-def labelled(action: Action, count: int) -> str:
+def labelled(action: Action, count: int, *, is_main: bool = True) -> str:
     """Return the action's text after a label such as "Then:". `count` is the number of actions before this one."""
     later = tr("Otherwise: {text}") if action.is_fallback else tr("Then: {text}")
-    return (later if count else tr("Do this first: {text}")).format(text=action.text)
+    first = tr("Do this first: {text}") if is_main else sentences(AFTER_MAIN, "{text}")
+    return (later if count else first).format(text=action.text)
 
 
 def _once(note: str, noted: set[str]) -> str:

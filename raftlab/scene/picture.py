@@ -38,7 +38,7 @@ MEMBERS: Final = tr_as("entry", "nodes")
 JOINT: Final = tr_as("entry", "old+new")
 """Membership entries have these labels. `JOINT` is for an entry with both the old and the new voters."""
 EMPTY_LOG: Final = tr("empty log")
-UNTOLD: Final = tr("last entry: ?")
+UNTOLD: Final = tr("last entry not known")
 """A picture shows this text if the log files say nothing about a node's Raft log."""
 ASK: Final = tr_as("flight", "vote?")
 YES: Final = tr_as("flight", "yes")

@@ -27,8 +27,7 @@ def heard_nobody(past: Past, name: str | None) -> list[Reason]:
     learned, leader = _leader_of(past, name)
     if learned is not None and leader is not None and leader == name:
         gone = past.last(e.BecameFollower, node=name, since=learned)
-        last = [] if gone is None else [_stopped_leading(past, leader, learned, gone)]
-        return [*last, *_failed_election(past, name, gone or learned)]
+        return [*_stopped_leading(past, leader, learned), *_failed_election(past, name, gone or learned)]
     heard = past.last(e.MessageReceived, node=name, where=from_leader)
     last_heard = [at for at in (heard, learned) if at is not None]
     since = max(last_heard, default=0)
@@ -64,20 +63,22 @@ def _failed_election(past: Past, name: str | None, since: int) -> list[Reason]:
 def _kept_away(past: Past, leader: str, name: str | None, learned: int, heard: int) -> list[Reason]:
     """Find out why a leader's messages stopped: a crash, a pause, a step down, a cut link or a lost message."""
     found = _down(past, leader, learned, heard)
-    # Only the first of these events ends the leadership.
-    gone = min((at for at, _ in past.back(e.BecameFollower, node=leader, since=learned)), default=None)
-    if gone is not None:
-        found.append(_stopped_leading(past, leader, learned, gone))
-    else:
-        found += _asks_again(past, leader, name, learned)
+    found += _stopped_leading(past, leader, learned) or _asks_again(past, leader, name, learned)
     return [*found, *_between(past, leader, name, heard), *_notes(past, name, leader, heard)]
 
 
-def _stopped_leading(past: Past, leader: str, since: int, gone: int) -> Reason:
-    """Explain the event at `gone`, in which a leader becomes a follower. A restart can come before it."""
-    if any(at < gone for at, _ in past.back(e.NodeRestarted, node=leader, since=since)):
-        return Reason(gone, tr("after its restart, {leader} was not the leader", leader=leader), True)
-    return Reason(gone, tr("as a result, {leader} was no longer the leader", leader=leader), True)
+def _stopped_leading(past: Past, leader: str, since: int) -> list[Reason]:
+    """Find the event that ends a leadership. A follower becomes a follower again in each higher term."""
+    gone = min((at for at, _ in past.back(e.BecameFollower, node=leader, since=since)), default=None)
+    if gone is None:
+        return []
+    before = Past(past.timeline, gone)
+    if before.last(e.NodeRestarted, node=leader, since=since) is not None:
+        return [Reason(gone, tr("after its restart, {leader} was not the leader", leader=leader), True)]
+    role = before.last(e.BecameLeader, e.BecameFollower, node=leader)
+    if role is not None and isinstance(past.timeline.event(role), e.BecameFollower):
+        return []
+    return [Reason(gone, tr("as a result, {leader} was no longer the leader", leader=leader), True)]
 
 
 def _asks_again(past: Past, leader: str, name: str | None, learned: int) -> list[Reason]:

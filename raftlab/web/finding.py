@@ -10,6 +10,7 @@ from typing import Final
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import Diagnosis, Finding, Step
 from raftlab.diagnose.playbook import Action
+from raftlab.diagnose.rendering import AFTER_MAIN
 from raftlab.language import tr
 from raftlab.web.elements import Child, Element, marked, tag
 
@@ -40,11 +41,8 @@ class Findings:
             first, *rest = re.split(r"(?<=\.) |(?<=。)", diagnosis.headline, maxsplit=1)
             return tag("section.finding", tag("div", headline(first), tag("p.effect", map(_words, rest))))
         steps = (tag("li", self._step(number, it, position)) for number, it in enumerate(finding.steps, 1))
-        others = [
-            tag("li", tag("button", _words(it.headline), on_click=partial(self._choose, it)))
-            for it in diagnosis.findings
-            if it is not finding
-        ]
+        main, *less_important = diagnosis.findings
+        others = [self._link(it) for it in less_important if it is not finding]
         if len(others) > _MOST_OTHERS + 1:
             hidden = others[_MOST_OTHERS:]
             more = tag("details", tag("summary", tr("and {more} more", more=len(hidden))), tag("ul", hidden))
@@ -54,9 +52,14 @@ class Findings:
             tag("p.effect", _words(finding.effect)),
             tag("p.remarks", _words(diagnosis.remarks)),
             tag("ol", steps),
+            finding is not main and tag("div.also", tag("b", tr("Main finding")), tag("ul", self._link(main))),
             bool(others) and tag("div.also", tag("b", tr("Also found")), tag("ul", others)),
         )
-        return tag("section.finding", tag("div", story), bool(finding.do_first) and _advice(*finding.do_first))
+        advice = bool(finding.do_first) and _advice(*finding.do_first, is_main=finding is main)
+        return tag("section.finding", tag("div", story), advice)
+
+    def _link(self, finding: Finding) -> Element:
+        return tag("li", tag("button", _words(finding.headline), on_click=partial(self._choose, finding)))
 
     def _choose(self, finding: Finding) -> None:
         self.chosen = finding
@@ -83,7 +86,7 @@ def command(text: str) -> Element:
     return tag("div.command", tag("pre", words), tag("button", tr("Copy"), data_copy=text))
 
 
-def _advice(first: Action, *later: Action) -> Element:
+def _advice(first: Action, *later: Action, is_main: bool = True) -> Element:
     def how(action: Action) -> Child:
         risk, reason = action.around_command()
         return (
@@ -103,7 +106,7 @@ def _advice(first: Action, *later: Action) -> Element:
             return tag("p", words), how(action)
         return tag("p", words, " ", tag("span.muted", _words(action.reason)))
 
-    title = tag("p.muted", bool(later) and "1. ", tr("Do this first"))
+    title = tag("p.muted", bool(later) and "1. ", tr("Do this first") if is_main else AFTER_MAIN)
     actions = tag("h2", _words(first.text)), how(first), (then(*it) for it in enumerate(later, 2))
     return tag("aside", title, actions)
 

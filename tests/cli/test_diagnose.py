@@ -40,8 +40,9 @@ def test_the_text_is_the_one_in_the_documentation(monkeypatch: pytest.MonkeyPatc
     monkeypatch.setenv("COLUMNS", "120")
     lines = raftlab("diagnose", *LOGS).stdout.splitlines()
     assert "\n".join(lines[:10]) in (DATA.parents[3] / "docs" / "debugging.md").read_text("utf-8")
-    assert lines[10].startswith("     Risk: the restarts cause one short election. Restart one node at a time")
-    assert lines[11:13] == ["     leader last.", "       --pre-vote=true"]
+    assert lines[10].startswith("     Risk: a restart can stop the cluster if another node is down.")
+    assert lines[11].endswith("Restart the leader last: this causes one short election.")
+    assert lines[12] == "       --pre-vote=true"
 
 
 def test_markdown() -> None:

@@ -36,7 +36,7 @@ def test_each_placeholder_in_a_command_is_explained(source: str, directory: str)
         ("torn-35", "its Raft log on disk (the WAL), a record has an impossible length"),
         ("emptymajority-35", "Otherwise: Stop all nodes."),
         ("torn-35", "Then: The cluster has another problem: data is missing on n1. Look for the old"),
-        ("forcenew-35", "If other nodes are down, start them with their old data."),
+        ("forcenew-35", "and then start the other nodes with their old data."),
     ],
 )
 def test_the_main_finding_has_each_step_of_the_repair(name: str, words: str) -> None:

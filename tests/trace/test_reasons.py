@@ -188,6 +188,14 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
         [happens(e.BecameLeader, "n2", 1), happens(e.BecameFollower, "n2", 2), TIMEOUT],
         [(2, "as a result, n2 was no longer the leader")],
     ),
+    "the election timeout of an old leader that saw two higher terms": (
+        [happens(e.BecameLeader, "n2", 1), *(happens(e.BecameFollower, "n2", term) for term in (2, 3)), TIMEOUT],
+        [(2, "as a result, n2 was no longer the leader")],
+    ),
+    "an election timeout, by a message of a leader that had already stepped down": (
+        [happens(e.BecameFollower, "n1", 3), FOLLOWS_N1, happens(e.BecameFollower, "n1", 4), TIMEOUT],
+        [(2, "after this, n2 heard from no leader for some time")],
+    ),
     "the election timeout of a leader that has restarted": (
         [happens(e.BecameLeader, "n2", 1), happens(e.NodeRestarted, "n2"), happens(e.BecameFollower, "n2", 1), TIMEOUT],
         [(3, "after its restart, n2 was not the leader")],

@@ -1150,10 +1150,27 @@ def test_the_table_of_nodes_says_that_an_id_comes_from_the_member_list():
     assert "ID in the member list" in reader.view.text
 
 
+@pytest.mark.parametrize(("outage", "warns"), [("copyvote-34", True), ("addkill-34", False)])
+def test_the_debugger_warns_of_wrong_names_if_a_process_has_the_id_of_another_node(outage, warns):
+    reader = dropped(*sorted((OUTAGES / outage).iterdir()))
+
+    assert ("under the name of the wrong node" in reader.view.text) is warns
+
+
+def test_the_advice_for_another_finding_points_to_the_main_finding():
+    reader = dropped(*sorted((OUTAGES / "addkill-34").iterdir()))
+
+    reader.use("n1 ended suddenly. raftlab can't tell why.")
+
+    assert "Do this first" not in reader.view.text
+    assert "Begin with the advice for the main finding" in reader.view.text
+    assert texts(reader, "also")[0].startswith("Main finding")
+
+
 def test_a_line_of_a_log_file_is_a_quotation_under_a_plain_title():
     reader = dropped(*sorted((OUTAGES / "copykill-34").glob("*.gz")))
 
-    assert texts(reader, "sentence")[0].startswith("The process has the ID of")
+    assert texts(reader, "sentence")[0].startswith("The process at n3's address has the ID of")
     assert "ID mismatch" in texts(reader, "blockquote")[0]
     reader.use("All events")
     assert any("logs a warning. ignored streaming request" in it for it in texts(reader, "event"))

@@ -123,6 +123,8 @@ def has_another_id(case: Case) -> bool:
         case.mark("owner_panic", history.first("entries-missing", owner, case.start_us, case.end_us + OLD_NEWS))
         down = history.last("down", owner)
         case.values["owner_can_be_down"] = owner not in history.files or bool(down and "back" not in down.marks)
+    if (stop := case.marks.get("stop")) and (start := history.last("started", writer, stop.at_us, case.first.at_us)):
+        case.mark("start", start if history.is_one_process(start, case.first) else None)
     case.values["copy_can_run"] = case.node not in stopped_copy(history)
     return case.values["owner"] != case.node and not history.first("removed", case.node, end_us=case.first.at_us)
 

@@ -250,6 +250,7 @@ def needs_the_new_voter(case: Case) -> bool:
     downs = [history.period("down", name, case.start_us) for name in case.values["also"]]
     only_stopped = all(it and it.values["how"] == "signal" and "back" not in it.marks for it in downs)
     case.values["only_stopped" if only_stopped else "state_unknown"] = True
+    case.mark("crashed", next((it for it in downs if it and it.values.get("is_crash")), None))
     if stop := next((it for it in downs if it and it.values["how"] == "signal"), None):
         case.mark("stopped", stop)
         case.mark("restarted", stop.marks.get("back") if stop.end_us <= case.end_us else None)

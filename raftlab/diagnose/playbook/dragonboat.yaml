@@ -8,7 +8,7 @@ signs:
 
 advice:
   returning-node:
-    - text: Turn on `PreVote` and `CheckQuorum` for this shard on every node. Restart the nodes one by one. Wait until each node is healthy before you restart the next node.
+    - text: Turn on `PreVote` and `CheckQuorum` for this shard on every node. When all nodes are running, restart them one by one. Wait until each node is healthy before you restart the next node.
       reason: With PreVote, a node that is cut off doesn't raise its term.
   empty-disk: &replace
     - text: Remove {node} from the shard. Then add it again with a new replica ID.

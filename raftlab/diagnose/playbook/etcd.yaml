@@ -171,7 +171,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   wrong-id:
     - text: "List the nodes with the command below. Compare their addresses with the real addresses of your machines. Don't remove {owner}."
       command: etcdctl member list -w table
-      reason: Correct a wrong address with `etcdctl member update`.
+      reason: "Correct a wrong address with `etcdctl member update`. If all addresses are right, {node} probably has a copy of {owner}'s data."
     - text: "{?copy_can_run}If {node} has a copy of {owner}'s data, stop {node}."
       reason: "Risk: if another node is down, the cluster can lose its majority until that node runs again."
     - text: "{?owner_can_be_down}If {owner} is down, start it with its old data."
@@ -296,7 +296,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "Find out where the signal came from: a person, a watchdog, or a bug in the program."}
     - text: "{?not_back}Start {node} with its old data."
   short-timeout: &timers
-    - text: Give all nodes the same `--heartbeat-interval` and `--election-timeout`. Restart the nodes one by one. Wait until each node is healthy before you restart the next node.
+    - text: Give all nodes the same `--heartbeat-interval` and `--election-timeout`. When all nodes are running, restart them one by one. Wait until each node is healthy before you restart the next node.
       reason: By default, the interval is 100 ms and the timeout is 1000 ms. The timeout should be at least 10 times as long as a round trip between two nodes.
   rare-heartbeats: *timers
   access-denied:
@@ -416,7 +416,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: With this flag, the node removes all other nodes from its cluster at each restart.
     - text: "{?only_one}{?some_left}Remove `--force-new-cluster`. If other nodes still run with their old data, stop {node} at once."
       reason: While both clusters accept requests, their data becomes more and more different.
-    - text: "{?only_one}{?no_side_chosen}Choose whose data you keep: the old cluster or {node}'s cluster. If you choose the old cluster, stop {node}. If other nodes are down, start them with their old data."
+    - text: "{?only_one}{?no_side_chosen}Choose whose data you keep: the old cluster or {node}'s cluster. If you choose the old cluster, stop {node}, and then start the other nodes with their old data."
       wipes: true
       reason: "After you stop {node}, keep a copy of its data. Don't start {node} with this data: the other nodes would stop. When the old cluster has a leader, remove {node} from this cluster and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Risk: with the old cluster, you lose the changes that only {node} has. This includes changes that {node} confirmed to a client."
     - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, add the other nodes to it with empty directories."
@@ -437,7 +437,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       forbids_restart: true
       command: openssl x509 -noout -dates -in PEER.crt
       reason: A restart closes the connections that still work. With kubeadm, `kubeadm certs renew all` replaces the certificates.
-    - text: If the errors continue, restart the nodes one by one. Wait until each node is healthy before you restart the next node.
+    - text: If the errors continue, start each node that is down. Then restart the other nodes one by one. Wait until each node is healthy before you restart the next node.
     - text: If no certificate has expired, check the dates of the CA file and the clock of every node.
       is_fallback: true
   trusts-nobody: &certificates
@@ -445,7 +445,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
       reason: A certificate must list the node's address. The certificate must also allow both server and client authentication.
     - text: "{?unknown_ca}If an intermediate CA signed the certificate, add that CA's certificate to the end of the certificate file."
-    - text: If you are changing the CA, put the old CA and the new CA into the CA file of every node. Restart the nodes one by one. Wait until each node is healthy before you restart the next node.
+    - text: If you are changing the CA, put the old CA and the new CA into the CA file of every node. When all nodes are running, restart them one by one. Wait until each node is healthy before you restart the next node.
     - text: If a certificate is wrong or has expired, replace it and restart its node.
       reason: If you use kubeadm, run `kubeadm certs renew all`.
   certificate-early:
@@ -548,7 +548,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl member list -w table
       reason: "If {node} isn't in the list, run `etcdctl member add` first."
   already-running:
-    - {text: Find the other process., command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process until you know whether it is a working node.}
+    - {text: "Find the other process on {node}'s machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process until you know whether it is a working node.}
     - text: "{?address}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."
       reason: If you change the port that other nodes connect to, also run `etcdctl member update`.
   version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: "Upgrade only one minor version at a time. To return to an older minor version, it isn't enough to replace the program."}]
@@ -563,7 +563,6 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: If a voter will never start, remove it. Next time, use `--learner` when you add a node.
     - text: "{?not_back}{?only_stopped}Start {also} with <also:its|their> old data."
     - text: "{?not_back}{?state_unknown}Check whether {also} <also:is|are> running. If a node is down, start it with its old data."
-      reason: If the node can't start, or runs but doesn't answer, give raftlab its log file.
     - text: "{?not_back}{?also}When the cluster has a leader again, remove {new}. If this works, skip all later steps."
       command: "etcdctl member remove {new_id}"
     - text: "{?not_back}If there is still no leader and {new} isn't running, start {new} with `--initial-cluster-state=existing`. The cluster expects {new} at `{new_address}`."
@@ -622,8 +621,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: --pre-vote=true
       reason: >-
         With PreVote, a slow or cut-off node can't disturb a working leader. The flag exists in etcd 3.4 and newer.
-        Risk: the restarts cause one short election. Restart one node at a time, and wait until it is healthy. Restart the leader last.
-    - text: "{?not_our_cut}Find out why {node} started elections."
+        Risk: a restart can stop the cluster if another node is down. So begin only when all nodes are running.
+        Restart one node at a time, and wait until it is healthy. Restart the leader last: this causes one short election.
+    - text: "{?cause_unknown}Find out why {node} started elections."
       reason: "Check the network from the leader to {node}. Also check whether {node}'s CPU or disk was too busy."
   rolling-restart:
     - text: "If you want etcd {version}, install it on {unchanged}, too."

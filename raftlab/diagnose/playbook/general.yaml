@@ -21,7 +21,7 @@ advice:
       reason: raftlab doesn't know this error, so it can't name the cause.
     - text: "Copy {node}'s data before you change anything. Don't restart the nodes that still work."
   disk-error:
-    - text: "{?size_limit}Check whether {node}'s process has a limit for file sizes. Look at `ulimit -f`, or at `LimitFSIZE` in systemd."
+    - text: "{?size_limit}If {node}'s process has a limit for file sizes, raise this limit. Look at `ulimit -f`, or at `LimitFSIZE` in systemd."
     - {text: "Check that {node}'s disk has free space and reports no errors.", command: df -h; dmesg | tail, reason: Don't delete files in the data directory.}
     - text: "{?ends}{?not_back}When the disk works and has free space, start {node} with its old data."
   damaged-files:

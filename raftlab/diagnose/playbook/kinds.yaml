@@ -66,12 +66,13 @@ wrong-id:
     - "The process at {node}'s address had the ID of {owner}."
   effect: "The files show this at {first.time}. The process used {owner}'s data or a copy of it, or the address was wrong."
   steps:
-    first: "The process has the ID of {owner}. So it refuses a connection from a node that expects {node}."
+    first: "The process at {node}'s address has the ID of {owner}. So it refuses a connection from a node that expects {node}."
     stop: &stops [*begins, "{?stop.seen}{?stop.is_crash}{stop.witness} loses contact with {node}. Probably {node}'s process has ended suddenly.", "{?stop.seen}{?stop.is_crash}{node} seems to end suddenly.", "{?stop.seen}{node} stops."]
     panic:
       - "{?copy_fails}The process at {node}'s address stops. The leader expects {owner}'s newest entries there, but they are missing."
       - "A process with {owner}'s ID stops: it lacks entries that {owner} had confirmed."
     owner_panic: "{owner_panic} stops: the leader expects entries that {owner_panic} doesn't have."
+    start: "The process at {node}'s address starts."
 empty-majority:
   until: unknown
   sign: wiped
@@ -291,7 +292,7 @@ forced-new-cluster:
     - "{node} was started with `--force-new-cluster`, and formed a cluster without the other nodes."
   together: "{nodes} were started with `--force-new-cluster`. Each node formed its own cluster."
   effect: ["{?rival}From {time} on, two clusters could accept writes. Each cluster had its own data.", "From {time} on, {node} was in its own, separate cluster. {gone} stopped because of this.", "From {time} on, {node} was in its own, separate cluster."]
-  steps: {first: "{node} removes all other nodes from its cluster.", told: ["{told} learns that it was removed, and stops. The same happens to {also_told}.", "{told} learns that it was removed, and stops."], rival: "{rival} is still running. The files don't show that it has stepped down.", stop: *stops, elected: "{elected} is the only voter in its cluster, and elects itself."}
+  steps: {first: "{node} starts with this flag, and removes all other nodes from its cluster.", told: ["{told} learns that it was removed, and stops. The same happens to {also_told}.", "{told} learns that it was removed, and stops."], rival: "{rival} is still running. The files don't show that it has stepped down.", stop: *stops, elected: "{elected} is the only voter in its cluster, and elects itself."}
 certificate-expired:
   until: works-again
   about: peer
@@ -1009,6 +1010,7 @@ new-voter-missing:
     restarted: "{restarted} restarts."
     failed: "{node}'s connection to {failed.peer} fails: `{failed.error}`."
     back: *follows
+    crashed: "{?crashed.seen}{crashed.witness} loses contact with {crashed}. Probably {crashed}'s process has ended suddenly."
 all-cut-off:
   symptom: true
   sign: search

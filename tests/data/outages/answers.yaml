@@ -286,6 +286,12 @@ slowlinks-34:
 addghost-34:
 - Somebody added node 98fe54c5cd3f474, but it didn't answer. n3 didn't answer either, so leader n2 lost its majority.
 - n3 was stopped with a signal.
+addkill-34:
+- Somebody added node 40cfea60cc3490d0, but it didn't answer. n1 didn't answer either, so leader n2 lost its majority.
+- n1 ended suddenly. raftlab can't tell why.
+copyvote-34:
+- The process at n2's address had the ID of n3.
+- n3 started elections although the cluster had a leader. n3's higher term made the leader step down.
 copyrun-34:
 - The process at n3's address had the ID of n2.
 delayed-34:

@@ -23,13 +23,13 @@ from raftlab.core.events import (
 )
 from raftlab.core.model import UNKNOWN, Cluster, Status, is_etcd_id, original_name
 from raftlab.core.screen_text import screen_text
-from raftlab.diagnose.answer import Finding, Step
+from raftlab.diagnose.answer import MIXED_IDS, Finding, Step
 from raftlab.diagnose.periods import Period
 from raftlab.diagnose.playbook import kinds
 from raftlab.language import listed, sentences, tr
 from raftlab.scene.colours import term_line
 from raftlab.scene.moment import Moments
-from raftlab.scene.picture import UNTOLD, Picture, Row, short_name, snapshot_text
+from raftlab.scene.picture import Picture, Row, short_name, snapshot_text
 from raftlab.scene.reach import members
 from raftlab.scene.scene import Scene
 from raftlab.session import Lane, Opened
@@ -375,7 +375,7 @@ class Stepper:
         if above:
             moment = tag("div.pictures", above, moment)
         note = self._name_note(tag("div", words, quote, panel))
-        body = tag("div.panel-body", panel, note, data_reveal=self._panel_reveals or None)
+        body = tag("div.panel-body", self._id_warning(), panel, note, data_reveal=self._panel_reveals or None)
         panels = tag("div.panels", tag("div.panel-names", tabs), body)
         return tag("section.stepper", moment, panels, aria_label=tr("The events"))
 
@@ -390,6 +390,12 @@ class Stepper:
 
     def _has_two_clusters(self) -> bool:
         return any(kinds()[it.kind].sign == "other-cluster" for it in self.findings() if it.kind in kinds())
+
+    def _id_warning(self) -> Child:
+        """Return a warning if a process has the ID of another node. Log lines name other nodes only by their IDs."""
+        finding = next((it for it in self.findings() if it.kind in MIXED_IDS), None)
+        text = tr("So a message or a vote can appear here under the name of the wrong node.")
+        return finding is not None and tag("p", tag("b", marked(sentences(screen_text(finding.headline), text))))
 
     def _name_note(self, visible: Element) -> Child:
         """Return a note that explains a node name such as "n1+", if the picture or `visible` has such a name."""
@@ -645,8 +651,8 @@ def _notes(shown: Picture, group: str, without_lines: Sequence[str] = ()) -> Chi
     if absent := [it for it in without_lines if it not in drawn]:
         text = tr("The picture leaves out the nodes without log lines: {nodes}.", nodes=listed(absent))
         notes.append(screen_text(text))
-    if any(row.last == UNTOLD for row in shown.rows):
-        notes.append(tr("`?` means that raftlab doesn't know this value."))
+    if any(row.term is None for row in shown.rows):
+        notes.append(tr("`?` means that raftlab doesn't know the node's term."))
     if any(row.is_stopped for row in shown.rows):
         notes.append(tr("A grey square marks a node that has stopped, or that is still starting."))
     candidates = {row.name for row in shown.rows if row.role == "candidate"}
