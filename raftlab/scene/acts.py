@@ -378,7 +378,7 @@ class Director:
         end = replace(end, rows=rows, columns=start.columns)
         term = beat.facts["term"]
         text = tr("term {term}", term=term)
-        return Act(start, end, (Flight("term", sender, node, text, term, back=_is_forward(start, node)),))
+        return Act(start, end, (Flight("term", sender, node, text, term, back=_is_forward(start, node), stays=True),))
 
     def transfer(self, beat: Beat) -> Act:
         """Show how a leader asks another node to become the leader."""
@@ -507,7 +507,7 @@ class Director:
     def delete(self, beat: Beat) -> Act:
         """Show how followers delete their conflicting entries and store the leader's entries instead."""
         facts = beat.facts
-        node, who, index = facts["node"], facts["nodes"], facts["index"]
+        node, who, index = facts["node"], (*facts["nodes"], *facts["only_store"]), facts["index"]
         lost = tuple((index, term) for index, term, _ in facts["lost"])
         # The columns end one entry after `near`. They must include as many deleted entries as possible.
         last = min(max((at for at, _ in lost), default=index), index + self.stage.width - 1)

@@ -141,13 +141,13 @@ class Drawing:
         for place, term in enumerate(terms):
             x = 72 + place * (width + 8)
             if place == beat:
-                found.append(Box(f"beat {place}", 1, x, 1013, width, 18, 9, term_colour(term)))
+                found.append(Box(f"beat {place}", 1, x, 1029, width, 18, 9, term_colour(term)))
             elif place < beat:
-                found.append(Box(f"beat {place}", 0.55, x, 1017, width, 10, 5, term_colour(term)))
+                found.append(Box(f"beat {place}", 0.55, x, 1033, width, 10, 5, term_colour(term)))
             else:
-                found.append(Box(f"beat {place}", 1, x + 1, 1018, width - 2, 8, 4, "", theme.faint, 2))
+                found.append(Box(f"beat {place}", 1, x + 1, 1034, width - 2, 8, 4, "", theme.faint, 2))
         clock = f"{scene.at_us / 1e6:.3f} s"
-        return [*found, Text("clock", 1, 1848, 1035, clock, 36, theme.muted, "end", mono=True)]
+        return [*found, Text("clock", 1, 1848, 1051, clock, 36, theme.muted, "end", mono=True)]
 
     def _has_room(self, picture: Picture, question: Question) -> bool:
         """Return whether the options fit into the free space at the left of the picture."""

@@ -21,6 +21,8 @@ if TYPE_CHECKING:
 
 PLACES: Final = 6
 """One page of the list shows this many scenes."""
+_KEYS_IN_LINE: Final = 6
+"""The last line of hints has at most this many keys. The other keys go into a line above it."""
 
 Key = tuple[str, str]
 """The name of a key and what the key does. Such hints appear at the bottom of the picture."""
@@ -32,6 +34,7 @@ class View(Struct, frozen=True):
     Attributes:
         slide: A title slide has these two lines: a title, and a smaller line above it.
         heading: This title of the scene appears above the sentence.
+        is_rule: If true, the sentence is the scene's rule, and gets a frame.
         titles: These scenes are on the current page of the list. `pictures` has their previews.
         first: This is the number of the first scene on the page, from 0.
         node: The row of this node is highlighted.
@@ -43,6 +46,7 @@ class View(Struct, frozen=True):
     scene: Scene | None = None
     slide: tuple[str, str] | None = None
     heading: str = ""
+    is_rule: bool = False
     black: bool = False
     titles: tuple[str, ...] = ()
     pictures: tuple[Scene, ...] = ()
@@ -88,11 +92,13 @@ class Hall:
         moving = frame.moving
         if view.keys:
             moving = [shape for shape in moving if not shape.key.startswith(("beat", "clock"))] + self._keys(view)
+        if view.is_rule:
+            moving = [*self._rule_frame(), *moving]
         if view.heading:
             moving = [Text("title", 1, 72, 56, view.heading, 30, self.theme.muted), *moving]
         has_text = any(shape.key == "text 0" for shape in frame.still)  # A slide's text leaves no room for a reason.
         if view.message and not (has_text and view.keys):
-            hidden, y = (("beat", "clock"), 1035) if has_text else (("reason",), 172)
+            hidden, y = (("beat", "clock"), 1051) if has_text else (("reason",), 172)
             moving = [shape for shape in moving if not shape.key.startswith(hidden)]
             size = size_to_fit(view.message, 38, 1776)
             moving.append(Text("message", 1, 72, y, view.message, size, self.theme.ink))
@@ -107,25 +113,40 @@ class Hall:
         return self._drawing.x_of(scene.after, name) - 65, y - height / 2, 130, height
 
     def _lit_row(self, scene: Scene, name: str) -> list[Shape]:
-        """Highlight the row of the chosen node."""
+        """Highlight the chosen node and its log. Bars and options are further left."""
         height, y = self._drawing.row_of(scene.after, name)
-        return [Box("row", 1, 40, y - height / 2 + 2, 1840, height - 4, 24, self.theme.lit, self.theme.slot, 3)]
+        x = self._drawing.x_of(scene.after, name) - 84
+        return [Box("row", 1, x, y - height / 2 + 2, 1880 - x, height - 4, 24, self.theme.lit, self.theme.slot, 3)]
+
+    def _rule_frame(self) -> list[Shape]:
+        """Draw a golden frame with a title around the sentence."""
+        return [
+            Box("title frame", 1, 44, 10, 1832, 126, 18, self.theme.lit, self.theme.gold, 4),
+            Text("title", 1, 72, 52, tr("Remember this rule"), 34, self.theme.gold, bold=True),
+        ]
 
     def _keys(self, view: View) -> list[Shape]:
-        """Draw the hints for keys at the bottom of the picture."""
-        theme, found, x = self.theme, list[Shape](), 72.0
+        """Draw the hints for keys at the bottom of the picture, in one or two lines."""
         if view.node is not None:
-            found.append(Text("keys node", 1, x, 1035, view.node, 40, theme.ink, bold=True))
-            x += width_of(view.node, 40, bold=True) + 40
-        widths = [max(52, width_of(key, 36, bold=True) + 32) for key, _ in view.keys]
-        needed = sum(widths) + sum(width_of(words, 38) + 64 for _, words in view.keys)
+            name = Text("keys node", 1, 72, 1051, view.node, 40, self.theme.ink, bold=True)
+            return [name, *self._key_line(view.keys, 112 + width_of(view.node, 40, bold=True), 1008)]
+        upper, lower = view.keys[:-_KEYS_IN_LINE], view.keys[-_KEYS_IN_LINE:]
+        found = self._key_line(upper, 72, 946) + self._key_line(lower, 72, 1008)
+        if upper:  # The upper line needs the place of the tickets and of a bar's label.
+            return [Box("keys", 1, 44, 934, 1868, 142, 18, self.theme.ground, self.theme.slot, 3), *found]
+        return found
+
+    def _key_line(self, keys: tuple[Key, ...], x: float, y: float) -> list[Shape]:
+        theme, found = self.theme, list[Shape]()
+        widths = [max(52, width_of(key, 36, bold=True) + 32) for key, _ in keys]
+        needed = sum(widths) + sum(width_of(words, 38) + 64 for _, words in keys)
         scale = min(1, (1920 - x) / max(1, needed))  # Many hints get smaller, so that all of them fit.
-        for (key, words), whole in zip(view.keys, widths, strict=True):
+        for (key, words), whole in zip(keys, widths, strict=True):
             width = whole * scale
             found += [
-                Box(f"key {key}", 1, x, 992, width, 56, 12, theme.lit, theme.slot, 3),
-                Text(f"key {key} text", 1, x + width / 2, 1033, key, 36 * scale, theme.ink, "middle", bold=True),
-                Text(f"key {key} words", 1, x + width + 16 * scale, 1034, words, 38 * scale, theme.ink),
+                Box(f"key {key}", 1, x, y, width, 56, 12, theme.lit, theme.slot, 3),
+                Text(f"key {key} text", 1, x + width / 2, y + 41, key, 36 * scale, theme.ink, "middle", bold=True),
+                Text(f"key {key} words", 1, x + width + 16 * scale, y + 42, words, 38 * scale, theme.ink),
             ]
             x += width + (width_of(words, 38) + 64) * scale
         return found

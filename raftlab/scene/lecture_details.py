@@ -133,12 +133,11 @@ def with_answer(picture: Picture, beat: Beat) -> Picture:
     return replace(picture, client=replace(picture.client, words=words))
 
 
-def with_cause_and_buyer(act: Act, leader: str) -> Act:
-    """Return the animation of a leader that steps down. The message and the waiting buyer stay in the picture."""
+def with_last_buyer(act: Act, leader: str) -> Act:
+    """Return the animation of a leader that steps down. The waiting buyer stays in the picture."""
     # The message stops at the place of the voter's label.
     rows = tuple(replace(row, group="") if row.name == leader else row for row in act.end.rows)
-    flights = tuple(replace(it, stays=True) for it in act.flights)
-    return with_buyers_of(replace(act, end=replace(act.end, rows=rows), flights=flights), [leader])
+    return with_buyers_of(replace(act, end=replace(act.end, rows=rows)), [leader])
 
 
 def with_buyers_of(act: Act, leaders: Collection[str]) -> Act:

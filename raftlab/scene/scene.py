@@ -22,9 +22,9 @@ from raftlab.scene.lecture_details import (
     with_answer,
     with_buyers,
     with_buyers_of,
-    with_cause_and_buyer,
     with_details,
     with_groups,
+    with_last_buyer,
     with_named_nodes,
 )
 from raftlab.scene.picture import Picture, Stage
@@ -247,7 +247,7 @@ class Show:
         if number not in self._acts:
             act = self._whole_act(number)
             if self.is_lecture and self.beats[number].kind == "down.term":
-                act = with_cause_and_buyer(act, self.beats[number].facts["node"])
+                act = with_last_buyer(act, self.beats[number].facts["node"])
             if self.is_lecture and self._follows_action and self.beats[number].kind == "fault":
                 act = with_buyers_of(act, [row.name for row in act.end.rows if row.status == "crashed"])
             if self.is_lecture and not self._follows_action and self.beats[number].kind == "entry.send":

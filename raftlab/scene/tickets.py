@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 _LEFT: Final = 720
 """The tickets begin at this x, so that they don't touch a bar or a leader in the lowest row."""
-_TOP: Final = 946
+_TOP: Final = 956
 _SIZE: Final = 34
 
 

@@ -265,7 +265,7 @@ class Player:
             self.lane, self.show = lane, show
             self.go(beat)
         else:
-            self.rewind()
+            self.go(0)
             return False
         return True
 

@@ -38,15 +38,18 @@ KEYS: Final[tuple[Key, ...]] = (
     ("/", tr_as("action", "cut")),
     ("x", tr("repair")),
     ("u", tr("undo")),
+)
+"""The help (key `?`) lists these keys, after the numbers of the nodes."""
+_LAST_KEYS: Final = (
+    ("PageUp", tr_as("key", "back")),
+    ("F5", tr("full screen")),
     ("b", tr("black screen")),
     ("s", tr("scenes")),
     ("esc", tr("close")),
 )
-"""The help (key `?`) lists these keys, after the numbers of the nodes."""
-_LAST_KEYS: Final = (("PageUp", tr_as("key", "back")), ("F5", tr("full screen")), *KEYS[-3:])
 """The help lists these keys in the last picture."""
 _WATCHING_KEYS: Final = (("PageDown", tr("go on")), *_LAST_KEYS)
-"""The help lists these keys if the teacher can't change the picture."""
+"""The help lists these keys in all other pictures."""
 _FREE_SEATS: Final = "zvutsrqpnmkjhgfedcba"
 """The teacher buys these seats with the key `w`. The lecture's own buyers want the seats w, x and y."""
 _NODE_FIRST: Final = tr("Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.")
@@ -179,8 +182,10 @@ class Presenter:
             self._play(key)
 
     def show_title(self) -> None:
-        """Show the title slide of the lecture. Do nothing if the scenes don't belong to a lecture."""
+        """Show the title slide of the lecture. Without a lecture, show the result of the first beat."""
         self.slide = "lecture" if self.part.lecture else ""
+        if not self.slide:
+            self.player.finish()
 
     def _leave_slide(self, key: str) -> None:
         if key in NEXT and self.slide == "lecture":
@@ -204,7 +209,7 @@ class Presenter:
             self._back()
         elif key == "home":
             self.shows_rules = False
-            player.rewind()
+            player.go(0)
         elif key == "end" and isinstance(player, RealPlayer):
             player.skip_to_now()
         elif key == "end":
@@ -493,8 +498,12 @@ class Presenter:
 
     # -- what the students see ------------------------------------------------------------------------------------
 
+    def _watching_keys(self) -> tuple[Key, ...]:
+        """Return the keys that don't change the cluster."""
+        return (("End", tr("all rules")), *_WATCHING_KEYS) if self._rules else _WATCHING_KEYS
+
     def _title_slide(self) -> View:
-        keys = _WATCHING_KEYS if self._helping else ()
+        keys = self._watching_keys() if self._helping else ()
         if self.slide == "lecture":
             return View(slide=self.part.lecture, keys=keys or (_WATCHING_KEYS[0], ("?", tr_as("keyboard", "Keys"))))
         number, count = self._planned.index(self.part) + 1, len(self._planned)
@@ -549,8 +558,8 @@ class Presenter:
             rule = (("o", tr("rule on")),) if self._with_rule else rule
             keys = tuple(it for it in KEYS if it[0] != "u" or self.player.lane.can_fork)
             if not self.player.can_act:
-                return View(scene, keys=(*_WATCHING_KEYS, *rule), message=_ONLY_WATCH)
-            return View(scene, keys=(self._node_hint(), *keys, *rule), message=_NODE_FIRST)
+                return View(scene, keys=(*rule, *self._watching_keys()), message=_ONLY_WATCH)
+            return View(scene, keys=(self._node_hint(), *keys, *rule, *self._watching_keys()), message=_NODE_FIRST)
         if self._is_back:
             sentence = tr("We return to the moment before your change.")
             scene = replace(scene, sentence=sentence, reason=scene.sentence)
@@ -561,4 +570,4 @@ class Presenter:
             keys = (self._node_hint(), ("c", tr("crash"))) if self.part.is_live else ()
             heading = "" if self.part.lecture else self.part.title  # A title slide has shown the title.
             return View(scene, heading=heading, keys=keys, message=self._message)
-        return View(scene, message=self._message)
+        return View(scene, message=self._message, is_rule=bool(self.part.rule) and scene.sentence == self.part.rule)

@@ -38,8 +38,8 @@ APART = "partition: [[n1, n2], [n3]]"
         (5, "", "100 partition: [[n1], [n2], [n3, n4, n5]]", "and from each other", "from the others."),
         (3, "", "100 set: {max-inflight-msgs: 2, back-off: by-term}", "`max-inflight-msgs` is 2", "by_term"),
         (3, "", "100 set: {separate-heartbeats: true}", "`separate-heartbeats`", "separate_heartbeats"),
-        (3, "", "100 propose: x=1|300 propose: x=2|315 crash: n2|315 crash: n3", "entry earlier", "sends `x=2`. n"),
-        (3, "", "300 propose: x=2|315 crash: n2|315 crash: n3", "confirmed the entry earlier", "confirms `x=2`"),
+        (3, "", "100 propose: x=1|300 propose: x=2|315 crash: n2|315 crash: n3", "already sent", "sends `x=2`. n"),
+        (3, "", "300 propose: x=2|315 crash: n2|315 crash: n3", "already sent a confirmation", "confirms `x=2`"),
         (3, "batch-delay: 40ms", "100 propose: x=1", "n1 commits `x=1`", "and sends it"),
         (
             5, "membership: single", "50 propose: x=1|100 members: [n1, n2, n3, n4]|140 members: [n1, n2, n3]|"
@@ -90,7 +90,7 @@ APART = "partition: [[n1, n2], [n3]]"
             3, "max-entries-per-message: 1", f"100 crash: n3|{FOUR}|300 restart: n3|370 transfer: n2",
             "n2 becomes", "4 missing entries. Leader n2",
         ),
-        (3, "", f"{LEARNER}|200 propose: x=1|216 crash: n1", "on 3 of 3 voters", "3 of 3 nodes"),
+        (3, "", f"{LEARNER}|200 propose: x=1|216 crash: n1", "3 of 3 voters have", "3 of 3 nodes"),
         (3, "", f"{LEARNER}|200 crash: n2|200 pause: n4", "2 of 3 voters still run", "stays the same"),
         (2, "batch-delay: 200ms", "100 crash: n2|110 propose: x=1|120 crash: n1", "n1 stores", "n1 sends"),
         (3, "read-mode: log", "100 partition: [[n2, n3]]|110 read: x|500 heal:", "can't answer", "refuses the read"),

@@ -16,6 +16,7 @@ from raftlab.core.scenario import StoryLine
 from raftlab.scene.colours import DARK
 from raftlab.scene.hall import Hall, View
 from raftlab.scene.scene import Show
+from raftlab.scene.shapes import Box, Text
 from raftlab.session.opening import open_scenario
 from raftlab.session.parts import lecture_parts, recorded
 from raftlab.session.player import Player
@@ -256,7 +257,7 @@ def test_without_the_rule_the_tickets_change_in_the_step_that_says_so() -> None:
     ends = [(beat.sentence, show.act(number).end) for number, beat in enumerate(show.beats)]
 
     assert next(said for said, end in ends if "y=Bob" in end.tickets) == "n5 sells seat y to Bob."
-    assert ["x=Ann" in end.marked for _, end in ends] == [False] * 3 + [True] * (len(ends) - 3)
+    assert ["x=Ann" in end.marked for _, end in ends] == [False] * 2 + [True] * (len(ends) - 2)
 
 
 def test_without_the_rule_dan_gets_an_old_answer() -> None:
@@ -649,3 +650,49 @@ def test_the_caption_says_why_a_buyer_with_a_committed_entry_has_no_ticket(keys:
 
     reasons = [beat.reason for beat in it.player.show.beats]
     assert "Eva's entry is committed, too. But nobody has told Eva, so Eva must ask again for the ticket." in reasons
+
+
+def test_after_a_restart_brings_back_the_majority_the_cluster_sells_a_ticket() -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, "1", "c", *["pagedown"] * 3, "2", "c", "3", "c", "pagedown", "pagedown", "1", "r")
+    show = it.player.show
+
+    commits = [beat.sentence for beat in show.beats if beat.is_about("entry.commit", "entry.can")]
+    assert commits == ["n4 commits Dan's entry."]
+    assert show.act(len(show.beats) - 1).end.tickets == ("Ann", "Bob", "Eva", "Dan")
+
+
+def test_a_node_with_a_short_log_gets_the_entry_while_the_others_replace_theirs() -> None:
+    player = at_first("not-committed", "log.drop").player
+    act = player.show.act(player.beat)
+
+    assert [it.target for it in act.flights] == ["n2", "n3", "n4"]
+    assert [row.log[0].text for row in act.end.rows] == ["x=Ann", *["x=Bob"] * 4]
+
+
+def test_only_the_rule_of_a_scene_has_a_frame() -> None:
+    part = parts()["3-ann-buys"]
+    steps = range(len(part.begin().show.beats))
+    frames = [Hall(DARK).frame(at_step(part, step).view()) for step in steps]
+
+    assert [step for step in steps if any(it.key == "title frame" for it in frames[step].moving)] == [steps[-1]]
+
+
+@pytest.mark.parametrize("name", ["1-two-owners", "4-promise"])
+def test_the_help_lists_the_keys_of_a_remote_control_in_large_letters(name: str) -> None:
+    it = at_step(parts()[name], 1)
+    it.press("?")
+    shapes = Hall(DARK).frame(it.view()).moving
+    sizes = {shape.text: shape.size for shape in shapes if isinstance(shape, Text) and shape.key.startswith("key")}
+
+    assert {"PageDown", "PageUp", "F5", "End"} <= set(sizes)
+    assert min(sizes.values()) >= 32
+
+
+def test_the_highlight_of_a_chosen_node_does_not_touch_the_options() -> None:
+    it = at_first("crash-any-node", "ask")
+    it.press("2")
+    frame = Hall(DARK).frame(it.view())
+    boxes = {shape.key: shape for shape in (*frame.still, *frame.moving) if isinstance(shape, Box)}
+
+    assert boxes["row"].x > boxes["option 0"].x + boxes["option 0"].width

@@ -251,13 +251,17 @@ b: black
 w: one 0
 .: black
 escape: one 0
-?: one 0 1-3 w / x u b s esc Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.
+?: one 0 1-3 w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
+Then c crashes the node, r restarts it, and / cuts it off.
 x: one 0 The network isn't cut.
-h: one 0 1-3 w / x u b s esc Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.
+h: one 0 1-3 w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
+Then c crashes the node, r restarts it, and / cuts it off.
 home: one 0
-?: one 0 1-3 w / x u b s esc Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.
+?: one 0 1-3 w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
+Then c crashes the node, r restarts it, and / cuts it off.
 ?: one 0
-?: one 0 1-3 w / x u b s esc Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.
+?: one 0 1-3 w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
+Then c crashes the node, r restarts it, and / cuts it off.
 escape: one 0
 s: '': [One] Two
 right: '': One [Two]
@@ -458,7 +462,7 @@ def test_a_player_stays_between_the_first_and_the_last_beat() -> None:
         it.go(wanted)
         assert it.beat == beat
     assert not it.back()
-    assert it.at_ms == 0
+    assert (it.beat, it.at_ms) == (0, it.show.result_ms(0, by_key=True))
     it.go(2)
     assert not it.next()
 
@@ -821,3 +825,23 @@ def test_the_first_action_in_a_scenario_says_that_it_replaces_the_prepared_steps
 
     press(it, "4", "c")
     assert "prepared" not in it.view().message
+
+
+@pytest.mark.parametrize("key", ["home", "pageup"])
+def test_the_first_picture_agrees_with_its_sentence_and_the_next_key_goes_on(key: str) -> None:
+    it = scenario_at("figure-8", 1)
+    it.press(key)
+    assert (scene_of(it).change, scene_of(it).after.rows[0].role) == (1, "leader")
+
+    it.press("pagedown")
+    assert it.player.beat == 1
+
+
+def test_figure_8_shows_the_lost_election_as_a_step_of_its_own() -> None:
+    lost, won = (scene_of(scenario_at("figure-8", step)).after.rows[4] for step in (13, 14))
+
+    assert [(lost.role, lost.term), (won.role, won.term)] == [("candidate", 4), ("leader", 5)]
+
+
+def test_the_message_that_makes_a_leader_step_down_stays_in_the_picture() -> None:
+    assert [it.flight.text for it in scene_of(scenario_at("symmetric-partition", 12)).flying] == ["term 2"]

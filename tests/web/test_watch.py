@@ -82,11 +82,11 @@ def test_playing_stops_at_a_question_until_the_reader_answers():
 
 def test_another_run_has_its_own_address_and_none_of_the_authors_sentences():
     reader = Reader("#/watch/figure-8?step=99")
-    assert "a new leader replaced it" in reader.view.text
+    assert "the leader's own term" in reader.view.text
     reader.use("Change the seed")
     reader.use("seed", "enter", "3")
     reader.send({"key": "end"})
-    assert "a new leader replaced it" not in reader.view.text
+    assert "the leader's own term" not in reader.view.text
     reader.use("Break a rule")
     reader.use("made for this scenario")
     assert reader.now["address"] == "#/watch/figure-8?seed=3&off=commit-old-term-by-counting"
@@ -388,3 +388,10 @@ def test_a_run_with_a_broken_rule_ends_at_the_damage_and_says_what_happened():
     assert "s2 and s3 delete `x=2`." in [it.sentence for it in show.beats]
     assert show.beats[-1].sentence.startswith("s5 applies `x=3`")
     assert [end.row(name).log[1].text for name in ("s1", "s5")] == ["x=2", "x=3"]
+
+
+def test_the_first_click_in_a_presented_scenario_goes_to_the_second_step():
+    reader = Reader("#/present/scenario/figure-8")
+    reader.use("Next")
+
+    assert "step=2" in reader.now["address"]

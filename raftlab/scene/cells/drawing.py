@@ -46,9 +46,10 @@ class CellDrawing:
             painting.paint()
         else:
             painting = self._on_the_way(before, after, part)
-        if not scene.flying and (part in (0, 1) or not _walking(before, after)):  # Flying messages use the same cells.
+        is_walking = part not in (0, 1) and _walking(before, after)
+        if not scene.flying and not is_walking:  # Arrows, messages and walking nodes use the same cells.
             paint_arrows(painting)
-        paint_flights(painting, scene.flying)
+        paint_flights(painting, [it for it in scene.flying if not (it.flight.stays and is_walking)])
         if scene.question is not None:
             painting.question(scene.question, scene.lit, is_revealed=scene.is_revealed)
         self._words(painting.canvas, scene)

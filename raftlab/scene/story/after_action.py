@@ -6,6 +6,7 @@ import re
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.events import ClientAsked, MessageReceived
+from raftlab.core.model import LEADER
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, reached, runs
 from raftlab.scene.story.words import is_person, tight
@@ -43,7 +44,9 @@ def end_of_story(timeline: Timeline, action: int) -> int | None:
     Otherwise the last picture would have entries that nobody has seen arrive.
     """
     settled = max([action, *timeline.postings("BecameLeader")])
-    stored = next((at for at in timeline.postings("EntryAppended") if at > settled), None)
+    later = (at for at in timeline.postings("EntryAppended") if at > settled)
+    # A follower that catches up stores old entries, so its entries don't count.
+    stored = next((at for at in later if timeline.state(at).nodes[str(timeline.event(at).node)].role is LEADER), None)
     repeats = any(it.workload and it.workload.retry_us for it in timeline.state(action).clients.values())
     if stored is None or repeats:  # A repeated request can come much later, and it belongs to the story.
         return None

@@ -97,7 +97,7 @@ def tell(
         topic: Beats about this topic get a higher weight.
         teaches: The last beat shows these two sentences of the scenario.
         lines: The scenario's author has added these beats.
-        most: This limits the number of beats before the last beat. For `etcd up`, elections can add more beats.
+        most: This limits the number of beats before the last beat. `lines` and the elections of `etcd up` can add more.
         start: The part begins with the event at this position.
         stop: The part ends before this position. With None, it goes to the end of the run.
         whole_elections: If true, each election that the story tells has a start and a result, even beyond `most`.
@@ -130,7 +130,7 @@ def tell(
     found.append(Beat("stays", end, timeline.time_of(end), facts, 99))
     if lines:
         found = add_lines(found, lines, timeline)
-    beats = _best(found, most + 1)
+    beats = _best(found, max(most + 1, sum(it.weight >= WRITTEN for it in found)))
     if timeline.header.source == LIVE_ETCD:
         return Story(_explain_terms(_written(_whole_elections(found, beats), cluster), timeline), walk.commits)
     return Story(_written(_whole_elections(found, beats) if whole_elections else beats, cluster), walk.commits)

@@ -89,8 +89,22 @@ class Entries:
                 self._blocked(node, entries[-1])
             return
         self._stored[node.name] = (self.walk.position, node.current_term, entries)
+        self._join_deletion(node, entries)
         if node.name in self.walk.returned:
             self._catch_up(node)
+
+    def _join_deletion(self, node: Node, entries: tuple[Entry, ...]) -> None:
+        """If a node gets an entry while other nodes replace theirs with it, show this node in the same beat.
+
+        Otherwise the leader would seem to leave out a node that has nothing to delete.
+        """
+        walk = self.walk
+        drop = walk.beats[-1] if walk.beats else None
+        if drop is None or drop.kind != "log.drop" or drop.at_us != walk.now_us or node.name in drop.facts["nodes"]:
+            return
+        if node.leader == drop.facts["node"] and [it.index for it in entries] == [drop.facts["index"]]:
+            drop.facts["only_store"].append(node.name)
+            drop.position = walk.position
 
     def _blocked(self, leader: Node, entry: Entry) -> None:
         """Add a beat if a leader can't commit its new entry, because it reaches too few voters."""
@@ -199,7 +213,7 @@ class Entries:
         near = reached(walk.cluster, leader.name)
         gone = [name for name in others if name not in near]
         if is_own and gone and walk.timeline.header.source != OWN_RAFT:
-            because = tr("{node} can't reach {nodes} now. But {nodes} confirmed the entry earlier.")
+            because = tr("{node} can't reach {nodes} now. But {nodes} had already sent a confirmation.")
             because = because.format(node=leader.name, nodes=list_or_count(gone))
             if not walk.has("entry.commit"):
                 walk.note("entry.commit", **facts, because=because, situation=walk.situation)
@@ -388,7 +402,7 @@ class Entries:
         beat = walk.note(
             "log.drop", who=name, nodes=[name], what=what, because=because, node=leader, start=walk.position,
             index=event.from_index, lost=[(entry.index, entry.term, entry.text) for entry in crossed_out],
-            was_committed=is_committed,
+            was_committed=is_committed, only_store=[],
         )  # fmt: skip
         if walk.cluster.off:  # Perhaps there are two leaders. So say only whether the entries were committed.
             beat.reason = was

@@ -67,7 +67,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "entry.send": (
         6,
         tr("{node} stores {what} and sends it to the others."),
-        tr("The entry isn't safe yet: no other node has confirmed it."),
+        tr("The entry isn't safe yet: no confirmation has reached {node}."),
     ),
     "entry.yes": (6, tr("{who} confirms {what}."), "{because}"),
     "entry.commit": (7, tr("{node} commits {what}."), "{because}"),

@@ -57,9 +57,9 @@ class Lecture(Page):
         self._presenter.go(max(1, min(len(parts), number_in(address.options, "scene", 1))) - 1)
         if "without" in address.options:
             self._presenter.press("o")
-        if "scene" in address.options:
+        if {"scene", "step", "do", "without"} & set(address.options):
             self._presenter.player.finish()
-        elif not {"step", "do", "without"} & set(address.options):
+        else:
             self._presenter.show_title()
         if "rules" in address.options:
             self._presenter.show_rules()
