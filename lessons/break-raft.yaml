@@ -172,7 +172,7 @@ rules:
     protects: Leader Completeness
     also_breaks: [Election Safety, Log Matching]
     why: Here, n2 misses n1's change, and makes another change. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list. With the rule, n2 must first commit an entry of term 2. Then no leader can commit n1's change.
-    with_rule: n1 and n2 have committed no entry, so each of them refuses to change the voters. The list still has 4 voters. So n1 would also need the vote of n2 or n4, but these requests get lost here.
+    with_rule: n1 and n2 have committed no entry, so each of them refuses to change the voters. The list still has 4 voters, so n1 needs 3 votes. Here only n3 gets n1's request. So even when n3's vote arrives, n1 has only 2 votes.
     on_limits: [commands=1, depth=6]
     on_note: This search adds one command, so that a leader can commit and then change the voters. It tries only short runs, so it can miss rival changes.
   read-at-once:

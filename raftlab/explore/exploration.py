@@ -21,6 +21,7 @@ from raftlab.explore.result import Exploration, Result, SearchedRuns
 from raftlab.explore.search import Search
 from raftlab.language import shown, tr
 from raftlab.trace.query import Query
+from raftlab.trace.scope import field_hint
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -44,6 +45,16 @@ _NEEDED: Final = {
 """If a condition uses one of these fields or values, the search needs these limits. The defaults aren't enough."""
 _LEFT_OUT: Final = frozenset({"transfer_to", "catch_up", "id", "commit_at_crash"})
 """A search gives no value to these fields of a node, or ignores them when it compares states."""
+_STUCK: Final = {
+    "next_index": tr(
+        "In some steps, a leader believes that a follower has more entries than the leader itself. So the leader "
+        "can't build its next message."
+    ),
+    "commit_index": tr("In some steps, a node must apply a committed entry, but its log doesn't have this entry."),
+    "long_log": tr("In some steps, a node's log gets more entries than all leaders have created."),
+    "other": tr("In some steps, one of raftlab's own checks of a node fails."),
+}
+"""These sentences explain the reasons in `NodeStates.stuck`."""
 _SAMPLE: Final = 10_000
 """We warn if a condition has no value in some states. To stay fast, we check only this many states for this warning."""
 
@@ -100,7 +111,8 @@ class AllRuns(SearchedRuns):
             sentences.append(tr("This search checks only {guarantee}.", guarantee=shown(self.guarantee)))
         if not (path and self._is_standard):
             sentences += self._about_limits()
-        return Result(bool(path), self.done, name, timeline, self.progress(), asdict(self.limits), tuple(sentences))
+        is_complete = bool(path) or (self.done and not self.model.nodes.stuck)
+        return Result(bool(path), is_complete, name, timeline, self.progress(), asdict(self.limits), tuple(sentences))
 
     @property
     def _is_standard(self) -> bool:
@@ -169,7 +181,9 @@ class AllRuns(SearchedRuns):
         texts = [it.text for it in broken if it.invariant == name]
         is_confirmed = texts or any(it.invariant == "State Machine Safety" for it in broken)
         assert is_confirmed, f"the checker doesn't confirm that the run breaks {name}"
-        if not texts:  # After two nodes have applied different entries, the checker leaves out some other checks.
+        # After two nodes have applied different entries, the checker leaves out some other checks.
+        # For the two guarantees below, the checker's text is vague. The story names the entry and the nodes.
+        if not texts or name in ("Leader Completeness", "State Machine Safety"):
             return timeline, [tr("A run breaks {name}.", name=shown(name)), shortest]
         if name == "Linearizable Read":  # The checker's text has revision numbers, which the user doesn't see.
             return timeline, [
@@ -184,7 +198,12 @@ class AllRuns(SearchedRuns):
             yield tr("The answer is partial: the search stopped early. It has found nothing so far.")
             count = len(self.search.levels) - 1
             yield tr("Within the limits, the search has checked all runs up to step {count}.", count=count)
+            yield from self._skipped()
             yield from self._needed_limits(self.reach) if self.reach else self._needed_clients()
+        elif self.model.nodes.stuck:
+            yield tr("The answer is partial: the search skipped some steps. It has found nothing in the other runs.")
+            yield from self._skipped()
+            yield from self._needed_limits(self.reach) if self.reach else ()
         elif self.reach:
             yield tr("No run within the limits reaches `{text}` at the end of a step.", text=self.reach.text)
             yield from self._doubts(self.reach)
@@ -210,11 +229,6 @@ class AllRuns(SearchedRuns):
         if self.done:
             yield from self._never_happened()
             yield tr("With larger limits, the result can be different.")
-        if self.model.nodes.stuck:
-            yield tr(
-                "With the broken rule, raftlab's Raft code stops with an error in some steps. The search skipped these "
-                "steps. So the result says nothing about runs that have such a step."
-            )
         for variant in () if self.reach else self.off:
             if needs_clocks(variant):
                 yield tr("This search has no clocks, so it can't show what `{variant}` breaks.", variant=variant)
@@ -236,6 +250,15 @@ class AllRuns(SearchedRuns):
                     variant=variant,
                     needed=needed,
                 )
+
+    def _skipped(self) -> Iterator[str]:
+        """Yield sentences that say which steps the search has skipped, and why."""
+        if stuck := self.model.nodes.stuck:
+            yield from (_STUCK[reason] for reason in sorted(stuck))
+            yield tr(
+                "This is impossible in correct Raft, so raftlab's Raft code can't continue. The search skipped these "
+                "steps. So the result says nothing about runs that have such a step."
+            )
 
     def _doubts(self, reach: Query) -> Iterator[str]:
         """Yield warnings if the condition had no fair chance to become true."""
@@ -311,6 +334,9 @@ def _condition(text: str, limits: Limits) -> Query:
         hint = tr("{problem}. A condition can't use events, such as a crash. Ask about the nodes, as in `n1.term > 1`")
         raise QueryError(hint.format(problem=error)) from None
     nodes = limits.scenario(()).nodes
+    for field in query.unknown_fields():
+        if hint := field_hint(field):
+            raise RaftlabError(f"{tr('a node has no field {name!r}', name=field)}. {hint}")
     unknown = query.unknown_names(nodes) + query.unknown_quoted_nodes(nodes) + query.unknown_fields()
     if unknown:
         raise RaftlabError(

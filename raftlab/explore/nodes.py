@@ -44,7 +44,7 @@ class NodeStates:
     """Gives each state of a node a number, and runs the engine's rules on it (as an `engine.World`).
 
     `reactions[number, action]` is the cached result of an action. With a broken rule, an action can make an assertion
-    in the engine fail. Then the node ignores the action, and `stuck` becomes True.
+    in the engine fail. Then the node ignores the action, and `stuck` gets the reason (see `_why_stuck`).
 
     Args:
         guarantees: Only the facts for these guarantees are recorded.
@@ -76,7 +76,7 @@ class NodeStates:
         self.numbers: Numbers[Hashable] = Numbers()
         self.nodes: list[Node] = []
         self.reactions: Memo[tuple[int, Action], Reaction] = Memo(lambda key: self.react(*key))
-        self.stuck = False
+        self.stuck: set[str] = set()
         self.first = [self.number(node) for node in self._cluster.nodes.values()]
 
     def number(self, node: Node) -> int:
@@ -129,12 +129,21 @@ class NodeStates:
         except AssertionError:
             if not self._cluster.off:
                 raise
-            self.stuck = True
+            self.stuck.add(self._why_stuck(node))
             return Reaction(number)
         # Deliver to n1 last. n1 is usually the leader, and a run is clearer if a follower's vote decides.
         if len(self._sent) > 1:
             self._sent.sort(key=lambda it: it.node == "n1")
         return Reaction(self.number(node), tuple(self._sent), tuple(self._facts))
+
+    def _why_stuck(self, node: Node) -> str:
+        """Return a name for the impossible state in which the engine has stopped."""
+        last_index = node.log.last_index
+        if last_index > self._longest_log:
+            return "long_log"
+        if node.commit_index > last_index:
+            return "commit_index"
+        return "next_index" if any(it.next_index > last_index + 1 for it in node.progress.values()) else "other"
 
     def emit(self, event: Event) -> int:
         """Apply an event to the node, and record the event's facts."""

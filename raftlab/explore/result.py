@@ -49,8 +49,8 @@ class Result(Struct, frozen=True):
     """The result of a search.
 
     If `found` is True, `property` names the broken guarantee or the reached condition. `timeline` is the trace of that
-    run, if there is a trace. `complete` means that the search has finished.
-    Either it has found a shortest run, or no such run exists within the limits.
+    run, if there is a trace. `complete` means that the search has found a shortest run, or that no such run exists
+    within the limits. A search that has skipped steps and has found nothing is not complete.
     `sentences` explain the result to the user, the most important one first.
     """
 

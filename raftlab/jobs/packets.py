@@ -32,7 +32,7 @@ class Packet(Struct, frozen=True):
 
     examples: list[tuple[bytes, int, bytes]]
     columns: list[tuple[bytes, Literal[1, 2, 4]]]
-    stuck: bool
+    stuck: list[str]
 
 
 class _Table:
@@ -74,7 +74,7 @@ class Translator:
             size = np.min_scalar_type(numbers.max(initial=0)).itemsize
             columns.append((numbers.astype(f"<u{size}").tobytes(), size))
         examples, self._examples = self._examples, []
-        stuck = isinstance(self._model, ClusterModel) and self._model.nodes.stuck
+        stuck = sorted(self._model.nodes.stuck) if isinstance(self._model, ClusterModel) else []
         return Packet(examples, columns, stuck)
 
     def unpack(self, packet: Packet) -> Rows:
@@ -82,8 +82,8 @@ class Translator:
 
         A damaged packet can raise ValueError or IndexError.
         """
-        if packet.stuck and isinstance(self._model, ClusterModel):
-            self._model.nodes.stuck = True
+        if isinstance(self._model, ClusterModel):
+            self._model.nodes.stuck.update(packet.stuck)
         for before, step, after in packet.examples:
             self._learn(int.from_bytes(before), step, int.from_bytes(after))
         theirs = [np.frombuffer(data, f"<u{size}") for data, size in packet.columns]

@@ -135,7 +135,7 @@ class Director:
     def still(self, beat: Beat) -> Act:
         """Show the cluster without any movement. Each candidate has a bar with the votes that it has counted."""
         position = self.after(beat.position)
-        picture, cluster = self.show(position), self.state(position)
+        picture, cluster = self.show(position, beat.facts.get("lit", 0)), self.state(position)
         bars = list[Bar]()
         for row in picture.rows:
             votes = cluster.nodes[row.name].votes

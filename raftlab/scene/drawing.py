@@ -31,6 +31,8 @@ if TYPE_CHECKING:
 DIM: Final = 0.42
 FAINT: Final = 0.6
 _CROWN: Final = (-30, 0, -36, -34, -16, -18, 0, -42, 16, -18, 36, -34, 30, 0, -30, 0)
+_CROWN_ROOM: Final = 200
+"""Two large nodes need this distance between their middles, so that a crown fits between their rings."""
 _TAGS: Final = {ASK: "request", YES: "vote", NO: "refusal"}
 OPTION: Final = 660
 """The options of a question have this width, so a flying entry doesn't touch them."""
@@ -346,7 +348,7 @@ class Painting:
         rows, cuts = self.picture.rows, self.picture.cuts
         y = {it.name: self.y[it.name] - GAP * sum(cut <= place for cut in cuts) for place, it in enumerate(rows)}
         away = [y[row.name] - y[it.name] for it in rows if it.role != "follower"]
-        return any(0 < it < 150 or (not above and -150 < it < 0) for it in away)
+        return any(0 < it < _CROWN_ROOM or (not above and -_CROWN_ROOM < it < 0) for it in away)
 
     def _row(self, row: Row) -> list[Shape]:
         y, opacity = self.y[row.name], DIM if row.is_dim else 1.0

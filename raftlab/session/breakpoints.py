@@ -11,7 +11,6 @@ about the cluster's state alone stops the debugger when this condition becomes t
 from __future__ import annotations
 
 import re
-from difflib import get_close_matches
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.errors import QueryError
@@ -19,7 +18,7 @@ from raftlab.language import tr
 from raftlab.session.criteria import WORDS, is_criteria, parse_criteria
 from raftlab.session.search import Search, Tracks
 from raftlab.trace.query import Query
-from raftlab.trace.scope import NODE_NAMES
+from raftlab.trace.scope import field_hint
 from raftlab.view.describe import describe
 
 if TYPE_CHECKING:
@@ -272,6 +271,5 @@ def checked_query(text: str, nodes: Collection[str]) -> Query:
         )
     if fields := query.unknown_fields():
         problem = tr("a node has no field {name!r}", name=fields[0])
-        close = get_close_matches(fields[0], NODE_NAMES, 1)
-        raise QueryError(f"{problem}. {tr('Did you mean `{name}`?', name=close[0]) if close else examples}")
+        raise QueryError(f"{problem}. {field_hint(fields[0]) or examples}")
     return query

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection
 from dataclasses import dataclass
+from difflib import get_close_matches
 from functools import total_ordering
 from typing import Any, Final
 
@@ -320,3 +321,12 @@ _NODE_FIELDS = {
     "transfer_to": "transfer_to",
 }
 NODE_NAMES: Final = sorted({*_NODE_FIELDS, *_COUNTED, "role", "status", "up", "leads", "hears", "reaches", *METHODS})
+_PAPER_NAMES: Final = {"commitindex": "commit", "currentterm": "term", "votedfor": "vote", "lastapplied": "applied"}
+
+
+def field_hint(unknown: str) -> str:
+    """Return a question that suggests a node's field instead of `unknown`, or "" if no field is similar."""
+    # The paper's names come first, because `commit_index` looks more like `config_index` than like `commit`.
+    meant = _PAPER_NAMES.get(unknown.lower().replace("_", ""), unknown)
+    close = get_close_matches(meant, NODE_NAMES, 1)
+    return tr("Did you mean `{name}`?", name=close[0]) if close else ""

@@ -436,6 +436,13 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--off vote-twice --property log-matching --limit commands=2", 1, "is `x=2` on n3, but `x=1` on n1."),
         ("--off commit-old-term-by-counting --limit terms=2", 0, "terms=4"),
         ("--off append-compacted-again --limit commands=1 --limit nodes=2 --limit depth=30", 0, "skipped these steps"),
+        ("--off append-compacted-again --limit commands=1 --limit nodes=2 --limit depth=30", 0, "than all leaders"),
+        ("--off commit-past-message", 1, "But n2 has already applied `x=2` (term 2) at this index."),
+        ("--off change-before-own-commit", 1, "lacks the list of voters “n1, n2, n4”. n2 committed it as entry 1"),
+        ("--off acknowledge-past-message", 1, "`x=2` from a client, and stores it. No other node has this entry yet."),
+        ("--reach n2.commit_index>1", 2, "Did you mean `commit`?"),
+        ("--reach n2.currentTerm>1", 2, "Did you mean `term`?"),
+        ("--reach n2.trem>1", 2, "Did you mean `term`?"),
         ("--off same-timeout --limit terms=1", 0, "no clocks"),
         ("--reach len(leaders)==2", 0, "The run has 2 steps."),
         ("--reach len(leaders)>=2", 0, "different terms"),
@@ -596,3 +603,18 @@ def test_a_command_refuses_two_variants_of_one_rule(command: list[str]) -> None:
 
     assert result.exit_code == 2
     assert "`acknowledge-before-fsync` and `vote-before-fsync` change the same rule" in result.output
+
+
+@pytest.mark.parametrize("goal", [{"guarantee": "election-safety"}, {"reach": "term > 3"}])
+def test_a_search_that_skips_steps_is_not_complete_and_says_why(goal: dict[str, str]) -> None:
+    off = ("acknowledge-past-message",)
+    search = AllRuns(off, default_limits(off).changed(["commands=3", "elections=won", "terms=2"]), **goal)
+
+    while not search.done:
+        search.advance(1000)
+
+    result = search.result()
+    assert (result.found, result.complete) == (False, False)
+    assert result.sentences[0].startswith("The answer is partial")
+    assert "a follower has more entries than the leader itself" in " ".join(result.sentences)
+    assert "No run within the limits" not in " ".join(result.sentences)

@@ -212,11 +212,11 @@ def test_a_packet_tells_that_a_node_was_stuck() -> None:
     sender, receiver = in_batches(), in_batches()
     assert isinstance(sender.model, ClusterModel)
     assert isinstance(receiver.model, ClusterModel)
-    sender.model.nodes.stuck = True
+    sender.model.nodes.stuck.add("long_log")
 
     Translator(receiver.model).unpack(Translator(sender.model).pack(sender.table, 0, 0))
 
-    assert receiver.model.nodes.stuck
+    assert receiver.model.nodes.stuck == {"long_log"}
 
 
 def test_the_memory_of_local_workers_counts(others: list[Executor], monkeypatch: pytest.MonkeyPatch) -> None:

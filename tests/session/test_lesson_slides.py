@@ -6,6 +6,7 @@ from itertools import combinations
 from math import dist
 
 import pytest
+from msgspec.structs import replace
 
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing import Painting
@@ -139,9 +140,11 @@ def test_a_small_old_leader_keeps_its_crown() -> None:
     assert sum(it.key.endswith("crown") for it in (*frame.still, *frame.moving)) == 2
 
 
-def test_a_crown_stays_out_of_the_ring_of_the_leader_above() -> None:
+@pytest.mark.parametrize("row_height", [134, 150, 168, 190, 200, 223])
+def test_a_crown_stays_out_of_the_ring_of_the_leader_above(row_height: int) -> None:
     picture = Picture((Row("n1", "old"), Row("n2", "leader"), Row("n3"), Row("n4"), Row("n5")))
-    shapes = {it.key: it for it in Painting(DARK, picture, picture, WIDE).shapes()}
+    places = replace(WIDE, bottom=WIDE.top + 5 * row_height)
+    shapes = {it.key: it for it in Painting(DARK, picture, picture, places).shapes()}
 
     ring, points = shapes["n1 ring"], shapes["n2 crown"].points
     assert all(dist(it, (ring.x, ring.y)) > ring.radius for it in zip(points[::2], points[1::2], strict=True))

@@ -890,3 +890,37 @@ def test_the_list_for_a_guess_names_the_experiments_that_went_well() -> None:
 def test_an_experiment_that_another_problem_stops_says_that_its_question_has_no_answer() -> None:
     assert "without an answer" in after_experiment("lead-on-in-higher-term", "6").panel().news
     assert "without an answer" not in after_experiment("append-without-comparing", "6").panel().news
+
+
+def test_the_game_says_why_nodes_refuse_a_candidate_from_an_older_term() -> None:
+    captions = captions_after("vote-twice", "cut n3, elect n1, elect n2, heal all, elect n3")
+    assert "n1 and n2 refuse to vote for n3: they have a higher term." in captions[-2]
+
+
+def test_a_repair_without_a_cut_link_is_no_step() -> None:
+    game = game_with("vote-twice").game
+
+    with pytest.raises(CommandError, match="No link is cut"):
+        game.give(Heal())
+
+    assert not game.run.commands
+
+
+def test_a_run_that_went_wrong_offers_no_more_actions() -> None:
+    assert not after_experiment("vote-twice", "2").panel().can_act
+    assert after_experiment("read-at-once", "2").panel().can_act
+
+
+def test_the_last_picture_of_experiment_6_highlights_the_different_entry() -> None:
+    player = after_experiment("append-without-comparing", "6").game.run.player
+    player.finish()
+
+    assert player.scene().after.lit == 1
+
+
+def test_the_rule_of_2015_says_that_the_last_vote_is_still_on_its_way() -> None:
+    room = at_the_end("change-before-own-commit", "1")
+    press(room, "enter", "enter")
+
+    assert "n3's vote hasn't arrived yet" in story_of(room)[-1]
+    assert "when n3's vote arrives" in content().rules["change-before-own-commit"].with_rule

@@ -52,9 +52,7 @@ def found_beats(timeline: Timeline, stop: int) -> list[Beat]:
         _add_mistakes(steps, beats)
     # One step can break several invariants. The story ends with the invariant that the search has reported.
     for broken in ([it for it in findings if it.invariant == timeline.header.found] or findings)[-1:]:
-        sentence, facts = broken_sentence(broken), {"node": broken.node}
-        reason = broken_reason(timeline, stop - 1, broken)
-        beats.append(Beat("broken", stop - 1, timeline.time_of(stop - 1), facts, 99, sentence, reason))
+        beats.append(broken_beat(timeline, stop - 1, broken))
     return sorted(beats, key=lambda beat: beat.position)
 
 
@@ -65,17 +63,21 @@ def broken_sentence(broken: e.InvariantBroken) -> str:
     return tr("This run breaks {invariant}.", invariant=shown(broken.invariant))
 
 
-def broken_reason(timeline: Timeline, position: int, broken: e.InvariantBroken) -> str:
-    """Return a text that explains how an invariant broke. It names no revision, as the picture shows none."""
+def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) -> Beat:
+    """Return the beat that explains how an invariant broke. It names no revision, as the picture shows none."""
+    found: list[tuple[Entry, str]] = []
+    reason = tr("{sentence}.", sentence=shown(broken.text))
     if broken.invariant == "Linearizable Read":
-        return _old_answer(timeline, position)
-    if broken.invariant == "Leader Completeness":
-        for sentence in _lacking_commands(timeline, position):
-            return sentence
-    if broken.invariant == "Log Matching" and broken.node:
-        for sentence in _log_differences(timeline, position, broken.node):
-            return sentence
-    return tr("{sentence}.", sentence=shown(broken.text))
+        reason = _old_answer(timeline, position)
+    elif broken.invariant == "Leader Completeness":  # A lost command is easier to understand than other entries.
+        found = sorted(_lacking_entries(timeline, position), key=lambda it: it[0].kind != "normal")
+    elif broken.invariant == "Log Matching" and broken.node:
+        found = list(_log_differences(timeline, position, broken.node))
+    elif broken.invariant == "State Machine Safety":
+        found = list(_applied_differences(timeline, position))
+    lit, reason = next(((entry.index, sentence) for entry, sentence in found), (0, reason))
+    facts = {"node": broken.node, "lit": lit}
+    return Beat("broken", position, timeline.time_of(position), facts, 99, broken_sentence(broken), reason)
 
 
 def _old_answer(timeline: Timeline, position: int) -> str:
@@ -103,8 +105,8 @@ def _old_answer(timeline: Timeline, position: int) -> str:
     return sentences(answer, missed)
 
 
-def _lacking_commands(timeline: Timeline, position: int) -> Iterator[str]:
-    """Yield a sentence for each command that a leader lacks, although the leader of an older term has committed it."""
+def _lacking_entries(timeline: Timeline, position: int) -> Iterator[tuple[Entry, str]]:
+    """Yield each entry that a leader lacks, although the leader of an older term has committed it. Add a sentence."""
     leaders = [it for it in timeline.state(position).nodes.values() if it.role is LEADER]
     for at, event in enumerate(timeline.events(0, position + 1)):
         if not (isinstance(event, e.CommitAdvanced) and event.rule == "advance_commit" and event.node):
@@ -113,21 +115,53 @@ def _lacking_commands(timeline: Timeline, position: int) -> Iterator[str]:
         for new in [it for it in leaders if it.current_term > old.current_term]:
             for entry in old.log.between(max(old.log.snapshot_index, new.log.snapshot_index) + 1, event.index):
                 own = new.log.entry(entry.index)
-                if entry.kind == "normal" and (own is None or own.text != entry.text):
-                    yield tr(
-                        "{name} leads term {term}, but lacks `{text}`. {other} committed it as entry {index} in term "
+                if own is None or own.text != entry.text:
+                    sentence = tr(
+                        "{name} leads term {term}, but lacks {what}. {other} committed it as entry {index} in term "
                         "{commit_term}.",
                         name=new.name,
                         term=new.current_term,
-                        text=entry.text,
+                        what=_content(entry),
                         other=old.name,
                         index=entry.index,
                         commit_term=old.current_term,
                     )
+                    yield entry, sentence
 
 
-def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[str]:
-    """Compare this node's log with each other log. Yield a sentence for each different entry that breaks the rule.
+def _applied_differences(timeline: Timeline, position: int) -> Iterator[tuple[Entry, str]]:
+    """Yield each entry that a node applies, although a different entry was applied at its index. Add a sentence."""
+    first: dict[int, tuple[str, Entry]] = {}
+    for at, event in enumerate(timeline.events(0, position + 1)):
+        if not (isinstance(event, e.EntryApplied | e.EntriesApplied) and event.node):
+            continue
+        old, new = (timeline.state(it).nodes[event.node] for it in (at - 1, at))
+        for own in new.log.between(old.last_applied + 1, new.last_applied):
+            other, theirs = first.setdefault(own.index, (new.name, own))
+            if own != theirs:
+                sentence = tr(
+                    "{name} applies {own} (term {term}) as entry {index}. But {other} has already applied {theirs} "
+                    "(term {first_term}) at this index.",
+                    name=new.name,
+                    own=_content(own),
+                    term=own.term,
+                    index=own.index,
+                    other=other,
+                    theirs=_content(theirs),
+                    first_term=theirs.term,
+                )
+                yield own, sentence
+
+
+def _content(entry: Entry) -> str:
+    """Return words that say what an entry contains, without its index."""
+    if entry.kind == "config":
+        return tr("the list of voters “{voters}”", voters=_voters(Config.parse(entry.text)))
+    return tr("an empty entry") if entry.kind == "noop" else f"`{entry.text}`"
+
+
+def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[tuple[Entry, str]]:
+    """Compare this node's log with each other log. Yield each different entry that breaks the rule, and a sentence.
 
     Such entries come before a shared last entry, or they have the same index and term.
     """
@@ -151,9 +185,10 @@ def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[s
                 text = tr("Entry {index} of term {term} is `{own}` on {name}, but `{theirs}` on {other}.")
             else:
                 text = tr("{name} and {other} have different entries with index {index} and term {term}.")
-            yield text.format(
+            sentence = text.format(
                 name=name, other=other.name, last=last, term=own.term, index=own.index, own=own.text, theirs=theirs.text
             )
+            yield own, sentence
 
 
 def step_beats(timeline: Timeline, start: int, stop: int) -> list[Beat]:
@@ -295,7 +330,9 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
             return (tr("A client sends `{text}` to {name}, but {name} doesn't store it.", text=asked.text, name=name),)
         if step.all(e.RetryDue):
             return (tr("The client sends `{text}` again. {name} stores it again.", text=asked.text, name=name),)
-        return (tr("{name} gets `{text}` from a client, and stores it.", name=name, text=asked.text),)
+        sentence = tr("{name} gets `{text}` from a client, and stores it.", name=name, text=asked.text)
+        commits_alone = step.all(e.CommitAdvanced) and len(step.timeline.header.nodes) > 1
+        return (sentence, tr("No other node has this entry yet.")) if commits_alone else (sentence,)
     for entry in step.new_entries():
         if entry.kind == "config" and step.all(e.CommandGiven):
             config = Config.parse(entry.text)
@@ -438,8 +475,10 @@ def _effects(step: NodeStep) -> Iterator[str]:
     for refusal in step.all(e.VoteRefused):
         if refusal.reason == "log":
             yield tr("{name} refuses to vote: {candidate}'s log is behind.", name=name, candidate=refusal.candidate)
-        elif refusal.reason == "voted":
-            yield _already_voted(step.timeline, refusal)
+        elif refusal.reason in ("voted", "term"):
+            yield _same_refusals(step.timeline, refusal)
+        elif refusal.reason == "learner":
+            yield tr("{name} refuses to vote: it is a learner.", name=name)
         elif not steps_down:
             yield tr("{name} refuses to vote for {candidate}.", name=name, candidate=refusal.candidate)
     for refused in step.all(e.AppendRefused):
@@ -519,11 +558,19 @@ def _effects(step: NodeStep) -> Iterator[str]:
         yield tr("{name} uses an old list of voters again: {voters}.", name=name, voters=_voters(new.config))
 
 
-def _already_voted(timeline: Timeline, refusal: e.VoteRefused) -> str:
-    """Return one sentence for all nodes that refuse a second vote at this moment. A caption has no room for two."""
+def _same_refusals(timeline: Timeline, refusal: e.VoteRefused) -> str:
+    """Return one sentence for all nodes that refuse a vote for this reason now. A caption has no room for two."""
     same = (refusal.at_us, refusal.candidate, refusal.term, refusal.reason)
     refusals = [it for it in timeline if isinstance(it, e.VoteRefused)]
     names = sorted({it.node for it in refusals if it.node and (it.at_us, it.candidate, it.term, it.reason) == same})
+    if refusal.reason == "term":
+        return tr_count(
+            "{nodes} refuses to vote for {candidate}: it has a higher term.",
+            "{nodes} refuse to vote for {candidate}: they have a higher term.",
+            len(names),
+            nodes=list_or_count(names, 9),
+            candidate=refusal.candidate,
+        )
     return tr_count(
         "{nodes} refuses to vote for {candidate}: it has already voted in term {term}.",
         "{nodes} refuse to vote for {candidate}: they have already voted in term {term}.",

@@ -126,6 +126,10 @@ class Game:
         """Run a command. If it isn't possible, raise CommandError and leave the run as it was."""
         if self.run.broken:
             raise CommandError(tr("This run has already gone wrong. Undo your last action, or try another experiment."))
+        timeline = self.run.player.lane.timeline
+        cluster = timeline.state(len(timeline) - 1)
+        if isinstance(command, Heal) and not any(cluster.is_cut(one, other) for one in NODES for other in NODES):
+            raise CommandError(tr("No link is cut, so there is nothing to repair."))
         self.run, self._news = SecretRun(self._secret, [*self.run.commands, command], self._experiment), ""
         if self.run.broken:
             self._bad_run = self.run
@@ -280,7 +284,7 @@ class Game:
             paragraphs(news, self._news),
             buttons,
             player=player,
-            can_act=True,
+            can_act=not self.run.broken,
             note="" if news or self._news else about,
             look="plain" if not news else "bad" if self.run.broken else "good",
         )

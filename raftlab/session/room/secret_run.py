@@ -15,7 +15,7 @@ from raftlab.explore import GUARANTEES
 from raftlab.language import tr
 from raftlab.scene.scene import Show
 from raftlab.scene.story import Beat
-from raftlab.scene.story.found import broken_reason, broken_sentence, step_beats
+from raftlab.scene.story.found import broken_beat, step_beats
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.session.room.content import Experiment
@@ -68,10 +68,8 @@ class SecretRun:
                 beats = [_beat(lane, tr("This experiment starts in the middle of a run."), experiment.start)]
             if broken:
                 at, it = broken[0]
-                self.broken, sentence = it.invariant, broken_sentence(it)
-                beats.append(
-                    Beat("broken", at, it.at_us, {"node": it.node}, 0, sentence, broken_reason(timeline, at, it))
-                )
+                self.broken = it.invariant
+                beats.append(broken_beat(timeline, at, it))
                 break
         self.player = Player(lane, Show(timeline, beats=beats))
         self.player.go(max(0, sum(it.position < start for it in beats) - 1))
