@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from itertools import pairwise, permutations
+from itertools import pairwise
 from math import cos, radians, sin
 from typing import TYPE_CHECKING, Final
 
@@ -415,18 +415,20 @@ class Painting:
         return _arrow_shapes(key, way, (x, y), back, colour)
 
     def _rival_requests(self) -> list[Shape]:
-        """Draw the vote requests between candidates. The two arrows of a pair form one line with two heads."""
-        rivals = [bar for bar in self.picture.bars if bar.asked and bar.node in self.y]
-        pairs = ((bar, other.node) for bar, other in permutations(rivals, 2) if other.node in bar.asked)
+        """Draw the vote requests to candidates and leaders. Two opposite arrows form one line with two heads."""
+        rivals = [row.name for row in self.picture.rows if row.role != "follower"]
+        pairs = ((bar, name) for bar in self.picture.bars if bar.node in rivals for name in bar.asked if name in rivals)
         return [shape for bar, name in pairs for shape in self._rival_request(bar, name)]
 
     def _rival_request(self, bar: Bar, name: str) -> list[Shape]:
-        """Draw a straight arrow from one candidate to another. If there is no room between them, draw an arc."""
+        """Draw a straight arrow from a candidate to a rival. If there is no room between them, draw an arc."""
         key, colour = f"rival {bar.node} {name}", term_line(bar.term, self.theme)  # not for people
         x, one, other = self.places.forward_x, self.y[bar.node], self.y[name]
         reach, down = max(self._reach(self.rows[it]) for it in (bar.node, name)) + 18, 1 if one < other else -1
         forward = (self.y[it.name] for it in self.picture.rows if it.role != "follower")
-        if abs(other - one) < 2 * reach + 56 or any(min(one, other) < y < max(one, other) for y in forward):
+        hits_crown = one < other and self.rows[name].role in ("leader", "old")
+        hits_node = any(min(one, other) < y < max(one, other) for y in forward)
+        if hits_crown or hits_node or abs(other - one) < 2 * reach + 56:
             x, start, end = x + reach, one + 28 * down, other - 28 * down
             return _arrow_shapes(key, (x + 20, start, x + 64, start, x + 64, end, x + 20, end), (x, end), 20, colour)
         tip, base = other - reach * down, other - (reach + 20) * down

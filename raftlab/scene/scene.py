@@ -430,11 +430,11 @@ class Show:
         """Return the time at which the animation of a beat ends and its result is visible."""
         return self.reading_ms(number, by_key=by_key) + self.moving_ms(number)
 
-    def duration_ms(self, number: int, *, by_key: bool = False) -> int:
-        """Return how long a beat takes, including the pause at its end."""
+    def duration_ms(self, number: int, *, by_key: bool = False, with_reason: bool = False) -> int:
+        """Return how long a beat takes, including the pause at its end. `with_reason` adds time to read the reason."""
         beat = self.beats[number]
         words = words_to_read(beat.sentence)
-        if self.lead_in(number):  # The lead-in has hidden the reason, so people need time to read it now.
+        if with_reason or self.lead_in(number):  # A lead-in has hidden the reason, so people must read it now.
             words += words_to_read(beat.reason)
         rest = max(LEAST_REST_MS, WORD_MS * words)
         question = beat.question

@@ -66,8 +66,8 @@ class SlideShow(SheetShow):
     def shown_before(self, number: int) -> Picture:
         return super().shown_before(number) if self._goes_on(number) else self.act(number).start
 
-    def duration_ms(self, number: int, *, by_key: bool = False) -> int:
-        return super().duration_ms(number, by_key=by_key) + 2 * WORD_MS * words_to_read(
+    def duration_ms(self, number: int, *, by_key: bool = False, with_reason: bool = False) -> int:
+        return super().duration_ms(number, by_key=by_key, with_reason=with_reason) + 2 * WORD_MS * words_to_read(
             " ".join(self.slides[number].text)
         )
 

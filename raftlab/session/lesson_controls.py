@@ -162,7 +162,7 @@ class LessonControls:
         self.said = ""
         if show.telling:
             show.skip()
-        elif play.passed and not self.has_failed:
+        elif not self.is_open:
             self._next_step()
         elif play.choices:
             if self.choice < 0:
@@ -195,6 +195,8 @@ class LessonControls:
         play = self.play
         if play.kind != "act":
             return play.step.wanted
+        if play.passed:
+            return tr("You have solved this task before. Press n for the next step.")
         offer = tr("Press h for a hint.") if play.hints_left else tr("Press s for the solution.")
         return sentences(self._why_it_waits() or play.step.wanted, offer)
 

@@ -289,7 +289,7 @@ class LessonShow:
         self.hold()
         self.paused = False  # The picture goes on, even if the command is refused.
         self.play.do(command)
-        self._follow(to_the_end=word_of(command) == self.play.step.tested_by)
+        self._follow(to_the_end=word_of(command) in self.play.step.tested_by)
 
     def wait(self) -> None:
         """Let time pass without an action, and animate what happens."""
@@ -487,7 +487,7 @@ class LessonShow:
         # After the last beat, the verdict appears at once. But if newer terms will replace the picture, people need
         # time to read the beat.
         has_more = self._queue or (self._is_ahead and player.show.terms[place] < player.show.terms[-1])
-        end_ms = player.show.duration_ms(place) if has_more else player.show.result_ms(place)
+        end_ms = player.show.duration_ms(place, with_reason=True) if has_more else player.show.result_ms(place)
         if player.at_ms >= end_ms:
             self._next()
 

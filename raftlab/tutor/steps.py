@@ -41,7 +41,7 @@ class Step(Struct, frozen=True, kw_only=True):
     `experiment`, the learner gives only one command, and then the clusters run until there is a verdict.
 
     Normally, the picture pauses shortly before a try would fail, so the learner can still prevent the failure.
-    `tested_by` names the command that ends a try, such as `propose`. After this command, there is no such pause.
+    `tested_by` names the commands that end a try, such as `propose`. After these commands, there is no such pause.
 
     `beats` are moments that the picture must show, in this order. Their times count from the start of the step.
 
@@ -66,7 +66,7 @@ class Step(Struct, frozen=True, kw_only=True):
     allow: tuple[str, ...] = ()
     parameters: tuple[str, ...] = ()
     experiment: bool = False
-    tested_by: str = ""
+    tested_by: tuple[str, ...] = ()
     real_etcd: tuple[str, ...] = ()  # These are names of optional demonstrations from `lab.demos`.
     game: bool = False  # If this is true, the step offers the game in which the learner tries to break Raft.
     beats: tuple[StoryLine, ...] = ()
@@ -389,6 +389,7 @@ class ActStep(Step, frozen=True, kw_only=True):
         fails = fields.fails("fail")
         wrong = fields.wrong_paths("wrong", (*(fail.name for fail in fails), LATE, NOT_YET))
         parameters = fields["parameters"].items() if "parameters" in fields else ()
+        tests = fields["tested-by"].items() if "tested-by" in fields else ()
         allow = tuple(item.choice(fields.commands) for item in fields["allow"].items())
         if not allow:
             fields["allow"].wrong(tr("a task needs at least one command, such as [crash]"))
@@ -399,7 +400,7 @@ class ActStep(Step, frozen=True, kw_only=True):
             "offer": fields["offer"].texts() if "offer" in fields else (),
             "parameters": tuple(item.choice(PARAMETERS) for item in parameters),
             "experiment": "experiment" in fields and fields["experiment"].boolean(),
-            "tested_by": fields["tested-by"].choice(fields.commands) if "tested-by" in fields else "",
+            "tested_by": tuple(item.choice(fields.commands) for item in tests),
             "hints": fields["hints"].integer(1, 9),
             "solution": fields.actions("solution"),
             "wrong": wrong,

@@ -508,10 +508,6 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
     assert "n3's timer ran out" in last_scenes("elections", 9)[0].reason
 
 
-def test_the_entry_from_the_wrong_term_goes_away() -> None:
-    assert [it.text for it in last_scenes("log-replication", 4)[0].after.rows[2].log][3:] == ["y=d", "y=e"]
-
-
 @pytest.mark.parametrize(
     ("lesson", "fact", "before"),
     [

@@ -7,8 +7,21 @@ from itertools import pairwise
 import pytest
 from msgspec.structs import replace
 
-from raftlab.core.commands import Crash, Heal, Partition, Pause, Propose, Read, Restart, TakeSnapshot
+from raftlab.core.commands import (
+    AnyCommand,
+    Crash,
+    Heal,
+    Partition,
+    Pause,
+    Propose,
+    Read,
+    Restart,
+    SetTimer,
+    TakeSnapshot,
+)
 from raftlab.core.errors import CommandError
+from raftlab.scene.colours import DARK
+from raftlab.scene.drawing import Drawing
 from raftlab.session.changes import parameter_change
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
@@ -137,7 +150,7 @@ def test_the_tutor_speaks_as_soon_as_the_last_beat_shows_its_result() -> None:
     while show._queue:
         before = len(show._queue)
         _, number, place = show._now or (0, 0, 0)
-        duration_ms = show.players[number].show.duration_ms(place)
+        duration_ms = show.players[number].show.duration_ms(place, with_reason=True)
         show.tick(duration_ms - 1)
         assert len(show._queue) == before
         show.tick(1)
@@ -542,3 +555,59 @@ def test_a_deletion_names_the_conflict() -> None:
 
     (drop,) = (it for it in show.players[0].show.beats if it.kind == "log.drop")
     assert drop.reason.endswith("n1 leads, and has a different entry 3.")
+
+
+@pytest.mark.parametrize(
+    ("command", "last", "verdict"),
+    [
+        (SetTimer("n3", 0), "n3 becomes the leader of term 2.", "stepped-down"),
+        (Partition((("n1", "n2", "n3"), ("n4", "n5"))), "n4 asks for votes again and again.", "kept-majority"),
+    ],
+)
+def test_a_wrong_way_to_two_leaders_runs_to_its_explanation(command: AnyCommand, last: str, verdict: str) -> None:
+    show = course_step("elections", "two-leaders")
+    show.do(command)
+
+    assert told(show)[-1] == last
+    assert show.play.verdict is not None
+    assert show.play.verdict.name == verdict
+
+
+def test_a_question_about_a_refusal_ends_with_the_refusal() -> None:
+    show = course_step("log-replication", "wrong-term")
+    show.answer("refuses")
+    told(show)
+
+    picture = show.players[0].scene().after
+    assert (picture.check.index, picture.check.matches) == (4, False)
+    assert picture.row("n3").log[-1].command == "z=p"
+
+
+@pytest.mark.parametrize(("timeout", "is_right"), [("150ms-300ms", True), ("5000ms-9000ms", False)])
+def test_a_wide_range_of_timeouts_must_also_be_short(timeout: str, *, is_right: bool) -> None:
+    show = course_step("split-votes", "own-range")
+    show.do(parameter_change(show.play.session.state().parameters, "election-timeout", timeout))
+
+    assert show.play.verdict is not None
+    assert show.play.verdict.right == is_right
+
+
+def test_a_long_reason_stays_long_enough_to_read_it() -> None:
+    show = course_step("split-votes", "a-tie")
+    show.watch()
+    while not show.players[0].scene().sentence.startswith("Each candidate needs"):
+        show.tick(100)
+
+    show.tick(4_500)
+
+    assert show.players[0].scene().reason.startswith("Each node waits a random time.")
+
+
+def test_a_vote_request_to_a_leader_has_an_arrow_too() -> None:
+    show = course_step("elections", "two-leaders")
+    show.do(SetTimer("n3", 0))
+    show.skip()
+
+    frame = Drawing(DARK).frame(show.players[0].scene())
+
+    assert "rival n3 n1" in {it.key for it in (*frame.still, *frame.moving)}

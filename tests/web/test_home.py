@@ -132,3 +132,7 @@ def test_all_frames_of_a_step_share_their_pictures():
     player = home._new_player()
 
     assert home._plain(player.scene().after) is home._plain(player.scene().after)
+
+
+def test_the_caption_says_that_confirmations_are_sent_while_the_bar_lacks_them():
+    assert "n3 and n5 send their confirmations of x=4." in sentences(Reader(""), 8)

@@ -183,7 +183,7 @@ def test_a_menu_in_a_lesson_opens_with_the_commit_that_has_already_happened():
     learner.press("r")
     learner.see_all()
     learner.give(Propose("x=9"), learner.play.session.state())
-    while "confirm `x=9`" not in learner.host.page._show.players[0].scene().sentence:
+    while "confirmations of `x=9`" not in learner.host.page._show.players[0].scene().sentence:
         learner.press("enter")
 
     learner.press("c")
@@ -417,3 +417,17 @@ def test_the_picture_of_a_check_keeps_its_size_after_the_answer(step):
     width = area_of(learner)[2]
     learner.solve()
     assert area_of(learner)[2] == width
+
+
+def test_enter_says_how_to_go_on_in_a_second_try():
+    learner = Learner("why-logs")
+    while learner.play.step.id != "break-one":
+        learner.solve()
+        learner.press("enter")
+    learner.solve()
+    learner.press("t")
+
+    learner.host.page.press("enter")
+
+    assert learner.play.step.id == "break-one"
+    assert "Press n for the next step." in learner.host.page.view().text

@@ -69,7 +69,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
         tr("{node} stores {what} and sends it to the others."),
         tr("The entry isn't safe yet: no confirmation has reached {node}."),
     ),
-    "entry.yes": (6, tr("{who} confirms {what}."), "{because}"),
+    "entry.yes": (6, tr("{who} sends its confirmation of {what}."), "{because}"),
     "entry.commit": (7, tr("{node} commits {what}."), "{because}"),
     "entry.can": (6, "{text}", "{because}"),
     "entry.seen": (6, tr("Entries {first} to {index} are committed."), ""),
@@ -195,7 +195,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
 SEVERAL: Final = {
     "elect.votes": tr("{who} vote for {node}."),
     "elect.no": tr("{who} do not vote for {node}."),
-    "entry.yes": tr("{who} confirm {what}."),
+    "entry.yes": tr("{who} send their confirmations of {what}."),
     "log.drop": tr("{who} delete {what}."),
     "log.catchup": tr("{who} get their missing entries."),
     "conf.learner": tr("{who} join as learners."),
@@ -252,7 +252,7 @@ def tight(text: str) -> str:
 
 
 def subject(names: list[str]) -> dict[str, Any]:
-    """Return the facts `who` and `nodes` for a sentence such as "{who} confirms the entry"."""
+    """Return the facts `who` and `nodes` for a sentence such as "{who} votes for n1"."""
     return {"who": list_or_count(names), "nodes": names}
 
 

@@ -97,7 +97,8 @@ class LessonPage(Page):
     def _keys(self) -> dict[str, Callable[[], None]]:
         controls = self._controls
         arrows = {"up": -1, "down": 1} if controls.asks and self.play.choices else {}
-        return {"n": controls.next} | {key: partial(controls.mark_next, way) for key, way in arrows.items()}
+        keys = {"n": controls.next, "enter": self._enter}
+        return keys | {key: partial(controls.mark_next, way) for key, way in arrows.items()}
 
     def view(self) -> Element:
         """Return the page. The focus moves to each new part, such as the text, the animation or the reply."""
