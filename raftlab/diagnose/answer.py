@@ -56,7 +56,8 @@ MIXED_IDS: Final = ("second-process", "swapped", "wrong-id")
 """In these kinds of trouble, a process has the ID of another node. So messages can reach the wrong process."""
 _LONGEST_VALUE: Final = 160
 _NO_TROUBLE: Final = tr(
-    "raftlab found no trouble in these files. But some pauses and failed requests don't appear in such files."
+    "raftlab found no trouble in these files. But some pauses and failed requests don't appear in such files. "
+    "If clients get errors, send a test request to each node."
 )
 _QUIET: Final = tr(
     "{quiet}'s log file has no important line after {quiet.time}. "

@@ -327,7 +327,8 @@ def _ends(history: History, findings: Sequence[Finding]) -> Iterator[tuple[str, 
         kind = {"signal": "stopped", "unknown": "down"}.get(down.values["how"], "crashed")
         yield kind, _end_of_process(history, down, findings), down.marks.get("back")
     for sign in (*history.all("removed"), *history.all("removed-still-running")):
-        if not history.period("down", sign.node, sign.at_us):
+        # A removed node can keep running. Without its log file, nothing shows that it has stopped.
+        if sign.node in history.files and not history.period("down", sign.node, sign.at_us):
             starts = (history.first(name, sign.node, sign.at_us + 1) for name in ("restarted", "started"))
             yield "stopped", sign, min(filter(None, starts), key=lambda it: it.position, default=None)
 

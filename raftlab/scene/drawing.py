@@ -631,10 +631,10 @@ class Painting:
         """Draw one block for all entries that a snapshot replaces."""
         places, height = self.places, self.cell_height
         last = min(row.snapshot, self.columns[-1])
-        term = row.snapshot_term or next((cell.term for cell in row.log), row.term or 1)
+        term = row.snapshot_term
         width = (last - self.columns[0] + 1) * places.column - 8
         key, x = f"{row.name} snapshot", places.log_x  # not for people
-        text = tr("term {term}", term=term) if row.snapshot_term else snapshot_text(row.snapshot)
+        text = tr("term {term}", term=term) if row.shows_snapshot_term else snapshot_text(row.snapshot)
         size = size_to_fit(text, 36, width - 48, bold=True)
         return [
             Box(key, 1, x, y - height / 2, width, height, 12, term_colour(term)),

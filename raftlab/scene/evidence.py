@@ -56,11 +56,10 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
             # Only a node that has a bar moves to the left, next to this bar.
             forward = "former" if role == "follower" else role
             role = forward if any(bar.node == row.name for bar in bars) else "follower"
-        snapshot_term = 0
-        if broken.snapshot_term and row.snapshot == broken.index:
-            is_wrong = row.name == broken.node and position >= broken.proofs[-1][0]
-            snapshot_term = broken.snapshot_term if is_wrong else cluster.nodes[row.name].log.snapshot_term or 0
-        rows.append(replace(row, role=role, snapshot_term=snapshot_term))
+        term, is_compared = row.snapshot_term, bool(broken.snapshot_term) and row.snapshot == broken.index
+        if is_compared and row.name == broken.node and position >= broken.proofs[-1][0]:
+            term = broken.snapshot_term
+        rows.append(replace(row, role=role, snapshot_term=term, shows_snapshot_term=is_compared and term > 0))
     bars = bars or list(_one_vote(timeline, broken, position))
     if broken.invariant == "Vote Up To Date":
         # A voter compares only the last entries of the logs, so we hide all other entries.

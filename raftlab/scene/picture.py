@@ -75,7 +75,8 @@ class Row(Struct, frozen=True):
         last: If no entry is visible, this text says where the log ends, such as "16 (term 4)".
         is_cut: If true, a link between this node and the leader or candidate is cut.
         words: A screen reader says this text for a node that doesn't run Raft.
-        snapshot_term: If the picture must show the snapshot's term, this is that term. Otherwise it is 0.
+        snapshot_term: This is the term of the snapshot's last entry, or 0 if that term is unknown.
+        shows_snapshot_term: If true, the snapshot's label is its term, and not its entries.
         is_role_unknown: If true, the node runs and is drawn among the followers, but the trace doesn't show its role.
         is_pre_candidate: If true, this "candidate" asks only for pre-votes.
         timer: The election timer has this part of the longest timeout left. With 0, the picture shows no timer.
@@ -99,6 +100,7 @@ class Row(Struct, frozen=True):
     never_ran: bool = False
     words: str = ""
     snapshot_term: int = 0
+    shows_snapshot_term: bool = False
     is_role_unknown: bool = False
     is_removed: bool = False
     is_pre_candidate: bool = False
@@ -367,7 +369,7 @@ class Stage:
         return Row(
             node.name, role, status, None if node.current_term is UNKNOWN else node.current_term, tuple(cells),
             log.snapshot_index, not is_voter(cluster, node),
-            last="" if is_shown else last, never_ran=node.never_ran,
+            last="" if is_shown else last, never_ran=node.never_ran, snapshot_term=log.snapshot_term or 0,
             is_role_unknown=node.role is UNKNOWN and status == "up",
         )  # fmt: skip
 

@@ -217,7 +217,8 @@ def test_a_slow_request_is_logged_after_the_election_but_began_before_it(tmp_pat
 
     steps = diagnosed(tmp_path / "logs").findings[0].steps
 
-    assert any("b needed 2s to handle a request. This request began before the election." in it.text for it in steps)
+    assert steps[0].text.startswith("b begins to handle a slow request. The log file shows this request when it ends")
+    assert steps[0].at_us < steps[1].at_us
 
 
 @pytest.mark.parametrize("files", ["n2.*", "n[12].*"])

@@ -11,7 +11,9 @@ import pytest
 from raftlab.scene.colours import DARK, LIGHT, TERMS, Theme, contrast, rgb, term_colour, text_on_term
 from raftlab.scene.drawing import Drawing, Frame
 from raftlab.scene.measure import width_of
+from raftlab.scene.picture import Picture, Row
 from raftlab.scene.places import narrow, wide
+from raftlab.scene.scene import Scene
 from raftlab.scene.shapes import Circle, Shape, Text
 from raftlab.session.opening import scenario_names
 from tests.scene.shows import show
@@ -117,3 +119,12 @@ def test_colour_blind_people_can_tell_all_terms_apart(eye: str) -> None:
 def test_no_two_terms_have_the_same_hue() -> None:
     hues = [360 * rgb_to_hsv(*rgb(it))[0] for it in TERMS]
     assert min(abs(one - other) for one, other in combinations(hues, 2)) >= 30
+
+
+@pytest.mark.parametrize("snapshot_term", [0, 2])
+def test_the_colour_of_a_snapshot_does_not_follow_the_term_of_its_node(snapshot_term: int) -> None:
+    picture = Picture((Row("n1", term=3, snapshot=41, snapshot_term=snapshot_term),), columns=(40, 41, 42))
+
+    shapes = _all(Drawing(DARK).frame(Scene("", "", picture, picture, 1.0, (), (3,), 0, 0)))
+
+    assert [it.fill for it in shapes if it.key == "n1 snapshot"] == [term_colour(snapshot_term)]

@@ -1429,3 +1429,13 @@ def test_a_failed_start_comes_after_the_stop_of_the_old_process():
     names = [getattr(it, "text", type(it).__name__) for it in events if it.node == "n2"]
 
     assert names.index("NodeCrashed") < next(at for at, it in enumerate(names) if it.startswith("fatal"))
+
+
+@pytest.mark.parametrize("width", [800, 1400])
+def test_a_click_on_the_name_of_a_panel_scrolls_to_the_panel(width):
+    reader = dropped(*LOGS)
+    reader.host.browser.width = width
+
+    reader.use("All events")
+
+    assert any("data-reveal" in it.attributes and "Breakpoints" in it.text for it in reader.view.walk())

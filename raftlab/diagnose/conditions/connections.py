@@ -32,6 +32,13 @@ def should_answer(case: Case) -> bool:
     return case.start_us < history.end_us - SECOND // 2 or "EOF" not in case.values["error"]
 
 
+def find_other_id(case: Case) -> bool:
+    """Record the first connection that failed because the process at the node's address has another ID."""
+    if case.mark("mismatch", next((it for it in case.signs if "other_id" in it.values), None)):
+        case.marks.pop("back", None)  # A later connection can reach the same wrong process.
+    return True
+
+
 def find_lost_connection(case: Case) -> bool:
     """If a connection was lost shortly before the first error, move the start of the case back to that loss."""
     history, first = case.history, case.marks["first"]

@@ -7,7 +7,7 @@ import re
 from raftlab.core.etcd_flags import DEFAULT_PEER_URL
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import changes_before
-from raftlab.diagnose.ending import old_side_leader, rival_of, stopped_copy
+from raftlab.diagnose.ending import old_side_leader, rival_of, state_at_the_end
 from raftlab.diagnose.history import EVER, OLD_NEWS
 from raftlab.diagnose.signs import SECOND, Sign
 
@@ -125,7 +125,7 @@ def has_another_id(case: Case) -> bool:
         case.values["owner_can_be_down"] = owner not in history.files or bool(down and "back" not in down.marks)
     if (stop := case.marks.get("stop")) and (start := history.last("started", writer, stop.at_us, case.first.at_us)):
         case.mark("start", start if history.is_one_process(start, case.first) else None)
-    case.values["copy_can_run"] = case.node not in stopped_copy(history)
+    case.values["copy_can_run"] = case.node not in state_at_the_end(history)["down"]
     return case.values["owner"] != case.node and not history.first("removed", case.node, end_us=case.first.at_us)
 
 
@@ -439,10 +439,12 @@ def address_was_updated(case: Case) -> bool:
 
 
 def _new_address(case: Case, url: str) -> dict[str, str | bool]:
-    """Return the values for a new peer URL. `own_url` is the URL in the node's flags, if it is known and differs."""
-    flags = case.history.last("flags", case.node)
-    own_url = flags.values["url"] if flags and flags.values["url"] not in (url, DEFAULT_PEER_URL) else ""
-    return {"new_url": url, "own_url": own_url, "no_own_url": not own_url}
+    """Return the values for a new peer URL, with another URL of the node: from its flags, or else its first one."""
+    for key, name in (("own_url", "flags"), ("first_url", "place")):
+        sign = case.history.last(name, case.node)
+        if sign and sign.values.get("url", "") not in ("", url, DEFAULT_PEER_URL):
+            return {"new_url": url, "url": sign.values["url"], key: sign.values["url"]}
+    return {"new_url": url, "no_other_url": True}
 
 
 def has_unused_port(case: Case) -> bool:

@@ -136,6 +136,7 @@ signs:
     - 'health check for peer {peer} could not connect: (<nil>|{error…})'
     - 'failed to reach the peerURL\S+ of member {peer} \((Get \S+ )?{error…}'
     - 'failed to (read|dial|write) {peer} on …\((?P<error>.*(timeout|no route|unreachable))'
+    - 'failed to dial {peer} on …(?P<error>(?P<other_id>to field mismatch))'
   disconnected: ['^peer became inactive…peer-id: {peer}']
   note: ['failed to (read|dial|write) \S+ on |rejected connection|sending buffer|raft: stopped|transfer']
   error: ['^(warning|error): (?P<start>[a-z ]*)']
@@ -178,7 +179,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "If {owner} then stops with the error `tocommit`, restart the leader, and start {owner} again."
     - text: "If {node} has a copy of {owner}'s data, wait until the other nodes have a leader. Then remove {node} from the cluster. Add it again with an empty data directory."
       wipes: true
-      reason: "Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with `--initial-cluster-state=existing`. A data directory contains the ID of its node, so no other node can use it."
+      command: |-
+        etcdctl member remove {id} &&
+        etcdctl member add {name} --peer-urls={peer_url}
+      reason: "Then start {node} with `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
   unexpected-commit:
     - text: "Check whether a process on another machine has {node}'s ID. Don't remove {node}, and don't delete its data."
       command: etcdctl --endpoints=EACH_NODE endpoint status -w table
@@ -501,7 +505,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{node}'s log file shows that its own address is {own_url}. If {new_url} was a mistake, correct it with the command below."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: This command needs a majority. Don't delete any data.
-    - text: "{?no_own_url}Check that {new_url} is {node}'s address for other nodes, not its address for clients. If the address is wrong, correct it."
+    - text: "The first known address of {node} is {first_url}. If this address is still right, set it again with the command below."
+      command: "etcdctl member update {id} --peer-urls={url}"
+      reason: This command needs a majority. Don't delete any data.
+    - text: "{?no_other_url}Check that {new_url} is {node}'s address for other nodes, not its address for clients. If the address is wrong, correct it."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: "To find the right port, search {node}'s log file for `listening for peers` or `listen-peer-urls`. `etcdctl member update` needs a majority. Don't delete any data."
   unused-address: *correct-address
@@ -584,7 +591,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   many-elections: *measure-delay
   file-limit:
     - text: Check etcd's limit for open files. If it is below 65536, set `LimitNOFILE=65536` in etcd's systemd service.
-      reason: Then run `systemctl daemon-reload`. etcd gets the new limit only at its next start.
+      command: systemctl show etcd | grep LimitNOFILE
+      reason: After a change, run `systemctl daemon-reload`. etcd gets the new limit only at its next start.
     - text: "{?ends}{?not_back}If {node} is still down, start it with its old data."
     - text: *start-others
     - &count-connections
@@ -592,7 +600,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: ss -tnp | grep etcd | tr -s ' ' | cut -d ' ' -f 5 | sed 's/:[0-9]*$//' | sort | uniq -c | sort -rn
       reason: Run this command as root on the node's machine. It counts etcd's connections for each address.
     - <<: *count-connections
-      text: "{?ends}When {node} has run again for a few minutes, find the client with the most connections. The stop closed the old connections."
+      text: "{?ends}When {node} has run again for a few minutes, find the client with the most connections."
   restored: [*watchers]
   revision-back: [*watchers]
   slow-disk:

@@ -69,7 +69,7 @@ wrong-id:
     first: "The process at {node}'s address has the ID of {owner}. So it refuses a connection from a node that expects {node}."
     stop: &stops [*begins, "{?stop.seen}{?stop.is_crash}{stop.witness} loses contact with {node}. Probably {node}'s process has ended suddenly.", "{?stop.seen}{?stop.is_crash}{node} seems to end suddenly.", "{?stop.seen}{node} stops."]
     panic:
-      - "{?copy_fails}The process at {node}'s address stops. The leader expects {owner}'s newest entries there, but they are missing."
+      - "{?copy_fails}The process at {node}'s address stops: it lacks entries that {owner} had confirmed."
       - "A process with {owner}'s ID stops: it lacks entries that {owner} had confirmed."
     owner_panic: "{owner_panic} stops: the leader expects entries that {owner_panic} doesn't have."
     start: "The process at {node}'s address starts."
@@ -923,7 +923,7 @@ returning-node:
     first: ["{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
     asks: "{node} begins to ask for votes."
     heard: "{heard} ignores {node}'s request, because the cluster has a leader. But {node} keeps its higher term."
-    slow: "{node} needed {slow.took} to handle a request. This request began before the election. Perhaps {node} was slow, or it got no messages from the leader."
+    slow_begins: "{node} begins to handle a slow request. The log file shows this request when it ends, at {slow.time}. Perhaps {node} was slow, or it got no messages from the leader."
     gave_up: *gives-up
     new_leader: *leads
     failed: "{failed} can't reach {node}."
@@ -1135,14 +1135,15 @@ all-time-out:
 unreachable:
   symptom: true
   about: peer
-  when: [should_answer, find_lost_connection]
+  when: [should_answer, find_lost_connection, find_other_id]
   unless: [node]
   headline: ["{others} could not reach leader {node}, and {new_leader} replaced it.", "{others} could not reach {node}."]
   effect:
     - "{?tls}The files show a connection problem at {time}. The error comes from TLS."
+    - "{?other_id}The files show a connection problem at {time}. The process at {node}'s address had another ID."
     - "{?refused}The files show a connection problem at {time}. {node}'s address refused connections. This often means that the process isn't running."
     - "The files show a connection problem at {time}. raftlab can't tell whether the cause is {node} or the network."
-  steps: {first: *no-connection, broke: "{broke} loses its connection to {node}.", new_leader: *leads, back: "{back} is connected to {node} again.", last: "{last} reports another failed connection to {node}."}
+  steps: {first: *no-connection, mismatch: "{mismatch} finds a process with another ID at {node}'s address.", broke: "{broke} loses its connection to {node}.", new_leader: *leads, back: "{back} is connected to {node} again.", last: "{last} reports another failed connection to {node}."}
 member-change-refused:
   about: cluster
   headline: "etcd refused a membership change, because the cluster could lose its majority."

@@ -121,7 +121,7 @@ class Builder:
         self.reports = reports
         self.members: dict[str, Member] = {}
         self.last_us: dict[str, int] = {}
-        self.places: dict[str, str] = {}  # Each node's data directory and URL, for a note at its fatal error.
+        self.places: dict[str, str] = {}  # Each node's data directory and URL, for a note before a repair.
         self.first_leaders: dict[Fact, int] = {}
         self.knows_commits = False
         self.observer: Observer | None = None

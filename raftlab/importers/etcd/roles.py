@@ -240,7 +240,8 @@ def removed(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 def note(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit a line as a note. After a fatal error, also emit the end of the process."""
-    if fact.form == "fatal" and (place := builder.places.pop(member.id, None)):
+    can_need_repair = fact.form == "fatal" or fact.args[0].startswith("updated member")  # not for people
+    if can_need_repair and (place := builder.places.pop(member.id, None)):
         builder.trace.emit(e.SourceNoted, member.name, text=place)
     text = builder.readable(fact.args[0])
     member.got_signal |= member.up and text.startswith("received signal")  # not for people

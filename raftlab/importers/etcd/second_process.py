@@ -29,7 +29,7 @@ _EXPECTED_ID: Final = re.compile(r"ID mismatch(?: got|.*remote-peer-id-header:) 
 
 
 def without_borrowed_ids(streams: Sequence[Stream]) -> list[Stream]:
-    """Return the streams, but give each process that uses the id of another running node to the node of its file."""
+    """Return the streams, but give each process that uses the id of another node to the node of its file."""
     kept = list(streams)
     for copy in streams:
         if host := _host_of(copy, kept):
@@ -48,8 +48,9 @@ def _host_of(copy: Stream, streams: Sequence[Stream]) -> Stream | None:
     if not start or any(it.form == "became_leader" for it in copy.facts):
         return None
     streams = [it for it in streams if it.facts]
-    owners = (it for it in streams if it.node == copy.node and it.facts[0].source != start.source)
-    if not any(_runs_at(it, start.at_us) for it in owners):
+    owners = [it for it in streams if it.node == copy.node and it.facts[0].source != start.source]
+    # If the owner of the id is down, somebody can have moved it to this address. A missing file doesn't show that.
+    if owners and not any(_runs_at(it, start.at_us) for it in owners):
         return None
     expected = {found[1] for it in copy.facts if it.form == "note" and (found := _EXPECTED_ID.search(it.args[0]))}
     hosts = (it for it in streams if it.node in expected and it.facts[0].source == start.source)

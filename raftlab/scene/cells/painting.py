@@ -200,9 +200,9 @@ class Painting:
         """Draw one block for all entries that a snapshot replaces."""
         places = self.places
         count = sum(index <= row.snapshot for index in self.columns)
-        term = row.snapshot_term or (row.log[0].term if row.log else row.term or 1)
+        term = row.snapshot_term
         width, text = count * places.column - 1, snapshot_text(row.snapshot)
-        if row.snapshot_term:
+        if row.shows_snapshot_term:
             text = tr("term {term}", term=term)
             text = text if cells(text) <= width else str(term)
         self.snapshot(places.log_x, y, width, text, hue(term), palette)

@@ -145,7 +145,7 @@ tls-35:
 - The certificate from n3's address 10.99.0.3 didn't allow client authentication.
 - 'n3 could not start because of a setting: `open /var/lib/etcd.crt: no such file or directory`.'
 toolarge-35:
-- raftlab found no trouble in these files. But some pauses and failed requests don't appear in such files. n2 leads term 2. Just before the files end, n2 and n3 lose their connections to n1.
+- raftlab found no trouble in these files. But some pauses and failed requests don't appear in such files. If clients get errors, send a test request to each node. n2 leads term 2. Just before the files end, n2 and n3 lose their connections to n1.
 torn-35:
 - 'n2 could not start: one of its data files was damaged or missing.'
 - 'n1 could not start: it didn''t find its old data.'

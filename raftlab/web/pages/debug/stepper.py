@@ -376,7 +376,8 @@ class Stepper:
             moment = tag("div.pictures", above, moment)
         note = self._name_note(tag("div", words, quote, panel))
         body = tag("div.panel-body", self._id_warning(), panel, note, data_reveal=self._panel_reveals or None)
-        panels = tag("div.panels", tag("div.panel-names", tabs), body)
+        # The browser can scroll only to a box: that is `body` in two columns, and `panels` in one column.
+        panels = tag("div.panels", tag("div.panel-names", tabs), body, data_reveal=self._panel_reveals or None)
         return tag("section.stepper", moment, panels, aria_label=tr("The events"))
 
     def _with_hits(self, element: Element) -> Element:
@@ -386,7 +387,7 @@ class Stepper:
 
     def _bring(self, name: str) -> None:
         self.front, self._said, self._found_line = name, "", None
-        self._panel_reveals += self._browser.width >= _TWO_COLUMNS_PX
+        self._panel_reveals += 1
 
     def _has_two_clusters(self) -> bool:
         return any(kinds()[it.kind].sign == "other-cluster" for it in self.findings() if it.kind in kinds())
