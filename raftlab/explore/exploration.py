@@ -224,6 +224,11 @@ class AllRuns(SearchedRuns):
                 yield tr("In a search, a node that crashes always restarts in the same step.")
         elif self.guarantee:
             yield tr("No run within the limits breaks {guarantee}.", guarantee=shown(self.guarantee))
+            if self.guarantee == "Linearizable Read" and self.off and self.limits.reads:
+                yield tr(
+                    "But if two nodes have applied different commands at the same index, this check can miss an old "
+                    "answer."
+                )
         else:
             yield tr("No run within the limits breaks a guarantee.")
         if self.done:

@@ -246,6 +246,10 @@ class RandomRuns:
                     return broken.text
         if name != LIVENESS or writes.lives:
             return ""
-        text = stored("The cluster confirms {done} of the last {asked} commands", done=writes.done, asked=writes.asked)
+        text = stored(
+            "In the last part of the run, the cluster confirms {done} of {asked} commands",
+            done=writes.done,
+            asked=writes.asked,
+        )
         simulation.emit(InvariantBroken(end_us, None, None, None, LIVENESS, text))
         return text

@@ -439,7 +439,15 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--off append-compacted-again --limit commands=1 --limit nodes=2 --limit depth=30", 0, "than all leaders"),
         ("--off commit-past-message", 1, "But n2 has already applied `x=2` (term 2) at this index."),
         ("--off change-before-own-commit", 1, "lacks the list of voters “n1, n2, n4”. n2 committed it as entry 1"),
-        ("--off acknowledge-past-message", 1, "`x=2` from a client, and stores it. No other node has this entry yet."),
+        ("--off acknowledge-past-message", 1, "and stores it. No message with this entry has reached another node."),
+        ("--off vote-without-comparing --property linearizable-read --limit reads=1", 1, "that `x=1` was done."),
+        ("--off vote-twice --property linearizable-read --limit reads=1", 0, "this check can miss an old answer."),
+        (
+            "--off stand-without-raising-term --limit commands=1 --limit reads=1 "
+            "--reach (n1.commit==1)and(n2.leads)and(n2.reads)and(n2.commit==0)",
+            0,
+            "n2 must first commit an entry of its own term.",
+        ),
         ("--reach n2.commit_index>1", 2, "Did you mean `commit`?"),
         ("--reach n2.currentTerm>1", 2, "Did you mean `term`?"),
         ("--reach n2.trem>1", 2, "Did you mean `term`?"),

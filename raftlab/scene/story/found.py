@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, Final, TypeVar
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.errors import RaftlabError
-from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, UP, Config
+from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, UNKNOWN, UP, Config
 from raftlab.core.origin import FOUND_RUN
 from raftlab.core.rulebook import RULES
 from raftlab.core.rulebook.rule import GUARANTEES
@@ -96,7 +96,8 @@ def _old_answer(timeline: Timeline, position: int) -> str:
                 break
             if isinstance(event, e.ClientAnswered) and event.outcome == "ok" and event.node and event.index:
                 entry = timeline.state(at).nodes[event.node].log.entry(event.index)
-                if entry and reader and entry.index > reader.last_applied:
+                applied = reader.log.between(reader.log.snapshot_index + 1, reader.last_applied) if reader else []
+                if entry and reader and entry.index > reader.log.snapshot_index and entry not in applied:
                     missed = tr(
                         "Before this read, {name} told a client that {entry} was done.",
                         name=event.node,
@@ -320,7 +321,10 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
             )
             return sentence, tr("{name} knows no leader that it could ask. So it refuses the read.", name=name)
         if asked.reads:
-            return (tr("A client asks {name} for `{text}`.", name=name, text=asked.text),)
+            sentence = tr("A client asks {name} for `{text}`.", name=name, text=asked.text)
+            if not step.new_entries() and any(it.read_index is UNKNOWN for it in step.all(e.ReadStarted)):
+                return sentence, tr("{leader} must first commit an entry of its own term.", leader=name)
+            return (sentence,)
         if node.role is not LEADER:
             sentence = tr(
                 "A client sends `{text}` to {name}, but {name} is not the leader.", text=asked.text, name=name
@@ -332,7 +336,7 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
             return (tr("The client sends `{text}` again. {name} stores it again.", text=asked.text, name=name),)
         sentence = tr("{name} gets `{text}` from a client, and stores it.", name=name, text=asked.text)
         commits_alone = step.all(e.CommitAdvanced) and len(step.timeline.header.nodes) > 1
-        return (sentence, tr("No other node has this entry yet.")) if commits_alone else (sentence,)
+        return (sentence, tr("No message with this entry has reached another node.")) if commits_alone else (sentence,)
     for entry in step.new_entries():
         if entry.kind == "config" and step.all(e.CommandGiven):
             config = Config.parse(entry.text)
