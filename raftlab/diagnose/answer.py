@@ -160,6 +160,12 @@ class Diagnosis(Struct, frozen=True):
         return any(it.kind in ("broken-rule", "two-leaders") for it in self.findings)
 
 
+def id_warning(findings: Sequence[Finding]) -> str:
+    """Return a warning if a process has the ID of another node, or "". Log lines name other nodes only by their IDs."""
+    text = tr("So a message or a vote can appear here under the name of the wrong node.")
+    return next((sentences(it.headline, text) for it in findings if it.kind in MIXED_IDS), "")
+
+
 def history_of(timeline: Timeline, broken: Sequence[Broken] = ()) -> History:
     """Pick the events that matter from a whole trace, and return them as a `History`."""
     simulated = len(timeline) > 1 and timeline.header.unit == "us" and timeline.origin(1) is None

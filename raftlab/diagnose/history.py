@@ -422,11 +422,17 @@ def _renamed(timeline: Timeline, signs: list[Sign]) -> list[Sign]:
     names: dict[str, str] = {}
     writers: dict[str, str] = {}
     removed = {it.node for it in signs if it.name == "removed-still-running"}
-    ends = []
+    ends, old_removals = [], set()
     for sign in signs:
-        if sign.node in names or sign.name in _NO_PROOF_OF_LIFE or not (origin := timeline.origin(sign.position)):
+        is_new = sign.node not in names and sign.name not in _NO_PROOF_OF_LIFE
+        if not (is_new or sign.name == "removed") or not (origin := timeline.origin(sign.position)):
             continue
         before, name = writers.get(origin.file), sign.node
+        if not is_new:
+            # A node with a new ID applies all old entries. The removal of its old ID doesn't stop this node.
+            if before and before != name and names[before] == names.get(name):
+                old_removals.add(sign.position)
+            continue
         if name.startswith("unnamed") or (not name and "text" in sign.values):
             name = UNNAMED + PurePath(origin.file).name
         elif (
@@ -447,6 +453,7 @@ def _renamed(timeline: Timeline, signs: list[Sign]) -> list[Sign]:
             sign.values["peer"] = names.get(sign.peer, sign.peer)
         for key in sign.values.keys() & {"voters", "learners", "asked"}:
             sign.values[key] = [names.get(name, name) for name in sign.values[key]]
+    signs = [it for it in signs if it.position not in old_removals]
     return sorted(ends + signs, key=attrgetter("position"))
 
 

@@ -18,6 +18,7 @@ from raftlab.importers.etcd import script as etcd_script
 from raftlab.importers.etcd.names import Names
 from raftlab.importers.etcd.ndjson import reader as etcd_ndjson
 from raftlab.importers.etcd.rotation import join_rotated
+from raftlab.importers.etcd.second_process import without_borrowed_ids
 from raftlab.importers.etcd.status import reader as etcd_status
 from raftlab.importers.etcd.trace import build_trace
 from raftlab.importers.etcd.wal import reader as etcd_wal
@@ -262,7 +263,7 @@ def _read_cluster(parts: Sequence[tuple[Source, Part]], progress: Progress | Non
     _check_one_cluster(names)
     for stream in streams:
         names.separate(stream)
-    imported = build_trace(join_rotated(streams, reports), names, reports)
+    imported = build_trace(join_rotated(without_borrowed_ids(streams, names), reports), names, reports)
     imported.ids = names.unique_ids()
     return imported
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import gzip
+import re
 from pathlib import Path
 
 import pytest
@@ -17,6 +19,12 @@ def files(pattern: str) -> list[Path]:
     return sorted(OUTAGES.glob(pattern))
 
 
+def downs(*paths: Path) -> list[tuple[str, str]]:
+    timeline = open_traces([str(it) for it in paths]).timeline
+    found = periods(history_of(timeline), (), timeline.end_us)
+    return [(it.kind, it.node) for it in found if it.kind in ("stopped", "down", "crashed")]
+
+
 @pytest.mark.parametrize(
     ("pattern", "nodes"),
     [
@@ -27,11 +35,7 @@ def files(pattern: str) -> list[Path]:
     ],
 )
 def test_a_node_without_a_file_is_not_shown_as_down(pattern: str, nodes: set[str]) -> None:
-    timeline = open_traces([str(it) for it in files(pattern)]).timeline
-
-    found = periods(history_of(timeline), (), timeline.end_us)
-
-    assert {it.node for it in found if it.kind in ("stopped", "down", "crashed")} == nodes
+    assert {node for _, node in downs(*files(pattern))} == nodes
 
 
 @pytest.mark.parametrize(
@@ -57,3 +61,48 @@ def test_a_connection_to_a_process_with_another_id_is_no_end_of_the_trouble() ->
 
 def test_the_advice_does_not_stop_a_copy_that_is_down() -> None:
     assert "stop e2" not in as_text(diagnosed(*files("copy-34/*")), 500)
+
+
+@pytest.mark.parametrize(
+    ("pattern", "words"),
+    [
+        ("forcegrown-35/n[23].*", "paused"),
+        ("forcegrown-35/n2.*", "paused"),
+        ("token-35/n[13].*", "cut off"),
+        ("configfile-35/*", "n3 was not in the same cluster"),
+    ],
+)
+def test_a_missing_file_gives_no_wrong_cause(pattern: str, words: str) -> None:
+    assert words not in as_text(diagnosed(*files(pattern)), 500)
+
+
+def test_a_node_does_not_stop_when_it_applies_the_removal_of_its_old_id() -> None:
+    assert downs(*files("unpromoted-35/n3.*")) == [("stopped", "n3")]
+
+
+@pytest.mark.parametrize("nodes", ["123", "23", "13", "3"])
+def test_after_a_swap_the_crash_is_at_the_address_of_the_process(nodes: str) -> None:
+    assert [node for kind, node in downs(*files(f"swap-34/n[{nodes}].*")) if kind == "crashed"] == ["n3"]
+
+
+@pytest.mark.parametrize("nodes", ["123", "321", "13", "23", "3"])
+def test_a_file_with_only_the_run_of_a_copy_belongs_to_the_node_at_its_address(nodes: str, tmp_path: Path) -> None:
+    lines = gzip.decompress((OUTAGES / "clone-35" / "n3.log.gz").read_bytes()).splitlines(keepends=True)
+    (tmp_path / "n3.log").write_bytes(b"".join(lines[105:]))
+    paths = [tmp_path / "n3.log" if it == "3" else OUTAGES / "clone-35" / f"n{it}.log.gz" for it in nodes]
+
+    assert {node for _, node in downs(*paths)} == {"n3"}
+    assert diagnosed(*paths).headline.startswith("The process at n3's address had the ID of ")
+
+
+@pytest.mark.parametrize(
+    ("pattern", "words"),
+    [
+        ("cid-35/n3.*", r"n3 has the cluster ID 3a420fc70fcf010a\. The node at n\d's address has 61bd3c2bc6926891"),
+        ("cid-34/n2.*", r"n2 has the cluster ID 2c23f6409287d416\. The node at \w+'s address has aef1d93d1698a851"),
+        ("cid-35/*", "n3 was not in the same cluster as n1 and n2"),
+        ("cid-35/*", "A different token or different URLs give a different cluster ID"),
+    ],
+)
+def test_the_answer_names_both_clusters_and_a_cause(pattern: str, words: str) -> None:
+    assert re.search(words, as_text(diagnosed(*files(pattern)), 1000))

@@ -9,6 +9,7 @@ import pytest
 from raftlab.core.model import CRASHED
 from raftlab.session import Lane, Session, open_traces
 from raftlab.tui.debug import DebugScreen
+from tests.diagnose.test_outages import OUTAGES
 from tests.tui.screens import SMALL, WIDE, debugger, showing, words_in, words_on
 from tests.tui.test_debug_screen import ETCD
 
@@ -80,3 +81,17 @@ async def test_a_leader_that_ended_without_a_line_is_down() -> None:
     opened = open_traces([str(it) for it in Path(__file__).parents[1].glob("data/outages/killl-34/*")])
     async with showing(lambda: DebugScreen(Session([Lane(opened.timeline)]), opened, "logs"), WIDE) as (app, _):
         assert app.screen.view.cluster.nodes["n1"].status is CRASHED  # type: ignore[attr-defined]
+
+
+@pytest.mark.parametrize("front", ["diagnosis", "why", "node"])
+@pytest.mark.parametrize(("outage", "warns"), [("swap-34", True), ("addkill-34", False)])
+async def test_the_debugger_warns_if_a_process_has_the_id_of_another_node(outage: str, warns: bool, front: str) -> None:
+    def screen() -> DebugScreen:
+        opened = open_traces([str(OUTAGES / outage)])
+        return DebugScreen(Session([Lane(opened.timeline)], speed=1.0), opened, outage)
+
+    async with showing(screen, WIDE) as (app, pilot):
+        app.screen.front = front  # type: ignore[attr-defined]
+        await pilot.press("right")
+
+        assert ("the name of the wrong node" in " ".join(words_in(app, "#detail").split())) is warns

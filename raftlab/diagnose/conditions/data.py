@@ -99,7 +99,9 @@ def ids_are_swapped(case: Case) -> bool:
     owners = {it.peer: it.values["owner"] for it in case.signs if it.peer != it.values["owner"]}
     case.nodes = sorted(owners)
     panics = case.history.all("entries-missing", "", case.start_us - SECOND, case.end_us + OLD_NEWS)
-    case.mark("panic", next((it for it in panics if it.node in owners), None))
+    addresses = {it.node: it.peer for it in case.signs}
+    if case.mark("panic", next((it for it in panics if it.node in addresses), None)):
+        case.values["stops_at"] = addresses[case.marks["panic"].node]
     other = next((it for it in case.signs if it.peer != case.first.peer), None)
     return bool(owners) and set(owners) == set(owners.values()) and case.mark("other", other)
 
@@ -337,6 +339,9 @@ def count_both_sides(case: Case) -> bool:
     If no majority logs errors about the node, also mark the result as unsure.
     """
     case.values["unsure"] = 2 * len(case.others) <= max(3, len(case.voters))
+    # Each cluster has its own IDs for the same nodes. So a name without a file can mean one of the nodes with a file.
+    if case.node in case.history.files and not case.values["unsure"]:
+        case.values["strangers"] = [it for it in case.others if it in case.history.files]
     own = case.history.all(case.first.name, case.node, case.start_us - OLD_NEWS, case.start_us - 1)
     return not any(case.others == [it.peer] for it in own)
 

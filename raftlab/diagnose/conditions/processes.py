@@ -74,7 +74,7 @@ def misses_a_step_down(case: Case) -> bool:
         return False  # An earlier request of the same pause has already started a case.
     if search := case.history.period("search", leader.peer, case.start_us):
         case.marks["asks"], case.start_us = search, search.at_us
-    if case.history.first("started", case.node, case.start_us, case.first.at_us):  # The node was down, not paused.
+    if leader.at_us > case.first.at_us - SECOND:  # The requests have waited until the node started or got a connection.
         return False
     return not case.history.first("election", case.node, leader.at_us, case.first.at_us - MOMENT)
 

@@ -35,6 +35,8 @@ signs:
   database-opened: ['^kvstore restored \(current-rev: (?P<revision>\d{1,19})']
   forced-new-cluster: ['^forcing restart']
   other-cluster:
+    - 'request sent was ignored…remote-peer-id: {peer}, remote-peer-cluster-id: {other_cluster}, local-member-cluster-id: {own_cluster}'
+    - 'request sent was ignored \(cluster ID mismatch: peer\[{peer}\]={other_cluster}, local={own_cluster}'
     - 'request sent was ignored…cluster ID mismatch \(…remote-peer-id: {peer}'
     - 'request sent was ignored \(cluster ID mismatch: \w+\[{peer}\]'
   stranger: ['cluster ID mismatch']
@@ -401,7 +403,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   cluster-id-mismatch: &two-clusters
     - text: Compare the data of the two clusters before you delete anything.
       command: etcdctl --endpoints=EACH_NODE endpoint status -w json
-      reason: Look at `cluster_id` and `revision`. Perhaps only the smaller cluster has the data that you need. To find the cause, compare `--initial-cluster` and `--initial-cluster-token` on all nodes.
+      reason: Look at `cluster_id` and `revision`. Perhaps only the smaller cluster has the data that you need. To find the cause, compare `--initial-cluster` and `--initial-cluster-token` on all nodes. etcd calculates the ID of a new cluster from these flags. A different token or different URLs give a different cluster ID.
     - text: "{?no_leader_yet}If the cluster is new and has no data, give all nodes the same `--initial-cluster` and `--initial-cluster-token`."
       wipes: true
       reason: Then start all nodes with empty data directories.

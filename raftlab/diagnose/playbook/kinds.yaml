@@ -41,7 +41,7 @@ swapped:
   steps:
     first: "The process at {peer}'s address has the ID of {owner}."
     other: "The process at {other.peer}'s address has the ID of {other.owner}."
-    panic: "The process with {panic}'s ID stops."
+    panic: "The process at {stops_at}'s address stops."
     stop: [&begins "{?stop.is_signal}{stop} starts to shut down.", "{?stop.seen}{stop} stops."]
 old-id:
   until: works-again
@@ -240,7 +240,9 @@ restore-mistake:
     - "{node} was restored from a snapshot, but the other nodes were not. So they ignored {node}."
   effect: &mismatch ["{?one_moment}At {time}, the cluster IDs differ.", "From {time} until at least {end}, the cluster IDs are different."]
   steps: &mismatch-steps
-    first: "{first} talks to a node with a different cluster ID. That node ignores {first}."
+    first:
+      - "{first} has the cluster ID {own_cluster}. The node at {peer}'s address has {other_cluster}, so it ignores {first}."
+      - "{first} talks to a node with a different cluster ID. That node ignores {first}."
     start: "{node} starts from a restored snapshot."
     back: "{node} has restarted. Its cluster ID now matches the cluster ID of another node."
     stop: *stops
@@ -275,7 +277,11 @@ cluster-id-mismatch:
     - "{?unsure}{first} and {peer} had different cluster IDs. raftlab can't tell which ID was wrong."
     - "{node} talked to nodes that had a different cluster ID."
   together: "{nodes} talked to nodes that had a different cluster ID."
-  effect: *mismatch
+  effect:
+    - "{?one_moment}At {time}, the cluster IDs differ."
+    - "{?defaults}From {time} until at least {end}, the cluster IDs are different."
+    - "From {time} until at least {end}, the cluster IDs are different. {node} was not in the same cluster as {strangers}."
+    - "From {time} until at least {end}, the cluster IDs are different."
   steps: {<<: *mismatch-steps, defaults: "A node with the name `{defaults}` starts with the default data directory.", start: *restarts}
 stranger:
   until: works-again
@@ -981,7 +987,7 @@ cut-off:
   sign: search
   each: sign
   when: [keeps_asking, few_answer, others_have_a_leader]
-  unless: [node, cut, majority-lost, rare-heartbeats]
+  unless: [node, cut, majority-lost, rare-heartbeats, empty-majority]
   headline:
     - "{?absent}{node} could not hear leader {leader}."
     - "{node} was cut off from the majority. The other nodes continued with leader {leader}."

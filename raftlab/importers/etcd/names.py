@@ -33,6 +33,12 @@ class Names:
         if identifier and name and not self.bearer(self._said.get(identifier, "")):
             self._said[identifier] = name
 
+    def move(self, name: str, wrong: str, right: str) -> None:
+        """Record that a name belongs to the id `right`, although a process with this name logged the id `wrong`."""
+        if self._said.get(wrong) == name:
+            del self._said[wrong]
+        self.say(right, name)
+
     def bearer(self, name: str) -> str:
         """Return the id of the node with this name. Return "" if no node or several nodes have the name."""
         found = [identifier for identifier, said in self._said.items() if said == name]

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from raftlab.importers.clock_jumps import JUMP_US
-from raftlab.importers.etcd.second_process import SLACK_US, note_second_process, second_start, without_borrowed_ids
+from raftlab.importers.etcd.second_process import SLACK_US, note_second_process, second_start
 from raftlab.importers.text_log import NOTHING_NEW
 from raftlab.language import stored
 
@@ -37,7 +37,7 @@ def join_rotated(streams: Sequence[Stream], reports: Sequence[FileReport]) -> li
     """
     joined: list[Stream] = []
     by_node: dict[str, list[Stream]] = {}
-    for stream in _owned(without_borrowed_ids(streams), reports):
+    for stream in _owned(streams, reports):
         if stream.clock is not None and stream.clock == stream.node and stream.facts:
             by_node.setdefault(stream.node, []).append(stream)
             if len(by_node[stream.node]) > 1:

@@ -12,6 +12,7 @@ from raftlab.language import stored
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from raftlab.importers.etcd.names import Names
     from raftlab.importers.imported import FileReport
 
 SLACK_US: Final = 10_000
@@ -28,33 +29,54 @@ _RUNS: Final = ("new_raft", "leader_learned", "became_leader")
 _EXPECTED_ID: Final = re.compile(r"ID mismatch(?: got|.*remote-peer-id-header:) (\w+)")
 
 
-def without_borrowed_ids(streams: Sequence[Stream]) -> list[Stream]:
-    """Return the streams, but give each process that uses the id of another node to the node of its file."""
+def without_borrowed_ids(streams: Sequence[Stream], names: Names) -> list[Stream]:
+    """Return the streams, but give each process that uses the id of another node to the node at its address."""
+    hosts = {it: host for it in streams if (host := _host_of(it, streams, names))}
     kept = list(streams)
-    for copy in streams:
-        if host := _host_of(copy, kept):
-            for fact in copy.facts:
-                fact.node = host.node
-            host.facts = sorted(host.facts + copy.facts, key=attrgetter("line"))
-            host.end_us = max(host.end_us, copy.end_us)
-            kept = [it for it in kept if it is not copy]
+    for copy, host in [(it, host) for it, host in hosts.items() if _is_displaced(it, streams, hosts)]:
+        borrowed, copy.node, copy.clock = copy.node, host, host
+        for fact in copy.facts:
+            fact.node = host
+        if before := _earlier_run(copy, host, kept):
+            before.facts = sorted(before.facts + copy.facts, key=attrgetter("line"))
+            before.end_us = max(before.end_us, copy.end_us)
+            kept.remove(copy)
+        else:
+            names.move(_name_in(copy), borrowed, host)
+            for owner in (it for it in kept if it.node == borrowed):
+                names.say(borrowed, _name_in(owner))
     return kept
 
 
-def _host_of(copy: Stream, streams: Sequence[Stream]) -> Stream | None:
-    """Return the stream of the node that wrote this file before, if `copy` runs at the address of that node."""
-    start = next((it for it in copy.facts if it.form == "new_raft"), None)
+def _host_of(copy: Stream, streams: Sequence[Stream], names: Names) -> str:
+    """Return the id of the node at whose address `copy` runs with another id, or ""."""
+    forms = {it.form for it in copy.facts}
     # The other nodes know a leader by its id. So a leader must keep this id, or the term would have two leaders.
-    if not start or any(it.form == "became_leader" for it in copy.facts):
-        return None
-    streams = [it for it in streams if it.facts]
-    owners = [it for it in streams if it.node == copy.node and it.facts[0].source != start.source]
-    # If the owner of the id is down, somebody can have moved it to this address. A missing file doesn't show that.
-    if owners and not any(_runs_at(it, start.at_us) for it in owners):
-        return None
+    if "new_raft" not in forms or "became_leader" in forms:
+        return ""
     expected = {found[1] for it in copy.facts if it.form == "note" and (found := _EXPECTED_ID.search(it.args[0]))}
-    hosts = (it for it in streams if it.node in expected and it.facts[0].source == start.source)
-    return next((it for it in hosts if it.facts[0].line < start.line), None)
+    flags = {flag for it in copy.facts if it.form in _STARTS for flag in it.args}
+    here = {it for it in (copy.node, *expected) if f"--initial-advertise-peer-urls={names.urls(it)}" in flags}
+    hosts = (it for it in sorted(expected) if _earlier_run(copy, it, streams) or (it in here and copy.node not in here))
+    return next(hosts, "")
+
+
+def _is_displaced(copy: Stream, streams: Sequence[Stream], hosts: dict[Stream, str]) -> bool:
+    """Return False if the owner of the id is down and its address is free: somebody can have moved this node."""
+    start = next(it for it in copy.facts if it.form == "new_raft")
+    owners = [it for it in streams if it.node == copy.node and it.facts and it.facts[0].source != start.source]
+    return not owners or copy.node in hosts.values() or any(_runs_at(it, start.at_us) for it in owners)
+
+
+def _earlier_run(copy: Stream, node: str, streams: Sequence[Stream]) -> Stream | None:
+    """Return the stream of this node, if the node wrote to the file of `copy` before `copy` started."""
+    start = next(it for it in copy.facts if it.form == "new_raft")
+    runs = (it for it in streams if it is not copy and it.node == node and it.facts)
+    return next((it for it in runs if it.facts[0].source == start.source and it.facts[0].line < start.line), None)
+
+
+def _name_in(stream: Stream) -> str:
+    return next((it.args[0] for it in stream.facts if it.form == "process_started"), "")
 
 
 def second_start(first: Stream, second: Stream) -> Fact | None:

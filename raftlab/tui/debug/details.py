@@ -13,6 +13,7 @@ from rich.cells import cell_len
 from raftlab.core.events import CommandGiven
 from raftlab.core.log import UNKNOWN
 from raftlab.core.widths import padded
+from raftlab.diagnose.answer import id_warning
 from raftlab.diagnose.rendering import labelled
 from raftlab.language import sentences, tr, tr_as
 from raftlab.scene.cells import BOLD
@@ -57,7 +58,8 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
     found = view.diagnosis
     if found is None:
         return _muted(tr("There is no diagnosis for this run."))
-    lines: list[Line] = [(Said(found.headline, "ink", BOLD),)]
+    headline = id_warning(found.findings[:1]) or found.headline
+    lines: list[Line] = [(Said(headline, "ink", BOLD),)]
     for finding in found.findings[:1]:
         lines += _muted(sentences(finding.effect, found.ending, found.remarks))
         for number, step in enumerate(finding.steps, 1):
@@ -73,9 +75,14 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
             advice += _muted(reason) if reason else []
             place = 1 if advice_first and not number else len(lines)
             lines[place:place] = advice
-    return lines + [
-        (Said(tr("Also found: {headline}", headline=it.headline), "ink", BOLD),) for it in found.findings[1:]
-    ]
+    others = (id_warning([it]) or it.headline for it in found.findings[1:])
+    return lines + [(Said(tr("Also found: {headline}", headline=it), "ink", BOLD),) for it in others]
+
+
+def warning(view: View) -> list[Line]:
+    """Return a line that warns of wrong names, if a process has the ID of another node."""
+    text = id_warning(view.diagnosis.findings) if view.diagnosis else ""
+    return [(Said(text, "gold_text", BOLD),)] if text else []
 
 
 # -- why ----------------------------------------------------------------------------------------------------------

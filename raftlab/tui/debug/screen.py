@@ -29,7 +29,7 @@ from raftlab.session.stepping import back_over, into, out, over
 from raftlab.session.workbench import Workbench
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.bars import TabLine, TitleLine
-from raftlab.tui.debug.details import DETAILS, LABELS, LONGEST, diagnosis
+from raftlab.tui.debug.details import DETAILS, LABELS, LONGEST, diagnosis, warning
 from raftlab.tui.debug.event_list import EventList
 from raftlab.tui.debug.keys import DEBUG_KEYS
 from raftlab.tui.debug.searches import NOT_FOUND, Searches
@@ -372,11 +372,12 @@ class DebugScreen(Screen[None]):
         if is_diagram:
             diagram.show(view.timeline, view.position, self.named)
         else:
-            lines = DETAILS[self.front](view)
+            above = [] if self.front == "diagnosis" else warning(view)  # The diagnosis has the warning itself.
+            lines = above + DETAILS[self.front](view)
             if self.front == "diagnosis" and not self.has_class("-high"):
                 lines = diagnosis(view, advice_first=True)
             if self.front == "why":  # Scroll so that the event and its nearest causes are visible.
-                pane.top = max(0, len(view.causes) - pane.size.height)
+                pane.top = max(0, len(above) + len(view.causes) - pane.size.height)
             pane.show_lines(lines)
         self.query_one(TabLine).show({name: LABELS[name] for name in self.tabs}, self.front)
 

@@ -23,7 +23,7 @@ from raftlab.core.events import (
 )
 from raftlab.core.model import UNKNOWN, Cluster, Status, is_etcd_id, original_name
 from raftlab.core.screen_text import screen_text
-from raftlab.diagnose.answer import MIXED_IDS, Finding, Step
+from raftlab.diagnose.answer import Finding, Step, id_warning
 from raftlab.diagnose.periods import Period
 from raftlab.diagnose.playbook import kinds
 from raftlab.language import listed, sentences, tr
@@ -375,7 +375,9 @@ class Stepper:
         if above:
             moment = tag("div.pictures", above, moment)
         note = self._name_note(tag("div", words, quote, panel))
-        body = tag("div.panel-body", self._id_warning(), panel, note, data_reveal=self._panel_reveals or None)
+        text = screen_text(id_warning(self.findings()))
+        warning = bool(text) and tag("p", tag("b", marked(text)))
+        body = tag("div.panel-body", warning, panel, note, data_reveal=self._panel_reveals or None)
         # The browser can scroll only to a box: that is `body` in two columns, and `panels` in one column.
         panels = tag("div.panels", tag("div.panel-names", tabs), body, data_reveal=self._panel_reveals or None)
         return tag("section.stepper", moment, panels, aria_label=tr("The events"))
@@ -391,12 +393,6 @@ class Stepper:
 
     def _has_two_clusters(self) -> bool:
         return any(kinds()[it.kind].sign == "other-cluster" for it in self.findings() if it.kind in kinds())
-
-    def _id_warning(self) -> Child:
-        """Return a warning if a process has the ID of another node. Log lines name other nodes only by their IDs."""
-        finding = next((it for it in self.findings() if it.kind in MIXED_IDS), None)
-        text = tr("So a message or a vote can appear here under the name of the wrong node.")
-        return finding is not None and tag("p", tag("b", marked(sentences(screen_text(finding.headline), text))))
 
     def _name_note(self, visible: Element) -> Child:
         """Return a note that explains a node name such as "n1+", if the picture or `visible` has such a name."""
