@@ -174,7 +174,7 @@ class Drawing:
             top, room = self.painting(scene.after).free_place(_LEAST_STEP * count)
             step = min(124.0, room / count)
             width, height, most = OPTION, step - 20, min(42.0, (step - 20) * 0.6)
-            corners = [(72, top + place * step) for place in range(count)]
+            corners = [(72, top + place * (height + 8)) for place in range(count)]
             texts = [[it] for it in question.options]
         size = min(size_to_fit(line, most, width - 136, bold=True) for lines in texts for line in lines)
         for place, (x, y) in enumerate(corners):
@@ -418,7 +418,8 @@ class Painting:
         """Draw the vote requests to candidates and leaders. Two opposite arrows form one line with two heads."""
         rivals = [row.name for row in self.picture.rows if row.role != "follower"]
         pairs = ((bar, name) for bar in self.picture.bars if bar.node in rivals for name in bar.asked if name in rivals)
-        return [shape for bar, name in pairs for shape in self._rival_request(bar, name)]
+        side = self.picture.sides()
+        return [it for bar, name in pairs if side[bar.node] == side[name] for it in self._rival_request(bar, name)]
 
     def _rival_request(self, bar: Bar, name: str) -> list[Shape]:
         """Draw a straight arrow from a candidate to a rival. If there is no room between them, draw an arc."""

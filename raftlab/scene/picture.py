@@ -233,9 +233,13 @@ class Picture(Struct, frozen=True):
         """Return whether to mark a node as cut off. We do this only if there is exactly one leader or candidate."""
         return row.is_cut and sum(other.role != "follower" for other in self.rows) == 1
 
+    def sides(self) -> dict[str, int]:
+        """Return the number of partition lines above each node."""
+        return {row.name: sum(cut <= place for cut in self.cuts) for place, row in enumerate(self.rows)}
+
     def arrows(self) -> list[Arrow]:
         """Return who has asked whom for a vote, and who has answered. No arrow crosses a partition line."""
-        side = {row.name: sum(cut <= place for cut in self.cuts) for place, row in enumerate(self.rows)}
+        side = self.sides()
         followers = {row.name for row in self.rows if row.role == "follower"}
         found = {
             (bar.node, name): Arrow(bar.node, name, text, bar.term)

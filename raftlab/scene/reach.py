@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import CRASHED, LEADER, REMOVED, UP
+from raftlab.core.model import CANDIDATE, CRASHED, LEADER, REMOVED, UP
 from raftlab.language import tr_as
 from raftlab.view.quorum import configuration, is_quorum, majority, voters_of
 
@@ -79,7 +79,7 @@ def config_of(cluster: Cluster, name: str) -> Config:
 def is_voter(cluster: Cluster, node: Node) -> bool:
     """Return whether a picture shows a node as a voter.
 
-    The leaders' lists of voters decide. Without a leader, the list from `configuration` decides.
+    The lists of the leaders and the newest candidates decide. Without them, the list from `configuration` decides.
     But a node keeps its own list if it is cut off, or if its list comes later in the log.
     """
 
@@ -88,7 +88,10 @@ def is_voter(cluster: Cluster, node: Node) -> bool:
         return is_later or cluster.is_cut(other.name, node.name)
 
     common = configuration(cluster)
-    deciders = cluster.leaders() or [it for it in cluster.nodes.values() if it.config == common]
+    running = [it for it in cluster.nodes.values() if runs(cluster, it.name) and it.current_term is not UNKNOWN]
+    newest = max((it.current_term for it in running), default=0)
+    candidates = [it for it in running if it.role is CANDIDATE and it.current_term == newest]
+    deciders = [*cluster.leaders(), *candidates] or [it for it in cluster.nodes.values() if it.config == common]
     lists = [config_of(cluster, node.name if keeps_own_list(it) else it.name) for it in deciders]
     return any(node.name in voters_of(config) for config in lists or [common])
 

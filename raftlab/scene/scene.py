@@ -115,11 +115,12 @@ class Show:
         beats: Sequence[Beat] = (),
         cuts: Sequence[tuple[str, range]] = (),
         is_lecture: bool = False,
+        is_complete: bool = False,
     ) -> None:
         if only_lines:
             story = recite(timeline, lines)
         else:
-            story = tell(timeline, topic, teaches, lines, start=start, stop=stop, whole_elections=is_lecture)
+            story = tell(timeline, topic, teaches, lines, start=start, stop=stop, is_complete=is_complete or is_lecture)
         self.timeline = timeline
         self._first_us = timeline.time_of(0)
         self.hidden = tuple(hidden)
@@ -272,7 +273,7 @@ class Show:
         """Add the partition lines that the lecture's author has set for this beat. No message crosses such a line."""
         above = {node for node, beats in self._cuts if number in beats}
         cuts = tuple(at for at, row in enumerate(act.end.rows[:-1], 1) if row.name in above)
-        side = {row.name: sum(cut <= at for cut in cuts) for at, row in enumerate(act.end.rows)}
+        side = replace(act.end, cuts=cuts).sides()
         flights = tuple(it for it in act.flights if len({side.get(it.source), side.get(it.target)} - {None}) < 2)
         return Act(replace(act.start, cuts=cuts), replace(act.end, cuts=cuts), flights)
 

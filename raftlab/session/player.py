@@ -339,7 +339,7 @@ class Player:
         self._ahead.clear()
         self.lane = lane
         stop = end_of_story(lane.timeline, position) if is_lecture else None
-        self.show = Show(lane.timeline, start=position + 1, stop=stop, is_lecture=is_lecture)
+        self.show = Show(lane.timeline, start=position + 1, stop=stop, is_lecture=is_lecture, is_complete=True)
         if is_lecture:
             if isinstance(command, Propose) and f"`{command.text}`" not in self.show.beats[0].sentence:
                 # Something else happens first. Without a beat for the request, an entry would appear without a word.

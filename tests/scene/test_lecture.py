@@ -489,3 +489,8 @@ def test_a_node_that_the_author_names_is_not_pale(number: int, step: int) -> Non
 def test_a_message_with_a_higher_term_has_the_word_term() -> None:
     (step,) = steps(scene(6), "down.term")
     assert [it.text for it in scene(6).act(step).flights] == ["term 2"]
+
+
+def test_no_vote_request_crosses_the_partition_line_of_the_real_database() -> None:
+    end = scene(12).act(steps(scene(12), "elect.start")[0]).end
+    assert not [it for it in Drawing(DARK).painting(end).shapes() if it.key.startswith("rival")]

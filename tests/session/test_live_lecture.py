@@ -696,3 +696,26 @@ def test_the_highlight_of_a_chosen_node_does_not_touch_the_options() -> None:
     boxes = {shape.key: shape for shape in (*frame.still, *frame.moving) if isinstance(shape, Box)}
 
     assert boxes["row"].x > boxes["option 0"].x + boxes["option 0"].width
+
+
+def test_a_candidate_with_another_list_is_not_dashed_and_the_captions_name_its_list() -> None:
+    it = at_step(parts()["11-members-both"], 10)
+    press(it, "1", "c")
+    show = it.player.show
+
+    assert [show.act(step).end.row("n2").is_learner for step in range(1, 6)] == [False, False, True, True, False]
+    assert [show.beats[step].reason for step in (1, 3, 6)] == [
+        "n2 needs majorities of the old and the new voters. n3, n4 and n5 use another list.",
+        "Nobody has won term 3. n3 needs a majority of n3, n4 and n5. n2 uses another list.",
+        "A leader that sees a higher term must step down. n2 is a voter in its own list, but not in n3's list.",
+    ]
+    assert "n3 adds an empty entry" in show.beats[4].reason
+
+
+def test_no_ticket_appears_without_a_step_that_names_its_buyer() -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, *"1cnn2cn3cnnnnnnn1r")
+    show = it.player.show
+
+    assert show.act(len(show.beats) - 1).end.tickets[-1] == "Kim"
+    assert show.beats[-2].sentence == "n4 commits Kim's entry, too."

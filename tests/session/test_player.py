@@ -26,7 +26,7 @@ def test_a_run_can_end_with_the_last_vote_of_a_split_election():
     assert player.scene().sentence == "n4 crashes."
 
 
-def test_a_caption_says_who_has_tried_in_a_term_that_the_story_skips():
+def test_an_election_that_is_lost_because_of_an_older_log_gets_its_step():
     player = scenario_part("figure-8").begin()
     player.go(10)
     player.act(Propose("z=3"))
@@ -34,8 +34,18 @@ def test_a_caption_says_who_has_tried_in_a_term_that_the_story_skips():
     for command in (Crash("s1"), Restart("s5"), Heal()):
         player.act(command)
 
-    assert [(it.sentence, it.reason) for it in player.show.beats if "didn't win" in it.reason] == [
-        ("s2 becomes the leader of term 6.", "3 of 5 votes are a majority. In term 5, s5 tried and didn't win.")
+    assert ("s2 and s3 do not vote for s5.", "s2 and s3 have newer logs than s5.") in [
+        (it.sentence, it.reason) for it in player.show.beats
+    ]
+
+
+def test_a_caption_says_who_has_tried_in_a_term_that_the_story_skips():
+    player = scenario_part("symmetric-partition").begin()
+    player.go(3)
+    player.act(Crash("n5"))
+
+    assert [it.reason for it in player.show.beats if "didn't win" in it.reason] == [
+        "They are candidates in term 4. Each needs 3 of 5 votes. In term 3, n3 tried and didn't win."
     ]
 
 

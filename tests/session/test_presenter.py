@@ -808,7 +808,7 @@ def test_a_new_crown_stays_below_the_caption() -> None:
 
 @pytest.mark.parametrize("keys", ["1 w", "w", "4 c"])
 def test_the_hint_after_an_action_says_that_the_next_key_undoes_it(keys: str) -> None:
-    it = scenario_at("symmetric-partition", 8)
+    it = scenario_at("symmetric-partition", 10)
     press(it, *keys.split())
     it.player.go(len(it.player.show.beats))
     press(it, "pagedown")
@@ -844,4 +844,4 @@ def test_figure_8_shows_the_lost_election_as_a_step_of_its_own() -> None:
 
 
 def test_the_message_that_makes_a_leader_step_down_stays_in_the_picture() -> None:
-    assert [it.flight.text for it in scene_of(scenario_at("symmetric-partition", 12)).flying] == ["term 2"]
+    assert [it.flight.text for it in scene_of(scenario_at("symmetric-partition", 13)).flying] == ["term 2"]

@@ -75,7 +75,7 @@ def test_playing_stops_at_a_question_until_the_reader_answers():
     assert "must first copy" not in reader.view.text
     reader.use("Yes.")
     assert values(reader, "data-look") == ["wrong", "right"]
-    assert "must first copy" in reader.view.text
+    assert "s5 can still win" in reader.view.text
     reader.use("Next")
     assert "Is it committed?" not in reader.view.text
 

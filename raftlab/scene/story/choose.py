@@ -89,7 +89,7 @@ def tell(
     start: int = 0,
     stop: int | None = None,
     *,
-    whole_elections: bool = False,
+    is_complete: bool = False,
 ) -> Story:
     """Return the story of a run, or of a part of it.
 
@@ -100,7 +100,7 @@ def tell(
         most: This limits the number of beats before the last beat. `lines` and the elections of `etcd up` can add more.
         start: The part begins with the event at this position.
         stop: The part ends before this position. With None, it goes to the end of the run.
-        whole_elections: If true, each election that the story tells has a start and a result, even beyond `most`.
+        is_complete: If true, the story tells whole elections and every commit, even beyond `most`.
     """
     if (
         timeline.header.source == OWN_RAFT
@@ -133,7 +133,9 @@ def tell(
     beats = _best(found, max(most + 1, sum(it.weight >= WRITTEN for it in found)))
     if timeline.header.source == LIVE_ETCD:
         return Story(_explain_terms(_written(_whole_elections(found, beats), cluster), timeline), walk.commits)
-    return Story(_written(_whole_elections(found, beats) if whole_elections else beats, cluster), walk.commits)
+    if is_complete:
+        beats = _whole_elections(found, [it for it in found if it in beats or it.kind == "entry.more"])
+    return Story(_written(beats, cluster), walk.commits)
 
 
 def _first_sentence_and_rest(text: str) -> list[str]:
@@ -214,16 +216,16 @@ def _why_it_leads(cluster: Cluster) -> str:
 def _whole_elections(found: list[Beat], kept: list[Beat]) -> list[Beat]:
     """Return `kept` and the beats that complete its elections, so that each election has a start and a result.
 
-    Before a win, also add the last election that a candidate lost because its log was behind.
+    Before a win, also add each candidate's last election that it lost because its log was behind.
     """
     told = [it for it in kept if it.is_about("elect.start", "elect.win")]
-    behind: list[Beat] = []
+    behind: dict[str, Beat] = {}
     for beat in found:
         if beat.facts.get("refusal") == "log":
-            behind = [beat]
+            behind[beat.facts["node"]] = beat
         elif beat.kind == "elect.win":
-            told += behind if beat in kept else []
-            behind = []
+            told += behind.values() if beat in kept else []
+            behind = {}
     tries = {(it.facts["node"], it.facts["term"]) for it in told if not it.facts.get("is_alone")}
     parts = ("elect.start", "elect.no", "elect.lost", "elect.win")
     return [it for it in found if it in kept or (it.is_about(*parts) and (it.facts["node"], it.facts["term"]) in tries)]

@@ -293,6 +293,7 @@ class Elections:
                 terms[election.term].append(election)
                 self._tries[election.node].append((election.position, election.term))
         tries: dict[str, Beat] = {}
+        behind: set[str] = set()  # Since the last win, voters have refused these nodes because of their logs.
         split = 0
         for election in self._all:
             if election.is_pre_vote:
@@ -309,10 +310,13 @@ class Elections:
             last = tries.get(election.node)
             if last is not None and last.kind == "elect.held":
                 last = None  # The earlier requests never left the node, so the beat must not say "again".
-            if self.walk.timeline.header.source == LIVE_ETCD and any(it.reason == "log" for it in election.no):
-                last = None  # A beat that says "again" would hide why the node loses.
+            if any(it.reason == "log" for it in election.no):
+                is_new_after_action = self.walk.start > 0 and election.node not in behind
+                if is_new_after_action or self.walk.timeline.header.source == LIVE_ETCD:
+                    last = None  # A beat that says "again" would hide why the node loses.
+                behind.add(election.node)
             if election.won:
-                tries = {}
+                tries, behind = {}, set()
             if last is not None and not election.won and not rivals and self._nothing_done(last, election):
                 tries[election.node] = self._again(last, election)
             elif rivals and not any(it.won for it in group):

@@ -264,7 +264,7 @@ class Entries:
             self._more.position, self._more.at_us = walk.position, walk.now_us
         else:
             self._more = walk.note(
-                "entry.more", count=1, text=tr("The leader commits one more entry in the same way."), **facts
+                "entry.more", count=1, text=tr("{node} commits {what}, too.").format(**facts), **facts
             )
 
     def _is_users_first(self, entry: Entry, stored_at: int) -> bool:

@@ -8,10 +8,12 @@ from raftlab.core import events as e
 from raftlab.core.messages import RequestVote
 from raftlab.core.model import CANDIDATE
 from raftlab.language import listed, sentences, tr, tr_count
-from raftlab.scene.reach import runs
+from raftlab.scene.reach import config_of, runs
 from raftlab.scene.story.words import is_person, list_or_count
+from raftlab.view.quorum import voters_of
 
 if TYPE_CHECKING:
+    from raftlab.core.model import Cluster
     from raftlab.scene.story.beat import Beat
     from raftlab.trace import Timeline
 
@@ -31,11 +33,11 @@ def explain_gaps(timeline: Timeline, beats: list[Beat], action: int) -> None:
         if beat.is_about("elect.start", "elect.two", "elect.again", "elect.win"):
             won = max((term for at, term in wins.items() if at < beat.position), default=0)
             explain = _why_it_wins if beat.kind == "elect.win" else _why_this_term
-            beat.reason = explain(timeline, beat, won) or beat.reason
+            beat.reason = sentences(explain(timeline, beat, won) or beat.reason, _empty_entry(timeline, beat))
         elif beat.kind == "entry.copy" and not beat.reason:
             beat.reason = tr("A leader also copies its entries from older terms.")
         elif beat.is_about("down.", "fault"):
-            beat.reason = sentences(beat.reason, _left_waiting(timeline, before, beat))
+            beat.reason = sentences(beat.reason, _left_waiting(timeline, before, beat) or _former_voter(timeline, beat))
         before = beat.position
 
 
@@ -79,20 +81,54 @@ def _lost_requests(timeline: Timeline, action: int, winners: set[tuple[str | Non
 
 
 def _why_this_term(timeline: Timeline, beat: Beat, won: int) -> str:
-    """Explain a candidate's term, if the term is too low or doesn't follow the last leader's term `won`."""
+    """Explain a candidate's term, if the term is too low or doesn't follow the last leader's term `won`.
+
+    If the running nodes use different lists of voters, also name the candidate's list.
+    """
     cluster, node, term = timeline.state(beat.position), beat.facts["node"], beat.facts["term"]
     highest = max(it.current_term for it in cluster.nodes.values())
     if term < highest and beat.kind == "elect.start":
         text = tr("{node} hears no leader. It hasn't heard of term {highest}, so it starts only term {term}.")
         return text.format(node=node, highest=highest, term=term)
     if term <= won + 1:
-        return ""
+        return _own_list(cluster, node)
     terms = [str(it) for it in range(won + 1, term)]
     failed = tr_count("Nobody has won term {terms}.", "Nobody has won terms {terms}.", len(terms), terms=listed(terms))
     if len(terms) > 3:
         failed = tr("Nobody has won terms {first} to {last}.", first=terms[0], last=terms[-1])
     text = tr("In term {term}, a candidate again needs {needs} votes.", term=term, needs=beat.facts["needs"])
-    return sentences(failed, text)
+    return sentences(failed, _own_list(cluster, node) or text)
+
+
+def _own_list(cluster: Cluster, node: str) -> str:
+    """If other running nodes use another list of voters, say whose votes a candidate needs. Otherwise return ""."""
+    configs = {name: config_of(cluster, name) for name in cluster.nodes if runs(cluster, name) or name == node}
+    lists = {name: (sorted(it.voters), sorted(it.outgoing)) for name, it in configs.items()}
+    if not (others := [name for name in lists if lists[name] != lists[node]]):
+        return ""
+    needs = tr("{node} needs a majority of {voters}.", node=node, voters=listed(lists[node][0]))
+    if configs[node].outgoing:
+        needs = tr("{node} needs majorities of the old and the new voters.", node=node)
+    nodes = list_or_count(others)
+    return sentences(
+        needs, tr_count("{nodes} uses another list.", "{nodes} use another list.", len(others), nodes=nodes)
+    )
+
+
+def _former_voter(timeline: Timeline, beat: Beat) -> str:
+    """If a leader steps down because of a node that is a voter only in its own list, say so. Otherwise return ""."""
+    cluster, leader, node = timeline.state(beat.position), beat.facts.get("node", ""), beat.facts.get("by")
+    if node and node in {*voters_of(config_of(cluster, node))} - {*voters_of(config_of(cluster, leader))}:
+        return tr("{node} is a voter in its own list, but not in {leader}'s list.", node=node, leader=leader)
+    return ""
+
+
+def _empty_entry(timeline: Timeline, beat: Beat) -> str:
+    """If the winner of an election begins its term with an empty entry, say so. Otherwise return ""."""
+    node = timeline.state(timeline.index_at(beat.at_us)).nodes[beat.facts["node"]]
+    if beat.kind == "elect.win" and any(it.kind == "noop" and it.term == beat.facts["term"] for it in node.log):
+        return tr("{node} adds an empty entry (–).", node=node.name)
+    return ""
 
 
 def _why_it_wins(timeline: Timeline, beat: Beat, won: int) -> str:
