@@ -120,7 +120,8 @@ def raft_address(case: Case, url: str) -> dict[str, str]:
     This is a node that didn't answer, or else the case's own node, whose peer URL is `url`.
     """
     node = case.values.get("silent_node") or case.node
-    signs = chain(reversed(case.history.all("unreachable", end_us=case.end_us)), case.marks.values())
+    earlier = reversed(case.history.all("unreachable", end_us=case.end_us))
+    signs = chain(earlier, case.marks.values(), case.history.all("unreachable", start_us=case.end_us))
     failed = (it for it in signs if it.name == "unreachable" and it.peer == node)
     # In these errors, the last address belongs to the other end.
     errors = (re.search(r"(?:dial|read) tcp (?:\S+->)?(\S+):", it.values.get("error", "")) for it in failed)

@@ -59,6 +59,8 @@ _NO_TROUBLE: Final = tr(
     "raftlab found no trouble in these files. But some pauses and failed requests don't appear in such files. "
     "If clients get errors, send a test request to each node."
 )
+_WRITES_UNKNOWN: Final = tr("raftlab can't tell whether writes succeed.")
+_WRITE_TEST: Final = tr("To test this now, run `etcdctl lease grant 10`. It writes a lease that expires by itself.")
 _QUIET: Final = tr(
     "{quiet}'s log file has no important line after {quiet.time}. "
     "Perhaps the node or its machine hangs, or the file is incomplete."
@@ -82,7 +84,7 @@ _FORCED_OUT: Final = ("forced-new-cluster", "majority-removed", "removal-unseen"
 """After a planned removal, it is normal that a node is down. After these kinds of trouble, it is news."""
 _NO_FAILED_STARTS: Final = ("down", "started", "leads")
 """Trouble that begins with one of these events is about a stop or a restore. New flags are normal in both cases."""
-_NEED_NO_FLAG: Final = ("rolling-restart", "forced-new-cluster", "plain-http")
+_NEED_NO_FLAG: Final = ("rolling-restart", "forced-new-cluster", "plain-http", "other-address")
 """These kinds of trouble already have an explanation, so the advice doesn't suspect a new flag."""
 _NEED_ONLY_A_START: Final = ("majority-lost", "stopped", "killed", "heartbeat-late", "overloaded")
 """After these kinds of trouble, a node can start with its old data."""
@@ -147,7 +149,9 @@ class Diagnosis(Struct, frozen=True):
     cannot_write: bool = False
     """The files show that nobody can write at the end."""
     endangers_data: bool = False
-    """At the end, the cluster seems to lack its old data, or there seem to be separate clusters."""
+    """At the end, the cluster seems to lack its old data or its old majority, or there seem to be separate clusters."""
+    write_test: str = ""
+    """If `ending` can't tell whether writes succeed, this text names a command that tests it."""
 
     @property
     def is_urgent(self) -> bool:
@@ -211,10 +215,13 @@ def diagnose(
         findings = (writer.with_leader_check(findings[0]), *findings[1:])
         remarks = writer.side_facts(findings), writer.remarks(), writer.owners(), writer.zone(findings)
         cut = tr("The files are incomplete or damaged.") if timeline.cut_short else ""
+        ending = writer.last_state(findings)
+        endangers_data = writer.ending["is_split"] or writer.lacks_old_data() or writer.lacks_old_majority(findings)
+        can_test = history.is_etcd and ending.endswith(_WRITES_UNKNOWN) and not endangers_data
         return Diagnosis(
             False, findings[0].headline, findings, sentences(*remarks, cut), writer.surely_missing(),
-            ending=writer.last_state(findings), cannot_write=writer.ending["too_few"] or writer.has_alarm(),
-            endangers_data=writer.ending["is_split"] or writer.lacks_old_data(),
+            ending=ending, cannot_write=writer.ending["too_few"] or writer.has_alarm(),
+            endangers_data=endangers_data, write_test=_WRITE_TEST if can_test else "",
         )  # fmt: skip
     return writer.without_findings()
 
@@ -637,9 +644,6 @@ class _Writer:
 
         If the finding names only a symptom, any kind of change can be the cause.
         """
-        updates = {it.position for it in self.history.all("address-updated")}
-        if finding.kind == "other-address" and any(it.event in updates for it in finding.steps):
-            return []  # The cluster has stored the new address, so the new flags were no mistake.
         kind, main = kinds()[finding.kind], self.timeline.event(finding.main)
         nodes = finding.nodes or (() if kind.symptom else self.history.files)
         own = [it for it in changes if it.is_new_flag and it.sign.node in nodes]
@@ -718,6 +722,13 @@ class _Writer:
             return False
         return not any(it.values.get("restored") for it in self.history.all("started", "", last.start_us))
 
+    def lacks_old_majority(self, findings: Sequence[Finding]) -> bool:
+        """Return whether a majority of the old voters was forced out of the cluster, and is still down."""
+        stopped = set(stopped_by_removal(self.history))
+        starts_us = [it.from_us for it in findings if it.kind in _FORCED_OUT]
+        old = (self.history.voters(node, at_us - 1) for node in stopped for at_us in starts_us)
+        return any(2 * len(stopped.intersection(voters)) > len(voters) for voters in old)
+
     def _seems_over(self) -> bool:
         """Return whether all voters follow one leader at the end, and the files show the end of each trouble."""
         lasts = {(it.kind, *it.nodes): it for it in self.outcomes}.values()
@@ -746,7 +757,7 @@ class _Writer:
         elif ending["shutdown"] and ending["leader"] and self._seems_over():
             writes = tr("The trouble seems to have ended before the shutdown.")
         elif ending["enough"] and not ending["shutdown"] and any(ending[it] for it in ("leader", "down")):
-            writes = tr("raftlab can't tell whether writes succeed.")
+            writes = _WRITES_UNKNOWN
         if ending["has_majority"] and not ending["replaced"]:
             return sentences(fill(LEADS, ending), *(fill(it, ending) for it in OUTSIDE), writes)
         # Always mention separate clusters, even if the first sentence is about something else.

@@ -42,7 +42,7 @@ class Period(Struct):
     A "lost" period is an election for which the files show no win.
     A "down" node doesn't run, but the files don't show if it crashed. A "silent" node ends at an unknown time.
     In an "unsure" period, the files show nothing about a leader, so its role begins or ends at an unknown time.
-    In an "unknown" period, the node's log file doesn't show if the node runs.
+    In an "unknown" period, the node's log file doesn't show if the node runs. A "first-line" can end it.
     The kind "gap" has no node: it is a time without a leader.
     """
 

@@ -372,9 +372,12 @@ class Painting:
             found.append(Text(f"{row.name} last", 1, x, y + 13, words, size, self.theme.muted))
             if row.is_role_unknown and self.row_height >= 100:
                 found.append(Text(f"{row.name} role", 1, x, y - 29, tr("role not known"), size, self.theme.muted))
-        has_logs = any(it.log or it.last or it.snapshot for it in self.picture.rows)
+        elif row.is_role_unknown and not self.picture.has_logs:
+            words, x = tr("role not known"), self.places.log_x
+            size = size_to_fit(words, 36, self.places.right - x)
+            found.append(Text(f"{row.name} role", 1, x, y + 13, words, size, self.theme.muted))
         has_arrows = any(it.candidate == row.name for it in self.picture.arrows())
-        if (has_logs or row.time_left) and row.role != "follower" and not has_arrows:
+        if (self.picture.has_logs or row.time_left) and row.role != "follower" and not has_arrows:
             start = self.places.forward_x + self.size(row) + 26
             line = (start, y, self.places.line_x + self.radius, y)
             found.append(Path(f"{row.name} way", 1, line, self.theme.faint, 4, DOTTED))

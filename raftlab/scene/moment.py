@@ -108,10 +108,10 @@ class Moments:
             # A narrow screen shows only the last 3 columns, and would hide the first entry of the event.
             start = max(1, lit - len(columns) + 1)
             columns = tuple(range(start, start + len(columns)))
-        rows = tuple(
-            replace(row, last=UNTOLD) if cluster.nodes[row.name].log.last_index is UNKNOWN and not row.snapshot else row
-            for row in self._stage.rows(cluster, position, columns)
-        )
+        rows = self._stage.rows(cluster, position, columns)
+        if Picture(rows).has_logs:  # Beside other logs, an unknown log without a label would look empty.
+            unknown = {name for name, node in cluster.nodes.items() if node.log.last_index is UNKNOWN}
+            rows = tuple(replace(row, last=UNTOLD) if row.name in unknown and not row.snapshot else row for row in rows)
         if is_from_log_files:
             if all(node.config is UNKNOWN or not node.config.voters for node in cluster.nodes.values()):
                 bars = ()  # The number of voters is unknown, because no log line has listed them yet.

@@ -229,6 +229,11 @@ class Picture(Struct, frozen=True):
         """Return a node's row, or None if the node isn't in the picture."""
         return next((row for row in self.rows if row.name == name), None)
 
+    @property
+    def has_logs(self) -> bool:
+        """Return whether the picture shows anything about the log of a node."""
+        return any(row.log or row.last or row.snapshot for row in self.rows)
+
     def is_cut(self, row: Row) -> bool:
         """Return whether to mark a node as cut off. We do this only if there is exactly one leader or candidate."""
         return row.is_cut and sum(other.role != "follower" for other in self.rows) == 1

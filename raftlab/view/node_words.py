@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import CRASHED, LEADER, PRE_CANDIDATE, REMOVED
+from raftlab.core.model import CRASHED, LEADER, PRE_CANDIDATE, REMOVED, is_etcd_id
 from raftlab.core.times import format_span, format_us
 from raftlab.language import tr, tr_as, tr_count
 from raftlab.view.clauses import (
@@ -64,7 +64,7 @@ def unknown_fields(node: Node) -> list[str]:
 
 def _main_values(node: Node) -> dict[str, object]:
     return {
-        "id": node.id if node.id is not None else UNKNOWN,
+        "id": node.id or (node.name if is_etcd_id(node.name) else UNKNOWN),
         # Don't say "crashed", because a real node also has the status CRASHED after a clean stop.
         tr_as("field", "status"): node.status
         if node.status is UNKNOWN

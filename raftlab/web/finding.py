@@ -32,7 +32,8 @@ class Findings:
     def ending(self) -> Child:
         """Return the state of the cluster at the end of the files. It is the same for all findings."""
         look = "p.ending.urgent" if self.diagnosis.is_urgent else "p.ending"
-        return bool(self.diagnosis.ending) and tag(look, _words(self.diagnosis.ending))
+        test = bool(self.diagnosis.write_test) and (" ", tag("small", _words(self.diagnosis.write_test)))
+        return bool(self.diagnosis.ending) and tag(look, _words(self.diagnosis.ending), test)
 
     def view(self, position: int = -1) -> Element:
         """Return the chosen finding. Highlight the step whose event is at `position`."""
@@ -59,7 +60,8 @@ class Findings:
         return tag("section.finding", tag("div", story), advice)
 
     def _link(self, finding: Finding) -> Element:
-        return tag("li", tag("button", _words(finding.headline), on_click=partial(self._choose, finding)))
+        when = next(((tag("time", it.when), " ") for it in finding.steps if it.event == finding.main), None)
+        return tag("li", when, tag("button", _words(finding.headline), on_click=partial(self._choose, finding)))
 
     def _choose(self, finding: Finding) -> None:
         self.chosen = finding

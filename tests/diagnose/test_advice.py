@@ -348,3 +348,22 @@ def test_the_effect_names_each_later_start_and_the_removal_of_the_forced_node(tm
 
     assert "Later, b and c start again. The last start is at 02:01:31." in effect
     assert "At 02:01:39, somebody removes a from c's cluster." in effect
+
+
+def test_a_node_at_another_address_gets_the_repair_first() -> None:
+    assert "member update" in diagnosed(OUTAGES / "newip-34").findings[0].do_first[0].command
+
+
+def test_the_address_for_a_connection_test_can_come_from_a_later_error(tmp_path: Path) -> None:
+    a, b, c = ("a" * 16, "b" * 16, "c" * 16)
+    lines = [f"raft2026/03/09 02:00:00 INFO: newRaft {a} [peers: [{a},{b},{c}], term: 2, commit: 9, applied: 9, "
+             "lastindex: 9, lastterm: 2]"]  # fmt: skip
+    for term in range(3, 9):
+        start = f"raft2026/03/09 02:00:1{term} INFO: {a}"
+        lines += [f"{start} is starting a new election at term {term - 1}", f"{start} became candidate at term {term}"]
+        lines += [f"{start} [logterm: 2, index: 9] sent MsgVote request to {it} at term {term}" for it in (b, c)]
+    error = "could not connect: dial tcp 10.0.0.2:2380: connect: connection refused"
+    lines.append(f"2026-03-09 02:00:19.500000 W | rafthttp: health check for peer {b} {error}")
+    (tmp_path / "a.log").write_text("\n".join(lines) + "\n", encoding="utf-8")
+
+    assert "nc -vz 10.0.0.2 2380" in as_text(diagnosed(tmp_path))

@@ -15,12 +15,14 @@ import pytest
 from raftlab.content import data_path
 from raftlab.core.commands import Crash
 from raftlab.core.events import CommandGiven
-from raftlab.diagnose.answer import history_of
+from raftlab.diagnose.answer import diagnose, history_of
 from raftlab.diagnose.periods import Period, lifetimes, periods
 from raftlab.diagnose.playbook import Action
 from raftlab.scene.colours import DARK
+from raftlab.scene.drawing import Painting
 from raftlab.scene.moment import Moments
 from raftlab.scene.picture import Picture, Row, short_name
+from raftlab.scene.places import WIDE
 from raftlab.session import Lane, Opened
 from raftlab.session.opening import open_traces
 from raftlab.trace import Timeline
@@ -1439,3 +1441,60 @@ def test_a_click_on_the_name_of_a_panel_scrolls_to_the_panel(width):
     reader.use("All events")
 
     assert any("data-reveal" in it.attributes and "Breakpoints" in it.text for it in reader.view.walk())
+
+
+@pytest.mark.parametrize(("name", "knows_entries"), [("addghost-34", False), ("tls-35", True)])
+def test_labels_and_dotted_lines_appear_only_if_some_entries_are_known(name, knows_entries):
+    text = dropped(*sorted((OUTAGES / name).iterdir())).view.text
+
+    assert ("A dotted line" in text) == knows_entries
+    assert "A node moves to the left when it leads or asks for votes." in text
+
+
+def test_a_picture_without_known_entries_names_only_the_unknown_roles():
+    timeline = open_traces([str(OUTAGES / "addghost-34")]).timeline
+    shown = Moments(timeline).scene(diagnose(timeline).findings[0].main, "").after
+    unknown = Picture((Row("n1", is_role_unknown=True),))
+
+    assert not any(row.last for row in shown.rows)
+    assert "n1 role" in [it.key for it in Painting(DARK, unknown, unknown, WIDE).shapes()]
+
+
+def test_the_table_of_nodes_has_the_id_of_a_node_without_a_name():
+    reader = dropped(*sorted((OUTAGES / "addghost-34").iterdir()))
+
+    reader.use("Nodes")
+
+    (row,) = (it for it in reader.view.walk() if it.tag == "tr" and "ID in the member list" in it.text)
+    assert all(it.text for it in row.walk() if it.tag == "td")
+
+
+def test_a_node_with_one_late_line_gets_a_mark_and_its_finding_gets_a_time(tmp_path):
+    (tmp_path / "all.txt").write_text(
+        "a 2026/03/09 02:14:05 [WARN] raft: Failed to contact quorum of nodes, stepping down\n"
+        "a 2026/03/09 02:14:06 [INFO] raft: Node at 10.0.0.1:4647 [Candidate] entering Candidate state in term 4\n"
+        "b 2026/03/09 02:14:23 [ERR] raft: Failed to make RequestVote RPC to {Voter a 10.0.0.1:4647}: i/o timeout\n"
+        .replace("a 20", "nomad-01 20").replace("b 20", "nomad-02 20")
+    )  # fmt: skip
+
+    reader = dropped(tmp_path / "all.txt")
+
+    assert "the node's first Raft line" in texts(reader, "is-first-line")
+    assert "02:14:23" in texts(reader, "also")[0]
+    assert "Add a log file" in reader.view.text
+
+
+def test_the_banner_names_a_test_for_writes_unless_data_is_in_danger(tmp_path):
+    write_logs("healthy; 20 a warns forcing restart of member a; 22 bc is-out; 40 a connects d", tmp_path / "logs")
+
+    (banner,) = texts(dropped(*sorted((tmp_path / "logs").iterdir())), "urgent")
+
+    assert "b and c are down" in banner
+    assert "etcdctl" not in banner
+    assert "etcdctl lease grant" in texts(dropped(*sorted((OUTAGES / "tls-35").iterdir())), "ending")[0]
+
+
+def test_the_card_shows_a_step_that_names_a_flag():
+    reader = dropped(*sorted((OUTAGES / "forcenew-35").iterdir()))
+
+    assert "starts with --force-new-cluster" in texts(reader, "sentence")[0]

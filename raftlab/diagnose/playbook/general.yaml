@@ -106,7 +106,7 @@ advice:
       reason: &others-can-lead "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader."
     - {text: "Check that {old} <old:is|are> running. If a node has stopped, start it with its old data.", reason: *others-can-lead}
     - text: "If {new} has never run, start it with `--initial-cluster-state=existing`."
-      reason: "Somebody added node {new} at {added.time}. The files show no connection to this node."
+      reason: "Somebody added node {new} at {added.time}. The files show no successful connection to this node."
     - text: "{silent_node} didn't answer. If it is running, test the connection from {node} to {silent_node}."
       command: *connect
       reason: "Run this command on {node}. Then test the other direction, and the connections to the other nodes."

@@ -298,7 +298,7 @@ forced-new-cluster:
     - "{node} was started with `--force-new-cluster`, and formed a cluster without the other nodes."
   together: "{nodes} were started with `--force-new-cluster`. Each node formed its own cluster."
   effect: ["{?rival}From {time} on, two clusters could accept writes. Each cluster had its own data.", "From {time} on, {node} was in its own, separate cluster. {gone} stopped because of this.", "From {time} on, {node} was in its own, separate cluster."]
-  steps: {first: "{node} starts with this flag, and removes all other nodes from its cluster.", told: ["{told} learns that it was removed, and stops. The same happens to {also_told}.", "{told} learns that it was removed, and stops."], rival: "{rival} is still running. The files don't show that it has stepped down.", stop: *stops, elected: "{elected} is the only voter in its cluster, and elects itself."}
+  steps: {first: "{node} starts with `--force-new-cluster`, and removes all other nodes from its cluster.", told: ["{told} learns that it was removed, and stops. The same happens to {also_told}.", "{told} learns that it was removed, and stops."], rival: "{rival} is still running. The files don't show that it has stepped down.", stop: *stops, elected: "{elected} is the only voter in its cluster, and elects itself."}
 certificate-expired:
   until: works-again
   about: peer

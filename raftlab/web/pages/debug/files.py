@@ -69,7 +69,7 @@ class Debug(Page):
             return tag("div.debug", header(menu("debug")), self._drop_note(), tag("main", self._notice, id="notice"))
         # Dropped files go to the first file field on the page.
         drop = tag("input", type="file", hidden=True, on_files=self._drop, aria_label=tr("Drop your log files here"))
-        add = self._run.lacks_files and chooser("label", tr("Add a log file"), self._add)
+        add = self._run.can_use_more_files and chooser("label", tr("Add a log file"), self._add)
         actions = tag("nav", drop, add, chooser("label", tr("Open other files"), self.take_files))
         top = header(chips(*self._names.values()), tag("span.muted", self._run.about), actions)
         main = tag("main", self._run.view(), id="run", data_has_files=not self._name)

@@ -16,7 +16,7 @@ from raftlab.core.model import is_etcd_id, original_name
 from raftlab.diagnose.answer import Diagnosis, Finding, Step, diagnose, history_of
 from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.history import UNNAMED, History
-from raftlab.diagnose.periods import down_ranges, hidden_losses, lifetimes, periods, shown_at
+from raftlab.diagnose.periods import Period, down_ranges, hidden_losses, lifetimes, periods, shown_at
 from raftlab.language import listed, sentences, shown, tr, tr_count
 from raftlab.scene.picture import short_name
 from raftlab.session import Lane, Opened
@@ -71,6 +71,7 @@ class RunView:
         history = history_of(timeline, self.opened.broken)
         found = diagnose(timeline, history=history)
         self.lacks_files = bool(self.opened.files) and (bool(found.missing) or len(history.files) == 1)
+        self.can_use_more_files = self.lacks_files or (bool(self.opened.files) and not history.voters())
         # A removed voter needs no log file any more, but it can have caused the trouble.
         named = (it for it in sorted(history.gone()) if any(it in finding.headline for finding in found.findings))
         missing = *found.missing, *(it for it in named if it not in history.files)
@@ -108,6 +109,9 @@ class RunView:
         self.stepper.unnamed = {name: node.removeprefix(UNNAMED) for node, name in labels.items()}
         steps = [step for it in found.findings for step in it.steps]
         begins_us, unknown = lifetimes(history, timeline)
+        # Without a mark, a node whose first line is at the very end would seem to have no line.
+        firsts = (it for it in unknown if not history.first("line", it.node, end_us=it.from_us))
+        times += [Period("first-line", it.node, it.to_us, it.to_us) for it in firsts]
         self._scale = TimeScale(
             self._browser, timeline, lanes, times + unknown, is_unsure=is_unsure, steps=steps, added_us=begins_us,
             labels=labels | self._short,

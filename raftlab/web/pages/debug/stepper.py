@@ -144,8 +144,9 @@ class Stepper:
             event, proof = self.lane.timeline.event(position), self.lane.timeline.event(self.proofs[step])
             ended = {it.node for it, where in self.down if isinstance(it, NodeCrashed) and where.start == position}
             # This log line is only evidence that another node has stopped. The step's text says so.
-            # A step also explains a quoted line, unless the step has a quotation itself.
-            is_unclear = ended - {event.node} or (self._quote and "`" not in step.text)
+            # A step also explains a quoted line, unless the step has a quotation itself. A flag is no quotation.
+            has_quotation = any(not code.startswith("--") for code in re.findall("`(.*?)`", step.text))
+            is_unclear = ended - {event.node} or (self._quote and not has_quotation)
             if isinstance(event, NodeObserved) or (isinstance(event, SourceNoted) and is_unclear):
                 self._scene = replace(self._scene, sentence=screen_text(step.text))
             if event.node != proof.node or event.at_us < proof.at_us:
@@ -641,8 +642,11 @@ def _notes(shown: Picture, group: str, without_lines: Sequence[str] = ()) -> Chi
         )
         notes.append(screen_text(text.format(new=new, old=original_name(new))))
     notes.append(tr("A node's colour and number show its term. Only a leader has a crown."))
-    if any(row.role != "follower" for row in shown.rows):
-        notes.append(tr("A dotted line connects a node with its own log."))
+    at_the_left = [row for row in shown.rows if row.role != "follower"]
+    if 0 < len(at_the_left) < len(shown.rows):
+        notes.append(tr("A node moves to the left when it leads or asks for votes."))
+    if at_the_left and shown.has_logs:
+        notes.append(tr("A dotted line points to what raftlab knows about the node's Raft entries."))
     if any(row.role == "old" for row in shown.rows):
         notes.append(tr("An empty crown marks an old leader. This node doesn't know yet that a higher term has begun."))
     if absent := [it for it in without_lines if it not in drawn]:

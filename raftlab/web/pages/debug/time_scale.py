@@ -30,6 +30,7 @@ _TWO_COLUMNS: Final = 1200
 """From this width of the window on, debug.css puts the diagnosis beside the time scale."""
 _KINDS: Final = {
     "unknown": tr("perhaps not running: raftlab found no Raft line for this time"),
+    "first-line": tr("the node's first Raft line"),
     "silent": tr("perhaps already down"),
     "leads": tr("leader"),
     "unsure": tr("perhaps the leader"),
@@ -254,6 +255,8 @@ class TimeScale:
                 shapes = bar, tag("text", words if cells(words) * _LETTER + 24 < width else "", x=x + 8, y=y)
             case "unknown":
                 shapes = line, tag("path.dots", d=f"M{x} {y}h{width}")
+            case "first-line":
+                shapes = tag("rect", x=x - 4, y=y - 4, width=8, height=8)
             case "old":
                 shapes = bar
             case "lost" if radius < 9:
