@@ -180,7 +180,10 @@ class Show:
             # The story can skip elections. Then nothing has explained the candidate's ring.
             rows = () if beat.is_about("elect.") else self.act(number).end.rows
             if candidate := next((row.name for row in rows if row.role == "candidate"), ""):
-                ring = tr("{node} has a ring, because {node} is a candidate and asks for votes.", node=candidate)
+                ring = tr(
+                    "At the same time, {node} tries to become the leader. A ring marks such a candidate.",
+                    node=candidate,
+                )
                 beat.reason = beat.reason if ring in beat.reason else sentences(beat.reason, ring)
 
     def explain_filled_copies(self) -> None:

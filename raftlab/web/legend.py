@@ -28,7 +28,10 @@ _SECOND: Final = Cell(2, 1, "y=2", "committed", starts_term=False)
 def legend(browser: Browser, *, without_terms: bool = False) -> Element:
     """Return a button and the legend that it opens. The browser opens and closes the legend without calling Python."""
     signs: dict[str, tuple[Row | Cell | Bar, ...]] = {
-        tr("A **circle** is a node. A leader has a crown. A dashed circle without a crown isn't a voter."): (
+        tr(
+            "A **circle** is a node. A leader has a crown. Some clusters have a dashed circle without a crown: "
+            "a node that doesn't vote."
+        ): (
             Row("n1", "leader", term=1),
             Row("n2", term=1, is_learner=True),
         ),
@@ -72,7 +75,9 @@ def legend(browser: Browser, *, without_terms: bool = False) -> Element:
             "The **bar** has one slot for each voter. A filled slot is a vote, a confirmation, or a node "
             "that the leader reaches. When the filled slots reach the line, they are a majority."
         ): (Bar("n1", ("n1", "n2", "n3"), ("n1", "n2")),),
-        tr("An entry with the sign **–** is empty: it has no command."): (replace(_FIRST, text="–"),),
+        tr("In some clusters, a new leader first adds an **empty entry** without a command. It has the sign **–**."): (
+            replace(_FIRST, text="–"),
+        ),
     }
     title = tag("h2", tr("How to read the picture of a Raft cluster"))
     close = tag("button.button", tr("Close"), popovertarget="legend")

@@ -445,7 +445,7 @@ def test_before_lesson_4_the_ring_of_a_skipped_election_is_explained() -> None:
         scene = show.players[0].scene()
 
         assert "candidate" in [row.role for row in scene.after.rows]
-        assert "has a ring, because" in scene.reason
+        assert "A ring marks such a candidate." in scene.reason
 
 
 def test_both_halves_end_with_the_refusal() -> None:
