@@ -9,7 +9,7 @@ words:
   - A leader **commits** an entry of its term when a majority has it. Now it must never be lost. Each node can **apply** it (run its command).
   - A log is **behind** if its last entry is from an earlier leader (a lower term). In a tie, the shorter log is behind.
   - A **run** is one order of events. A **guarantee** must hold in every run.
-  - A leader's crown is yellow. An old leader's crown has no colour. The number beside a node's name is its term.
+  - A leader's crown is yellow, and an old leader's crown has no colour. A ring alone marks a candidate. The number beside a name is the term.
   - An entry's colour and number show its term. When a leader commits the entry, all its copies change from dashed to filled at the same time.
   - The bar below a picture has one piece for each picture of the run.
 
@@ -241,6 +241,7 @@ experiments:
       cut n1: The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
     answer: n2 still knows its vote for n1, so n3 loses. If n2 forgot this vote, term 1 would have two leaders.
     finds: forget-vote-at-restart
+    doubt: Two rules can cause this. Experiment 2 tells them apart.
     hint: n2 votes twice. Does n2 also vote twice in experiment 2, without a restart?
   - title: A leader that is cut off
     question: A client asks the old leader n1 for `x`. What does n1 answer?
@@ -265,16 +266,17 @@ experiments:
     finds: lead-on-in-higher-term
     hint: n1 has won only term 1. What is n1's role in term 2?
   - title: An entry from an old leader
-    question: n1 and leader n3 have different first entries. Does n1 notice this?
+    question: n3 and leader n1 have different first entries. Does n3 notice this?
     # Only a leader that won with entry 1 in its log sends entry 2 alone. So the preparation needs a third election.
+    # The old leader is n3, so that n2 gets each message before the run can stop at n3's mistake.
     # Without the crash, "Step down" would decide this election: with that rule off, n2 stays the leader.
-    preparation: [elect n1, cut n1, write n1, elect n2, write n2, crash n2, restart n2, elect n3]
-    start: The old leader n1 is cut off, and has `x=1`. The new leader n3 has `x=2` instead.
-    moves: [heal all, write n3]
+    preparation: [elect n3, cut n3, write n3, elect n2, write n2, crash n2, restart n2, elect n1]
+    start: The old leader n3 is cut off, and has `x=1`. The new leader n1 has `x=2` instead.
+    moves: [heal all, write n1]
     purposes:
-      heal all: The picture starts after three elections. Only the different entries matter here. The next step lets n3 reach n1.
-      write n3: The next step makes n3 send entry 2. If n1's entry 1 differs from n3's, n1 must refuse entry 2.
-    answer: n3's message names the term of entry 1. So n1 notices the difference, and refuses entry 2. Then n3 sends entry 1, too. This entry replaces `x=1`, which was never committed.
+      heal all: n3 led term 1, and n2 led term 2. Now n1 leads term 3, and has n2's entry. The next step lets n1 reach n3.
+      write n1: The next step makes n1 send entry 2. If n3's entry 1 differs from n1's, n3 must refuse entry 2.
+    answer: n1's message names the term of entry 1. So n3 notices the difference, and refuses entry 2. Then n1 sends entry 1, too. This entry replaces `x=1`, which was never committed.
     finds: append-without-comparing
-    hint: Compare entry 1 on n1 and on n3. Should n1 accept entry 2?
-    damage: n1 would apply `x=1` instead of `x=2`.
+    hint: Compare entry 1 on n3 and on n1. Should n3 accept entry 2?
+    damage: n3 would apply `x=1` instead of `x=2`.

@@ -165,7 +165,7 @@ def test_a_hint_skips_what_the_player_has_found(key: str, hint: str) -> None:
     ("secret", "key", "values"),
     [
         ("read-at-once", "4", "`x=1` is old. Before this read, n2 told a client that `x=2` was done"),
-        ("append-without-comparing", "6", "`x=1` on n1 and `x=2` on n3"),
+        ("append-without-comparing", "6", "`x=1` on n3 and `x=2` on n1"),
     ],
 )
 def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, key: str, values: str) -> None:
@@ -181,7 +181,7 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
             "lead-on-in-higher-term",
             "6",
             "append-without-comparing",
-            "a different problem: Two logs have the same entry",
+            "can't explain the problem that experiment 6 has shown",
         ),
         ("vote-twice", "2", "forget-vote-at-restart", "can't explain why experiment 2 went wrong. No node restarts"),
         ("vote-twice", "2", "read-at-once", "No client reads"),
@@ -432,7 +432,7 @@ async def test_experiment_6_explains_its_moves_its_end_and_the_damage_in_a_small
         assert all(it in words_on(app) for it in ("first problem", "esc Experiments"))
         await pilot.press("n", "5")
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("It says: A follower", "n1 would apply", "L Back to the rules"))
+        assert all(it in words_on(app) for it in ("It says: A follower", "n3 would apply", "L Back to the rules"))
 
 
 def test_the_site_marks_the_sentence_of_a_switch_as_the_rule() -> None:
@@ -591,7 +591,7 @@ async def test_a_win_without_a_bad_run_names_the_experiment_in_the_picture() -> 
     async with showing(lambda: RoomScreen(game_with("append-without-comparing")), SMALL) as (app, pilot):
         await pilot.press("n", "5")
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("experiment 6", "n1 would apply", "L Back to the rules"))
+        assert all(it in words_on(app) for it in ("experiment 6", "n3 would apply", "L Back to the rules"))
 
 
 def test_the_game_offers_to_go_back_only_where_the_key_works() -> None:
@@ -637,7 +637,7 @@ def test_the_end_of_a_found_run_names_the_harm() -> None:
     assert content().harms["Election Safety"] in room.panel().harm
 
 
-@pytest.mark.parametrize(("key", "name"), [("5", "n1"), ("6", "n1")])
+@pytest.mark.parametrize(("key", "name"), [("5", "n1"), ("6", "n3")])
 def test_a_leader_gets_a_higher_term_in_the_picture_whose_caption_says_so(key: str, name: str) -> None:
     show = after_experiment("lead-on-in-higher-term", key).game.run.player.show
     last = show.timeline.state(show.beats[-1].position).nodes[name].current_term
@@ -692,11 +692,11 @@ def test_experiment_6_starts_with_the_logs_that_its_first_picture_describes(secr
     room = game_with(secret)
     press(room, "6")
 
-    assert [it.log.entry(1).text for it in room.game.cluster().nodes.values()] == ["x=1", "x=2", "x=2"]
+    assert [it.log.entry(1).text for it in room.game.cluster().nodes.values()] == ["x=2", "x=2", "x=1"]
     assert [it.reason for it in room.game.run.player.show.beats] == [content().experiments[5].start]
-    assert "The new leader n3 has `x=2`" in content().experiments[5].start
-    assert "after three elections" in content().experiments[5].purposes["heal all"]
-    leader = room.game.cluster().nodes["n3"]
+    assert "The new leader n1 has `x=2`" in content().experiments[5].start
+    assert "n1 leads term 3" in content().experiments[5].purposes["heal all"]
+    leader = room.game.cluster().nodes["n1"]
     assert (leader.role.value, leader.current_term, leader.log.entry(1).term) == ("leader", 3, 2)
     assert "Undo step" not in [it.label for it in room.panel().buttons]
 
@@ -706,7 +706,7 @@ def test_experiment_6_names_the_different_entry_and_commits_only_the_new_entry()
 
     assert len(beats) == 5
     assert "their logs differ at entry 1" in beats[2].reason
-    assert beats[3].sentence == "n3 commits `x=3`."
+    assert beats[3].sentence == "n1 commits `x=3`."
 
 
 @pytest.mark.parametrize(("secret", "look"), [("vote-twice", "bad"), ("read-at-once", "good")])
@@ -924,3 +924,15 @@ def test_the_rule_of_2015_says_that_the_last_vote_is_still_on_its_way() -> None:
 
     assert "n3's vote hasn't arrived yet" in story_of(room)[-1]
     assert "when n3's vote arrives" in content().rules["change-before-own-commit"].with_rule
+
+
+def test_experiment_3_says_that_two_rules_can_cause_its_problem() -> None:
+    doubted = [it for it in suspects() if "Two rules can cause this" in after_experiment(it, "3").panel().news]
+
+    assert doubted == ["vote-twice", "forget-vote-at-restart"]
+
+
+def test_the_healthy_follower_has_the_new_entry_when_experiment_6_goes_wrong() -> None:
+    player = after_experiment("append-without-comparing", "6").game.run.player
+
+    assert [it.log.last_index for it in player.state().nodes.values()] == [2, 2, 2]

@@ -58,6 +58,7 @@ class Experiment(Struct, frozen=True, eq=False):
     `finds` names a variant. If that variant is the secret mistake, the `moves` break a guarantee. If nothing breaks,
     the player sees `answer`. `purposes` says what a move is for, and `about` explains the whole experiment.
     After a right guess, `damage` explains the experiment's last picture.
+    If two rules can make the experiment go wrong in the same way, `doubt` says how to tell them apart.
     The `preparation` has moves that the player doesn't see. `start` describes the cluster after these moves.
     """
 
@@ -71,6 +72,7 @@ class Experiment(Struct, frozen=True, eq=False):
     answer: str = ""
     about: str = ""
     damage: str = ""
+    doubt: str = ""
     purposes: dict[str, str] = {}
 
 
@@ -104,7 +106,7 @@ def content() -> Content:
     """Load break-raft.yaml, and translate its texts."""
     found = msgspec.yaml.decode(data_path("lessons", "break-raft.yaml").read_bytes())
     of_rules = ("title", "sentence", "why", "with_rule", "mistake", "goes_on", "on_note")
-    texts = (*of_rules, "about", "question", "hint", "answer", "damage", "start")
+    texts = (*of_rules, "about", "question", "hint", "answer", "damage", "doubt", "start")
     for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"], *found["safe"]):
         item |= {key: tr(item[key]) for key in texts if key in item}
     for item in found["rules"].values():

@@ -202,11 +202,7 @@ class Game:
                 answer = tr("This rule can't explain why experiment {number} went wrong.", number=number)
                 return sentences(answer, _why_harmless(variant, experiment))
             elif seen:
-                return tr(
-                    "If this rule were off, experiment {number} would show a different problem: {symptom}",
-                    number=number,
-                    symptom=_symptom(expected),
-                )
+                return tr("This rule can't explain the problem that experiment {number} has shown.", number=number)
             else:
                 return tr(
                     "Experiment {number} went well, so this rule is on. Without the rule, experiment {number} would "
@@ -263,7 +259,7 @@ class Game:
             stop = tr("The experiment stops at the first problem, even if messages are on their way.")
             if experiment is not _OWN and content().rules[experiment.finds].protects != self.run.broken:
                 stop = tr("This other problem comes first, so the experiment stops without an answer to its question.")
-            question = tr("Which node made a mistake? You can go back and look.")
+            question = experiment.doubt or tr("Which node made a mistake? You can go back and look.")
             news = paragraphs(_explained(self.run.broken), "" if self._news else sentences(stop, question))
             buttons = [Button(guess.label, guess.then, "enter n")]
         elif left:
