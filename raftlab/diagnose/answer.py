@@ -388,7 +388,8 @@ class _Writer:
         voters = [] if history.simulated else history.voters(leader.node if leader else "")
         self.voters = set(voters)
         self.missing = [node for node in voters if node not in history.files]
-        self.ending = state_at_the_end(history)
+        region = timeline.header.group if "raft-rs" in timeline.header.source else ""
+        self.ending: dict[str, Any] = state_at_the_end(history) | {"region": region}
         self.outcomes: dict[Case, Outcome] = {}
         self.repeats: set[int] = set()  # The steps at these positions only say how often a fatal error was logged.
 

@@ -33,6 +33,7 @@ SENTENCES: Final = (
     tr("{?shutdown}The files end with a shutdown. Just before the shutdown, {down} <down:is|are> down."),
     tr("At the end of these files, {down} <down:is|are> down."),
     SPLIT,
+    tr("{?no_leader}raftlab can't tell whether region {region} has a leader at the end."),
     tr("{?no_leader}raftlab can't tell whether the cluster has a leader at the end."),
     tr("{?shutdown}The files end with a shutdown."),
 )

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from enum import Enum, auto
-from itertools import pairwise
 from typing import Final
 
 from msgspec import Struct
@@ -126,16 +125,14 @@ def _later_starts(case: Case) -> list[Sign]:
 
 
 def _start_before_other_trouble(case: Case) -> list[Sign]:
-    """Return a start after which the node follows a leader without this trouble, although a later start fails."""
+    """Return the first start after the trouble, if the node then follows a leader before its last start."""
     history, node = case.history, case.node
     # If other nodes complain about the node, then the node's own complaints are about other trouble.
     signs = [it for it in case.signs if it.peer == node or case.first.peer != node]
     last_us = max(it.at_us - OLD_NEWS * bool(_REPEATS_OLD_ERRORS.match(it.values.get("text", ""))) for it in signs)
     starts = history.all("started", node, max(case.first.at_us, last_us) + 1) if node else []
-    for start, later in pairwise(starts):
-        if any(it.peer != node for it in history.all("follows", node, start.at_us, later.at_us)):
-            return [start]
-    return []
+    follows = history.all("follows", node, starts[0].at_us, starts[-1].at_us) if len(starts) > 1 else []
+    return starts[:1] if any(it.peer != node for it in follows) else []
 
 
 def comeback(history: History, node: str, after_us: int) -> Sign | None:

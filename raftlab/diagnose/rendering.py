@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from raftlab.diagnose.answer import Diagnosis, Finding
     from raftlab.diagnose.playbook import Action
 
-AFTER_MAIN: Final = tr("Begin with the advice for the main finding. Then:")
+AFTER_MAIN: Final = tr("Begin with the advice for the main finding.")
 """The advice for another finding begins with these words, because it can do harm while the main trouble goes on."""
 _IN_FULL: Final = 3
 """The terminal shows the steps and the advice for at most this many findings."""
@@ -45,6 +45,7 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
         for count, (step, place) in enumerate(zip(finding.steps, _places(finding), strict=True), 1):
             add(f"{step.text}  ({place})", f"  {count}  {step.when}".rstrip() + "  ")
         lines.append("")
+        add(AFTER_MAIN if number and finding.do_first else "", "  ")
         for count, action in enumerate(finding.do_first):
             head = f"  {count + 1}. " if len(finding.do_first) > 1 else "  "
             below = " " * max(4, len(head))
@@ -68,10 +69,10 @@ def as_markdown(diagnosis: Diagnosis) -> str:
         places = [it.replace("`", "'") for it in _places(finding)]
         steps = enumerate(zip(finding.steps, places, strict=True), 1)
         parts.append("\n".join(f"{count}. {it.when} {_escaped(it.text)} (`{place}`)" for count, (it, place) in steps))
+        parts.append(AFTER_MAIN if number and finding.do_first else "")
         for count, action in enumerate(finding.do_first):
             later = tr("**Otherwise:** {text}") if action.is_fallback else tr("**Then:** {text}")
-            first = f"**{AFTER_MAIN}** {{text}}" if number else tr("**Do this first:** {text}")
-            form = later if count else first
+            form = later if count or number else tr("**Do this first:** {text}")
             parts.append(form.format(text=_escaped(action.text)))
             risk, reason = map(_escaped, action.around_command())
             parts += [_once(action.note, noted), risk, indent(action.command, " " * 4), reason]
@@ -81,8 +82,7 @@ def as_markdown(diagnosis: Diagnosis) -> str:
 def labelled(action: Action, count: int, *, is_main: bool = True) -> str:
     """Return the action's text after a label such as "Then:". `count` is the number of actions before this one."""
     later = tr("Otherwise: {text}") if action.is_fallback else tr("Then: {text}")
-    first = tr("Do this first: {text}") if is_main else sentences(AFTER_MAIN, "{text}")
-    return (later if count else first).format(text=action.text)
+    return (tr("Do this first: {text}") if is_main and not count else later).format(text=action.text)
 
 
 def _once(note: str, noted: set[str]) -> str:

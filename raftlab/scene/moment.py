@@ -109,8 +109,15 @@ class Moments:
             start = max(1, lit - len(columns) + 1)
             columns = tuple(range(start, start + len(columns)))
         rows = self._stage.rows(cluster, position, columns)
+        unknown = {name for name, node in cluster.nodes.items() if node.log.last_index is UNKNOWN}
+        if is_from_log_files and "entries" not in self.timeline.header.knows:
+            # A snapshot alone would look like the whole log. So say only where each log ends.
+            unknown |= {name for name, node in cluster.nodes.items() if node.log.last_term is UNKNOWN}
+            if isinstance(event, e.SnapshotTaken):  # The log can go on after the snapshot.
+                unknown.add(str(event.node))
+            rows = self._stage.rows(cluster, position, ())
+            rows = tuple(replace(row, snapshot=0, last="" if row.name in unknown else row.last) for row in rows)
         if Picture(rows).has_logs:  # Beside other logs, an unknown log without a label would look empty.
-            unknown = {name for name, node in cluster.nodes.items() if node.log.last_index is UNKNOWN}
             rows = tuple(replace(row, last=UNTOLD) if row.name in unknown and not row.snapshot else row for row in rows)
         if is_from_log_files:
             if all(node.config is UNKNOWN or not node.config.voters for node in cluster.nodes.values()):

@@ -56,7 +56,8 @@ class Findings:
             finding is not main and tag("div.also", tag("b", tr("Main finding")), tag("ul", self._link(main))),
             bool(others) and tag("div.also", tag("b", tr("Also found")), tag("ul", others)),
         )
-        advice = bool(finding.do_first) and _advice(*finding.do_first, is_main=finding is main)
+        to_main = finding is not main and tag("p", tag("button", AFTER_MAIN, on_click=partial(self._choose, main)))
+        advice = bool(finding.do_first) and _advice(*finding.do_first, to_main=to_main)
         return tag("section.finding", tag("div", story), advice)
 
     def _link(self, finding: Finding) -> Element:
@@ -88,7 +89,7 @@ def command(text: str) -> Element:
     return tag("div.command", tag("pre", words), tag("button", tr("Copy"), data_copy=text))
 
 
-def _advice(first: Action, *later: Action, is_main: bool = True) -> Element:
+def _advice(first: Action, *later: Action, to_main: Child = None) -> Element:
     def how(action: Action) -> Child:
         risk, reason = action.around_command()
         return (
@@ -108,9 +109,9 @@ def _advice(first: Action, *later: Action, is_main: bool = True) -> Element:
             return tag("p", words), how(action)
         return tag("p", words, " ", tag("span.muted", _words(action.reason)))
 
-    title = tag("p.muted", bool(later) and "1. ", tr("Do this first") if is_main else AFTER_MAIN)
+    title = tag("p.muted", bool(later) and "1. ", tr("Then:") if to_main else tr("Do this first"))
     actions = tag("h2", _words(first.text)), how(first), (then(*it) for it in enumerate(later, 2))
-    return tag("aside", title, actions)
+    return tag("aside", to_main, title, actions)
 
 
 def _words(text: str) -> Child:

@@ -36,7 +36,7 @@ def test_each_placeholder_in_a_command_is_explained(source: str, directory: str)
         ("torn-35", "its Raft log on disk (the WAL), a record has an impossible length"),
         ("emptymajority-35", "Otherwise: Stop all nodes."),
         ("torn-35", "Then: The cluster has another problem: data is missing on n1. Look for the old"),
-        ("forcenew-35", "and then start the other nodes with their old data."),
+        ("forcenew-35", "Then start the other nodes with their old data."),
     ],
 )
 def test_the_main_finding_has_each_step_of_the_repair(name: str, words: str) -> None:
@@ -103,9 +103,9 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
         ("addstop-35", "there is still no leader after 5 minutes"),
         ("newips-35", "If there is no leader after 5 minutes, stop all nodes."),
         ("emptyrepair-35", "Do this first: If n2 still runs, stop it at once."),
-        ("forcenew-35", "Otherwise: If you choose n3's cluster"),
-        ("forcenew-35", "cluster, you lose the changes that only the other nodes have"),
-        ("forcenew-35", "After you stop n3, keep a copy"),
+        ("forcenew-35", "Otherwise: If you choose the old cluster"),
+        ("forcenew-35", "Risk: you lose the changes that only the other cluster has"),
+        ("forcenew-35", "stop n3, and keep a copy"),
         ("emptymajority-35", "even if no client uses this node"),
         ("wipe-34", "as in `--endpoints=http"),
         ("tls-35", "`--peer-trusted-ca-file` and `--peer-client-cert-auth`"),
@@ -189,7 +189,7 @@ def test_no_command_has_a_made_up_address(source: str) -> None:
     [
         ("addstop-35", r"etcdctl member remove [0-9a-f]{12,16}\n"),
         ("wipe-34", r"(?s)snapshot save FILE.*etcdctl member remove"),
-        ("forcenew-35", r"you lose the changes that only n\d has"),
+        ("forcenew-35", r"you lose the changes that only the other cluster has"),
     ],
 )
 def test_the_advice_has_the_commands_and_the_risks_of_its_steps(name: str, pattern: str) -> None:

@@ -119,6 +119,8 @@ def test_an_ignored_peer_of_tikv_does_not_prove_that_its_region_is_down(tmp_path
 
     assert finding.headline == "In region 393, peer 394 tried to become the leader, but peer 396 ignored its requests."
     assert "raftlab can't tell whether the region really had a leader" in finding.effect
+    assert "cluster" not in finding.steps[0].text
+    assert "whether region 393 has a leader" in of_lines(tmp_path, [line] * 4).ending
 
 
 def test_the_advice_for_a_refused_candidate_names_the_node_that_nobody_reaches(tmp_path: Path) -> None:

@@ -71,7 +71,11 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
         ),
         ("torn-35", "(?s)etcd FLAGS --force-new-cluster", "already repaired"),
         ("wipe-34", "Add your TLS flags", "already repaired"),
-        ("copyvote-34", "main finding. Then: Turn on PreVote.*\n.*all nodes are running", "(?s)Also found.*this first"),
+        (
+            "copyvote-34",
+            "main finding.\n.*Then: Turn on PreVote.*\n.*all nodes are running",
+            "(?s)Also found.*this first",
+        ),
         ("copyvote-34", "If all addresses are right, n2 probably has a copy", "Find out why n3 started elections"),
         ("copyvote-34", "2  01:35:51  The process at n2's address starts", "The process has"),
         ("copyrun-34", "The process at n3's address starts", "The process has"),

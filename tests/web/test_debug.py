@@ -792,7 +792,7 @@ def test_each_command_of_the_advice_is_visible():
     assert not texts(reader, "details")
 
 
-def test_a_note_explains_the_bar_of_a_snapshot(tmp_path):
+def test_a_snapshot_is_not_drawn_or_listed_as_the_whole_log_if_the_files_show_no_entries(tmp_path):
     lines = [
         {"msg": "a became leader at term 2", "logger": "raft"},
         {"msg": "saved snapshot", "snapshot-index": 33},
@@ -803,7 +803,13 @@ def test_a_note_explains_the_bar_of_a_snapshot(tmp_path):
     )
     (tmp_path / "a.log").write_text("".join(json.dumps(it, separators=(",", ":")) + "\n" for it in rows))
 
-    assert "1–33 is a snapshot" in "".join(texts(dropped(tmp_path / "a.log"), "snapshot-note"))
+    reader = dropped(tmp_path / "a.log")
+    reader.use("Nodes")
+
+    assert "snapshot up to33" in reader.view.text
+    assert not re.search("1–33|stripes|snapshot replaces|newest first|last entry is 33", reader.view.text)
+    timeline = open_traces([str(tmp_path / "a.log")]).timeline
+    assert not Moments(timeline).scene(timeline.postings("SnapshotTaken")[0], "").after.has_logs
 
 
 def test_if_the_text_does_not_know_the_last_leader_the_legend_does_not_know_it_either(tmp_path):
@@ -979,7 +985,7 @@ def test_a_voter_that_starts_later_is_already_in_the_table(tmp_path):
 def test_a_risk_without_a_command_is_bold_too():
     reader = dropped(*sorted((OUTAGES / "forcenew-35").iterdir()))
 
-    assert any(it.startswith("Risk: with the old cluster") for it in texts(reader, "b"))
+    assert any(it.startswith("Risk: you lose the changes") for it in texts(reader, "b"))
 
 
 def test_the_page_opens_at_a_step_whose_picture_has_nodes(tmp_path):
@@ -1165,8 +1171,16 @@ def test_the_advice_for_another_finding_points_to_the_main_finding():
     reader.use("n1 ended suddenly. raftlab can't tell why.")
 
     assert "Do this first" not in reader.view.text
-    assert "Begin with the advice for the main finding" in reader.view.text
     assert texts(reader, "also")[0].startswith("Main finding")
+    reader.use("Begin with the advice for the main finding.")
+    assert "Do this first" in reader.view.text
+
+
+def test_the_first_picture_has_its_log_line_and_explains_the_red_cross():
+    reader = dropped(*sorted((OUTAGES / "emptymajority-35").iterdir()))
+
+    assert texts(reader, "blockquote")[0].startswith("n1.log")
+    assert "A red cross marks" in texts(reader, "card")[-1]
 
 
 def test_a_line_of_a_log_file_is_a_quotation_under_a_plain_title():
@@ -1498,3 +1512,13 @@ def test_the_card_shows_a_step_that_names_a_flag():
     reader = dropped(*sorted((OUTAGES / "forcenew-35").iterdir()))
 
     assert "starts with --force-new-cluster" in texts(reader, "sentence")[0]
+
+
+def test_a_warning_about_files_keeps_its_level():
+    reader = dropped(*sorted((OUTAGES / "nofile-34").iterdir()))
+    timeline = open_traces([str(OUTAGES / "nofile-34" / "n1.log.gz")]).timeline
+
+    notes = [timeline.event(it).text for it in timeline.postings("SourceNoted")]
+
+    assert any(it.startswith("warning: failed to read files") for it in notes)
+    assert "logs a message." not in reader.view.text

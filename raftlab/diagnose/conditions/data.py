@@ -438,7 +438,8 @@ def address_was_updated(case: Case) -> bool:
         is_repeated = history.last("restarted", update.node, update.at_us - OLD_NEWS, update.at_us)
         if update.peer == case.node and update.values["address"] in case.values["error"] and not is_repeated:
             url = update.values["url"]
-            case.values |= _new_address(case, url)
+            urls = {it.values["url"] for it in history.all("address-updated", "", update.at_us) if it.peer == case.node}
+            case.values |= _new_address(case, url) | {"is_last_update": urls == {url}}
             return case.mark("update", update) and not (flags and flags.values["url"] == url)
     return False
 

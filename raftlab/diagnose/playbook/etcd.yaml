@@ -326,8 +326,15 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Save a snapshot of each node. Then run this command, and find the node whose hash differs from the other hashes.
       command: etcdctl endpoint hashkv --cluster -w table
       reason: The alarm doesn't prove which node is wrong. The node with bad data can give clients wrong values.
-    - text: Remove the node with the different hash, and add it again with an empty directory. Then run `etcdctl alarm disarm`.
+    - text: If all other nodes are running, remove the node with the different hash, and add it again.
       wipes: true
+      command: |-
+        etcdctl member remove ID &&
+        etcdctl member add NAME --peer-urls=PEER_URL
+      reason: "Risk: until this node runs again, another failure can stop the cluster."
+    - text: Start this node with an empty directory and `--initial-cluster-state=existing`. Then run `etcdctl alarm disarm`.
+      wipes: true
+      reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
   no-space:
     - text: "{?not_back}{?defragmented}If each database is now below its limit, remove the alarm and skip the next steps."
       command: |-
@@ -422,13 +429,18 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: With this flag, the node removes all other nodes from its cluster at each restart.
     - text: "{?only_one}{?some_left}Remove `--force-new-cluster`. If other nodes still run with their old data, stop {node} at once."
       reason: While both clusters accept requests, their data becomes more and more different.
-    - text: "{?only_one}{?no_side_chosen}Choose whose data you keep: the old cluster or {node}'s cluster. If you choose the old cluster, stop {node}, and then start the other nodes with their old data."
+    - text: "{?only_one}{?no_side_chosen}Choose whose data you keep: the old cluster or {node}'s cluster."
       wipes: true
-      reason: "After you stop {node}, keep a copy of its data. Don't start {node} with this data: the other nodes would stop. When the old cluster has a leader, remove {node} from this cluster and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Risk: with the old cluster, you lose the changes that only {node} has. This includes changes that {node} confirmed to a client."
+      reason: "Risk: you lose the changes that only the other cluster has, even if it confirmed them to a client."
     - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, add the other nodes to it with empty directories."
       wipes: true
+    - text: "{?only_one}{?no_side_chosen}If you choose the old cluster, stop {node}, and keep a copy of its data. Then start the other nodes with their old data."
+      wipes: true
       is_fallback: true
-      reason: "Risk: with {node}'s cluster, you lose the changes that only the other nodes have. This includes changes that they confirmed to a client."
+      reason: "Don't start {node} with its data: the other nodes would stop."
+    - text: "{?only_one}{?no_side_chosen}If you chose the old cluster, wait until it has a leader. Remove {node} from this cluster, and add it again."
+      wipes: true
+      reason: "Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`."
     - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with this data."
       wipes: true
       reason: "If {node} starts with this data, the other nodes stop. Remove {node} from their cluster, and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."

@@ -585,7 +585,7 @@ short-timeout:
   steps:
     first: "{node} starts with an election timeout of {setting}."
     asks: "{node} asks for votes."
-    ignored: "{ignored} thinks that the cluster needs no new leader, so it ignores {node}'s request."
+    ignored: "{ignored} sees no need for a new leader, so it ignores {node}'s request."
     stop: *stops
 rare-heartbeats:
   when: [followers_lose_patience]
@@ -778,7 +778,9 @@ updated-address:
   when: [should_answer, address_was_updated]
   unless: [node]
   headline: "Somebody changed the address of {node} to {new_url}. {others} could not reach this address."
-  effect: "The address changes at {update.time}. Connections that are already open can still work."
+  effect:
+    - "{?is_last_update}The address changes at {update.time}. The files show no later change of this address. Connections that are already open can still work."
+    - "The address changes at {update.time}. Connections that are already open can still work."
   steps:
     update: "The cluster stores the new address of {node}."
     first: &no-connection ["{?was_open}{first} gets no data from {node}: `{error}`.", "{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."]
@@ -958,7 +960,7 @@ one-way-network:
     - "From {time} to {end}, peer {node} knew no leader and asked for votes. But {others} believed that region {region} still had a leader. raftlab can't tell whether the region really had a leader. Without a leader, nobody can write to this region."
     - "From {time} to {end}, {node} asked for votes several times."
   steps:
-    first: "{first} thinks that the cluster needs no new leader, so it ignores {node}'s request."
+    first: "{first} sees no need for a new leader, so it ignores {node}'s request."
     first_try: "{node} hears nothing from a leader, and asks for votes."
     last: "{last} ignores one more request from {node}."
     back: *follows

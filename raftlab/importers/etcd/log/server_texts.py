@@ -156,7 +156,11 @@ TEXTS: Final = (
     Text("fatal", r"(error verifying flags, .*)"),
     # These lines need their own patterns: journald drops the log level, and some of them have the level info.
     Text("fatal", rf"(member {_ID} has already been bootstrapped)"),
-    Text("note", r"((?:rejected connection from|health check for peer|failed to (?:read|dial|reach)) .*)", "{0}"),
+    Text(
+        "note",
+        r"((?:rejected connection from|health check for peer|failed to (?:read(?! files)|dial|reach)) .*)",
+        "{0}",
+    ),
     Text("note", r"((?:alarm \w+ raised|alarm disarmed|request cluster ID|request sent was ignored) .*)", "{0}"),
     Text("note", r"received (\w+) signal, shutting down.*", "received signal; shutting down (signal: {0})"),
 )

@@ -153,7 +153,7 @@ class Stepper:
                 self._is_named_by_step, self._marked, self._quote = True, self.proofs[step], ""
                 self._scene = replace(self._scene, sentence=screen_text(step.text), reason=step.when)
             # The panel also shows the step's line, but the panel can be far below the advice.
-            if scrolls and not (self._quote and self.place(position) == self.place(self.proofs[step])):
+            if not (self._quote and self.place(position) == self.place(self.proofs[step])):
                 self._step_line = self._line(self.proofs[step], "blockquote.line")
 
     def _visit(self, position: int) -> None:
@@ -558,8 +558,10 @@ class Stepper:
         # A process with a copy of another node's data has another ID than the cluster expects.
         labels = {"id": tr("ID in the member list")} if self.lane.timeline.header.source == "etcd-log" else {}
         rows = [[labels.get(field, field), *(cell(name, field) for name in nodes)] for field in fields]
-        if any(logs := [log_words(it) for it in nodes.values()]):
-            rows.append([tr("log, newest first"), *([tag("p", line) for line in log] for log in logs)])
+        if any(len(it.log) for it in nodes.values()):
+            rows.append(
+                [tr("log, newest first"), *([tag("p", line) for line in log_words(it)] for it in nodes.values())]
+            )
         return tag("div.scrolls", table([["", *nodes], *rows]), tabindex=0)
 
     def _breakpoints(self) -> Child:
@@ -654,6 +656,8 @@ def _notes(shown: Picture, group: str, without_lines: Sequence[str] = ()) -> Chi
         notes.append(screen_text(text))
     if any(row.term is None for row in shown.rows):
         notes.append(tr("`?` means that raftlab doesn't know the node's term."))
+    if any(row.status == "crashed" and not (row.is_stopped or row.never_ran) for row in shown.rows):
+        notes.append(tr("A red cross marks a node that is down."))
     if any(row.is_stopped for row in shown.rows):
         notes.append(tr("A grey square marks a node that has stopped, or that is still starting."))
     candidates = {row.name for row in shown.rows if row.role == "candidate"}
