@@ -121,7 +121,8 @@ def test_a_question_is_answered_with_a_reason(browser: Browser, address: str) ->
 
     browser.value("document.querySelectorAll('#options button')[0].click()")
 
-    assert browser.value("document.getElementById('reason').textContent") == f"Not quite. {beat.question.because}"
+    reason = beat.question.because.replace("`", "")
+    assert browser.value("document.getElementById('reason').textContent") == f"Not quite. {reason}"
 
 
 def test_a_seventh_option_has_a_letter(browser: Browser, tmp_path: Path) -> None:
