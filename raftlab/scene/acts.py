@@ -344,6 +344,7 @@ class Director:
             return Act(start, _asked(start, flights), tuple(flights))
         end = replace(start, bars=full)
         if beat.kind == "elect.split":
+            end = replace(end, refused=facts.get("refused", ()))
             return Act(end, end)
         votes = [
             Flight("vote", name, node, name, term, back=True, after_ms=place * APART_MS)

@@ -86,7 +86,15 @@ def between(before: Sequence[Shape], after: Sequence[Shape], part: float) -> lis
     new = {shape.key for shape in after}
     leaving = max(0.0, 1 - 2 * part)
     coming = max(0.0, 2 * part - 1)
-    found = [faded(shape, leaving) for shape in before if shape.key not in new] if leaving else []
+    # A shape that fades out keeps its place in the order of drawing. Otherwise its background would cover it.
+    above: dict[str | None, list[Shape]] = {}
+    below = None
+    for shape in before:
+        if shape.key in new:
+            below = shape.key
+        elif leaving:
+            above.setdefault(below, []).append(faded(shape, leaving))
+    found = above.pop(None, [])
     for shape in after:
         was = old.get(shape.key)
         if was is None or type(was) is not type(shape):
@@ -96,6 +104,7 @@ def between(before: Sequence[Shape], after: Sequence[Shape], part: float) -> lis
             found.append(shape)
         else:
             found.append(_mixed(was, shape, part))
+        found += above.pop(shape.key, ())
     return found
 
 

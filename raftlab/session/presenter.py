@@ -528,6 +528,15 @@ class Presenter:
             return replace(scene, reason=tr("Press w: the leader will commit a new entry, and all entries before it."))
         return scene
 
+    def _safe_ending_keys(self) -> tuple[Key, ...]:
+        """If a scenario's prepared step shows that an older term's entry isn't committed, offer the key `w`."""
+        player = self.player
+        if player.show.is_lecture or player.has_acted or not player.can_act:
+            return ()
+        if player.show.beats[player.beat].kind == "entry.old" and waits_for_new_entry(player.state()):
+            return (("w", tr("show the safe ending: the leader adds a new entry")),)
+        return ()
+
     def view(self) -> View:
         """Return what the screen shows now."""
         if self._black:
@@ -570,4 +579,5 @@ class Presenter:
             keys = (self._node_hint(), ("c", tr("crash"))) if self.part.is_live else ()
             heading = "" if self.part.lecture else self.part.title  # A title slide has shown the title.
             return View(scene, heading=heading, keys=keys, message=self._message)
-        return View(scene, message=self._message, is_rule=bool(self.part.rule) and scene.sentence == self.part.rule)
+        is_rule = bool(self.part.rule) and scene.sentence == self.part.rule
+        return View(scene, keys=self._safe_ending_keys(), message=self._message, is_rule=is_rule)

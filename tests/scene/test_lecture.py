@@ -200,7 +200,7 @@ def overlap(one: Box | Text, other: Box | Text) -> bool:
 
 @pytest.mark.parametrize(
     ("number", "step", "one", "other"),
-    [(10, 8, "lit", "cut words"), (11, 3, "lit", "cut words"), (10, 9, "n1 mark", "n1 entry 1")],
+    [(10, 8, "lit", "cut words"), (11, 4, "lit", "cut words"), (10, 9, "n1 mark", "n1 entry 1")],
 )
 def test_neighbouring_shapes_do_not_overlap(number: int, step: int, one: str, other: str) -> None:
     shapes = [it for it in Drawing(DARK).painting(scene(number).act(step).end).shapes() if isinstance(it, Box | Text)]
@@ -261,7 +261,7 @@ def test_no_message_crosses_the_line_that_the_author_has_drawn() -> None:
     assert [(it.source, it.target) for it in connected.flights] == [("n1", "n3")]
 
 
-@pytest.mark.parametrize("step", [0, 3])
+@pytest.mark.parametrize("step", [0, 1, 4])
 def test_both_bars_of_a_leader_stay_on_its_side_of_the_partition(step: int) -> None:
     shapes = Drawing(DARK).painting(scene(11).act(step).end).shapes()
     cut = next(it.y for it in shapes if isinstance(it, Text) and it.key == "cut words")
@@ -321,7 +321,7 @@ def test_the_label_of_a_real_log_never_disappears() -> None:
 
 
 def test_the_entry_with_both_lists_has_large_letters() -> None:
-    shapes = Drawing(DARK).painting(scene(11).act(8).end).shapes()
+    shapes = Drawing(DARK).painting(scene(11).act(9).end).shapes()
 
     assert min(it.size for it in shapes if isinstance(it, Text) and it.key.startswith("n1 entry 3")) >= 32
 
@@ -480,7 +480,7 @@ def test_a_reader_takes_the_place_of_no_buyer() -> None:
     assert {it.name for end in ends for it in (end.client, *end.waiting) if it} == {"Dan"}
 
 
-@pytest.mark.parametrize(("number", "step"), [(3, 5), (4, 2), (11, 10)])
+@pytest.mark.parametrize(("number", "step"), [(3, 5), (4, 2), (11, 11)])
 def test_a_node_that_the_author_names_is_not_pale(number: int, step: int) -> None:
     assert "n4 and n5" in scene(number).beats[step - 1].reason
     assert not {"n4", "n5"} & {row.name for row in scene(number).act(step - 1).end.rows if row.is_dim}
@@ -494,3 +494,11 @@ def test_a_message_with_a_higher_term_has_the_word_term() -> None:
 def test_no_vote_request_crosses_the_partition_line_of_the_real_database() -> None:
     end = scene(12).act(steps(scene(12), "elect.start")[0]).end
     assert not [it for it in Drawing(DARK).painting(end).shapes() if it.key.startswith("rival")]
+
+
+def test_the_highlighted_column_never_covers_an_entry_that_fades_out() -> None:
+    (step,) = steps(scene(11), "log.drop")
+    for at_ms in range(0, scene(11).duration_ms(step), 50):
+        frame = Drawing(DARK).frame(scene(11).scene(step, at_ms))
+        keys = [it.key for it in (*frame.still, *frame.moving) if it.key.startswith(("lit", "n3 entry 2"))]
+        assert keys == sorted(keys, key=lambda key: not key.startswith("lit"))

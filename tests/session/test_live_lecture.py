@@ -581,7 +581,7 @@ def test_a_buyer_stays_in_the_picture_when_her_leader_crashes() -> None:
 @pytest.mark.parametrize(
     ("name", "kind", "keys"),
     [
-        ("members-both", "own", "1 c n x n"),
+        ("members-both", "entry.wait", "n 1 c n x n"),
         ("members-both", "fault", "n"),
         ("members-at-once", "conf.new", "n 3 c"),
     ],
@@ -595,7 +595,7 @@ def test_no_node_loses_its_vote_just_because_a_leader_has_gone(name: str, kind: 
 
 
 def test_the_caption_says_that_a_higher_term_came_in_an_answer() -> None:
-    it = at_first("members-both", "own")
+    it = at_step(lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[10], 5)
     press(it, "1", "c", "n", "x", "n")
 
     assert scene_of(it).sentence == "n2 answers n3's message with term 3, so n3 steps down."
@@ -699,7 +699,7 @@ def test_the_highlight_of_a_chosen_node_does_not_touch_the_options() -> None:
 
 
 def test_a_candidate_with_another_list_is_not_dashed_and_the_captions_name_its_list() -> None:
-    it = at_step(parts()["11-members-both"], 10)
+    it = at_step(parts()["11-members-both"], 11)
     press(it, "1", "c")
     show = it.player.show
 
@@ -719,3 +719,14 @@ def test_no_ticket_appears_without_a_step_that_names_its_buyer() -> None:
 
     assert show.act(len(show.beats) - 1).end.tickets[-1] == "Kim"
     assert show.beats[-2].sentence == "n4 commits Kim's entry, too."
+
+
+def test_a_split_vote_names_the_nodes_that_refuse_because_of_their_logs() -> None:
+    part = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[5]
+    it = at_step(part, 4)
+    press(it, "1", "w", "4", "c", "pagedown", "pagedown", "x")
+
+    show = it.player.show
+    step = [beat.kind for beat in show.beats].index("elect.split")
+    assert show.beats[step].reason == 'n1 and n2 have newer logs than n3 and n5, so they answer "no".'
+    assert show.act(step).end.refused == ("n1", "n2")

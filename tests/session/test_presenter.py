@@ -565,7 +565,7 @@ def test_the_hall_sees_the_live_question_once(was_seen: bool) -> None:
 
 def test_an_old_leader_stays_bright_when_another_node_wins() -> None:
     it = presenter("symmetric-partition")
-    it.player.go(7)
+    it.player.go(6)
 
     assert [row.name for row in it.view().scene.after.rows if row.is_dim] == ["n2"]
 
@@ -844,4 +844,8 @@ def test_figure_8_shows_the_lost_election_as_a_step_of_its_own() -> None:
 
 
 def test_the_message_that_makes_a_leader_step_down_stays_in_the_picture() -> None:
-    assert [it.flight.text for it in scene_of(scenario_at("symmetric-partition", 13)).flying] == ["term 2"]
+    assert [it.flight.text for it in scene_of(scenario_at("symmetric-partition", 11)).flying] == ["term 2"]
+
+
+def test_figure_8_offers_the_safe_ending_right_after_its_question() -> None:
+    assert [step for step in range(1, 17) if scenario_at("figure-8", step).view().keys] == [11]

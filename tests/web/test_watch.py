@@ -395,3 +395,8 @@ def test_the_first_click_in_a_presented_scenario_goes_to_the_second_step():
     reader.use("Next")
 
     assert "step=2" in reader.now["address"]
+
+
+def test_the_label_of_a_modified_run_moves_below_the_frame_of_a_rule():
+    before, rule = (str(Reader(f"#/present/lecture?scene=10&step={step}").now) for step in (11, 12))
+    assert ("below-rule" in before, "below-rule" in rule) == (False, True)

@@ -20,7 +20,7 @@ from raftlab.core.messages import (
 )
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
-from raftlab.language import sentences, tr, tr_count
+from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, enough, runs, weakest
 from raftlab.scene.story.words import list_or_count, subject
 from raftlab.view.quorum import count_words, is_quorum, majority, missed_configuration, need_words, voters_of
@@ -415,17 +415,33 @@ class Elections:
                 )
             )
             self._note("elect.pair", end, first, text=text, candidates=counted)
+        no, losers = _refused_for_logs(group)
+        end = max([end, *(it.position for it in no)])
         if end + 1 == len(self.walk.timeline):
             return  # The run ends here, so the result is unknown.
+        who = sorted({it.node for it in no})
+        cause = (
+            tr_count(
+                '{nodes} has a newer log than {candidates}, so it answers "no".',
+                '{nodes} have newer logs than {candidates}, so they answer "no".',
+                len(who),
+                nodes=listed(who),
+                candidates=listed(losers),
+            )
+            if who
+            else ""
+        )
         if len({weakest(it.config, it.yes) for it in group}) == 1:
             wait = tr("After a timeout, the candidates can ask again in a new term.")
             if self._is_random(first):
                 wait = tr("Each node waits a random time. The node that finishes first starts a new election.")
             yes, n, title = weakest(first.config, first.yes)
             text = _SPLIT[title].format(yes=yes, n=n, need=majority(n))
-            self._note("elect.split", end + 1, first, text=text, candidates=counted, wait=wait)
+            split = self._note("elect.split", end + 1, first, text=text, candidates=counted, wait=cause or wait)
+            if len(losers) == len(group):  # A "no" in the picture doesn't show which candidate gets it.
+                split.facts.update(refused=tuple(who), compares_logs=True)
         else:
-            self._lost(end + 1, max(group, key=lambda it: len(it.yes)))
+            self._lost(end + 1, max(group, key=lambda it: len(it.yes)), cause)
 
     def _alone(self, election: Election, rivals: list[Election]) -> Beat:
         """Add the beats of one candidate's election. Don't call this for a split vote. Return the first beat."""
@@ -462,7 +478,7 @@ class Elections:
             self._lost(max(election.last_vote, election.position + 1), election)
         return start
 
-    def _lost(self, position: int, election: Election) -> None:
+    def _lost(self, position: int, election: Election, cause: str = "") -> None:
         if is_quorum(election.config, election.yes):
             return  # The candidate has enough votes, but perhaps its own vote isn't on disk yet.
         yes, n, group = weakest(election.config, election.yes)
@@ -472,7 +488,7 @@ class Elections:
             then = tr("Requests or answers are still on their way.")
         because = sentences(needs if n > 1 else "", then)
         lost = self._note("elect.lost", position, election, text=text, because=because, voters=election.yes)
-        lost.reason = self._missing_votes(election)
+        lost.reason = self._missing_votes(election) or cause
 
     def _missing_votes(self, election: Election) -> str:
         """Return a sentence about the votes that the network loses or delays too long, or "" if there are none."""
@@ -516,6 +532,18 @@ class Elections:
             detail = "longer" if all(it.is_longer for it in same) else reason
             if because := (same[0].logs if len(who) == 1 else "") or _why_refused(detail, who, election):
                 self._note("elect.no", position, election, **subject(who), because=because, refusal=reason)
+
+
+def _refused_for_logs(group: list[Election]) -> tuple[list[Refusal], list[str]]:
+    """Return the refusals by voters with newer logs, and the candidates that all these voters refuse.
+
+    If no candidate gets a refusal from all these voters, return two empty lists.
+    """
+    candidates = {it.node for it in group}
+    no = {it.node: [no for no in it.no if no.reason == "log" and no.node not in candidates] for it in group}
+    voters = {it.node for refusals in no.values() for it in refusals}
+    losers = sorted(name for name in no if voters and {it.node for it in no[name]} == voters)
+    return [it for name in losers for it in no[name]], losers
 
 
 def _failed_terms(terms: dict[int, list[Election]], last: int) -> int:

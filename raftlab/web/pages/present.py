@@ -157,7 +157,9 @@ class Lecture(Page):
         if off and player.show.is_lecture and any(it.question for it in player.show.beats[player.beat :]):
             off = ()  # The label would give away the answer. The lecture names the rule after the question.
         words = self._words(view)  # This call draws the scene. `_nodes` needs the positions from that drawing.
-        label = tag("p.modified", tr("modified Raft: a rule is off") if off else "")
+        label = tag(
+            "p.modified.below-rule" if view.is_rule else "p.modified", tr("modified Raft: a rule is off") if off else ""
+        )
         screen = tag(
             "main", picture(self._draw, _AREA, self.title, label, scenes, self._nodes(view)),
             words, description(view.scene.after) if view.scene else None, id="screen",
