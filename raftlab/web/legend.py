@@ -35,7 +35,7 @@ def legend(browser: Browser, *, without_terms: bool = False) -> Element:
             Row("n1", "leader", term=1),
             Row("n2", term=1, is_learner=True),
         ),
-        tr("A **grey crown** marks an old leader. Another node has won a higher term."): (Row("n1", "old", term=1),),
+        tr("A **grey crown** marks an old leader. Another node has won a later election."): (Row("n1", "old", term=1),),
         tr(
             "The **colour and small number of a node** show its term. Each election starts a higher term."
             " After term 6, the colours repeat."

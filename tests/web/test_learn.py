@@ -178,6 +178,10 @@ def test_a_lesson_has_a_legend_for_its_picture():
     assert all("n1 crown" in keys for words, keys in signs.items() if "grey crown" in words)
 
 
+def test_the_legend_explains_the_grey_crown_before_the_lesson_about_terms():
+    assert "grey crown" in Learner("quorum-math").host.page.view().text
+
+
 def test_a_menu_in_a_lesson_opens_with_the_commit_that_has_already_happened():
     learner = at("partition-recovery", "vanish")
     learner.press("r")
