@@ -318,7 +318,7 @@ class LessonControls:
         answers = (it for it in events if isinstance(it, ClientAnswered) and it.node == command.node)
         outcome = next((it.outcome for it in answers if it.client == command.client), "")
         if outcome == "refused":
-            text = tr("{node} refuses `{text}`: only a leader makes new entries.")
+            text = tr("{node} refuses `{text}`. Send it to the leader, or wait until there is a leader.")
             return text.format(node=command.node, text=command.text)
         if outcome == "nobody":
             return tr("{node} isn't running, so the client gets no answer.", node=command.node)

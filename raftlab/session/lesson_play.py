@@ -160,8 +160,10 @@ class LessonPlay:
 
     @property
     def solution_shown(self) -> bool:
-        """Return whether the learner has asked for the solution."""
-        return self._current.judge.solution_shown
+        """Return whether the step shows a solution that the learner hasn't found, now or in an earlier visit."""
+        record = self.progress.lesson(self.lesson.name).steps.get(self.step.id)
+        was_found = record is not None and not record.shown and not (self.kind == "predict" and record.tries)
+        return self._current.judge.solution_shown and not was_found
 
     @property
     def hints_left(self) -> int:

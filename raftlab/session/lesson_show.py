@@ -207,7 +207,9 @@ class LessonShow:
             show = Show(timeline, only_lines=True, lines=(line,), beats=[replace(show.beats[0], kind="stays")])
         self._add_detail(show)
         sent = (it for it in lane.state().flights.values() if isinstance(it, MessageSent))
-        if waiting := next((it for it in sent if (it.node, it.to) == self.play.step.on_the_way), None):
+        waiting = next((it for it in sent if (it.node, it.to) == self.play.step.on_the_way), None)
+        # Later in the step, the message of the text has arrived, and another one can be on the way.
+        if waiting and [it.position for it in self.play.session.lanes] == self.play.start[0]:
             show.waiting = (Flying(look_of(waiting.message, str(waiting.node), waiting.to).flight, 0.8),)
             if self.play.lesson.shows_checks and (check := check_in(waiting.message, waiting.to)):
                 show.add_detail(lambda act, *_: _with_open_check(act, check))

@@ -8,7 +8,6 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.core.commands import (
-    AnyCommand,
     Crash,
     Heal,
     Partition,
@@ -40,6 +39,13 @@ def told(show: LessonShow) -> list[str]:
             found.append(sentence)
         show.tick(200)
     return found
+
+
+def also_allowing(word: str, name: str, step: str) -> LessonPlay:
+    """Return a step of the course, in a lesson whose tasks allow one more command."""
+    lesson, words = open_lesson(name)
+    steps = tuple(replace(it, allow=(*it.allow, word)) if it.allow else it for it in lesson.steps)
+    return LessonPlay(replace(lesson, steps=steps), words, Progress(), step)
 
 
 def test_what_is_watched_is_told_to_its_end() -> None:
@@ -342,9 +348,7 @@ def test_a_lesson_can_skip_lost_elections() -> None:
 
 
 def test_an_early_lesson_explains_an_uncommitted_entry_on_a_majority_without_terms() -> None:
-    lesson, words = open_lesson("log-replication")
-    without_fails = replace(lesson, steps=tuple(replace(it, fails=()) for it in lesson.steps))
-    show = LessonShow(LessonPlay(without_fails, words, Progress(), "repair"))
+    show = LessonShow(also_allowing("crash", "log-replication", "repair"))
     show.do(Crash("n1"))
 
     old = next(beat for beat in show.players[0].show.beats if beat.kind == "entry.old")
@@ -371,8 +375,7 @@ def test_the_last_picture_of_a_solved_task_dims_no_node() -> None:
 
 
 def test_a_question_about_a_task_shows_the_newest_solution() -> None:
-    show = course_step("elections", "is-a-rule-broken")
-    lesson = show.play
+    lesson = also_allowing("pause", "elections", "is-a-rule-broken")
     lesson.answer("no-terms")
     lesson.back()
     lesson.reset()
@@ -557,20 +560,13 @@ def test_a_deletion_names_the_conflict() -> None:
     assert drop.reason.endswith("n1 leads, and has a different entry 3.")
 
 
-@pytest.mark.parametrize(
-    ("command", "last", "verdict"),
-    [
-        (SetTimer("n3", 0), "n3 becomes the leader of term 2.", "stepped-down"),
-        (Partition((("n1", "n2", "n3"), ("n4", "n5"))), "n4 asks for votes again and again.", "kept-majority"),
-    ],
-)
-def test_a_wrong_way_to_two_leaders_runs_to_its_explanation(command: AnyCommand, last: str, verdict: str) -> None:
+def test_a_wrong_way_to_two_leaders_runs_to_its_explanation() -> None:
     show = course_step("elections", "two-leaders")
-    show.do(command)
+    show.do(Partition((("n1", "n2", "n3"), ("n4", "n5"))))
 
-    assert told(show)[-1] == last
+    assert told(show)[-1] == "n4 asks for votes again and again."
     assert show.play.verdict is not None
-    assert show.play.verdict.name == verdict
+    assert show.play.verdict.name == "kept-majority"
 
 
 def test_a_question_about_a_refusal_ends_with_the_refusal() -> None:
@@ -604,7 +600,7 @@ def test_a_long_reason_stays_long_enough_to_read_it() -> None:
 
 
 def test_a_vote_request_to_a_leader_has_an_arrow_too() -> None:
-    show = course_step("elections", "two-leaders")
+    show = LessonShow(also_allowing("timer", "elections", "two-leaders"))
     show.do(SetTimer("n3", 0))
     show.skip()
 

@@ -17,6 +17,7 @@ from raftlab.tutor.lesson_file import read_lesson
 from raftlab.tutor.library import open_lesson
 from raftlab.tutor.text_file import read_words
 from raftlab.view.markdown import without_buttons
+from tests.session.test_lesson_show import also_allowing
 from tests.tui.screens import SMALL, given, showing, watching, words_in
 from tests.tui.test_task_keys import screen_at
 
@@ -39,7 +40,7 @@ async def test_without_a_leader_a_running_node_is_offered_for_a_read() -> None:
 
 
 async def test_a_task_with_many_keys_still_offers_its_hint() -> None:
-    async with showing(lambda: screen_at("elections", 4), size=SMALL) as (app, _):
+    async with showing(lambda: LearnScreen(also_allowing("pause", "disks", "two-leaders")), size=SMALL) as (app, _):
         assert "h hint" in words_in(app, "#keys")
 
 
@@ -59,7 +60,7 @@ async def test_after_an_action_the_title_says_that_the_scenario_has_ended() -> N
 
 
 def test_a_vote_request_raises_no_term_before_it_arrives() -> None:
-    show = screen_at("elections", 4).show
+    show = LessonShow(also_allowing("timer", "elections", "two-leaders"))
     show.do(SetTimer("n2", 0))
     show.hold()
 
@@ -145,18 +146,16 @@ def test_a_question_about_what_n3_knows_shows_its_commit_index() -> None:
     assert show.tables()[0][1].text.endswith("n3: 5")
 
 
-def test_the_repair_task_ends_before_a_new_leader_needs_the_rule_of_lesson_7() -> None:
-    show = screen_at("log-replication", 6).show
-    show.do(Crash("n1"))
-    show.finish()
-
-    assert show.players[0].scene().sentence == "Leader n1 crashes."
-    assert show.play.verdict
-    assert "partition" not in show.play.allowed
+@pytest.mark.parametrize(
+    ("lesson", "step", "allowed"), [("elections", 4, {"partition", "heal"}), ("log-replication", 6, {"propose"})]
+)
+def test_an_early_task_offers_no_spare_commands(lesson: str, step: int, allowed: set[str]) -> None:
+    assert screen_at(lesson, step).play.allowed == allowed
 
 
 async def test_the_dialog_explains_how_a_pause_differs_from_a_crash() -> None:
-    async with showing(lambda: screen_at("elections", 4), size=SMALL) as (app, pilot):
+    play = also_allowing("pause", "elections", "two-leaders")
+    async with showing(lambda: LearnScreen(play), size=SMALL) as (app, pilot):
         await pilot.press("z")
 
         assert "Unlike a crashed node" in words_in(app, "#box-foot")
@@ -188,7 +187,7 @@ async def test_a_timeout_without_a_unit_is_in_milliseconds() -> None:
 
 
 async def test_when_the_text_names_the_space_key_a_narrow_last_line_has_it() -> None:
-    screen = screen_at("elections", 4)
+    screen = LearnScreen(also_allowing("pause", "elections", "two-leaders"))
     screen.controls.give(Pause("n5"))
     screen.show.finish()
     async with showing(lambda: screen, size=SMALL) as (app, _):

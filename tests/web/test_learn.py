@@ -435,3 +435,43 @@ def test_enter_says_how_to_go_on_in_a_second_try():
 
     assert learner.play.step.id == "break-one"
     assert "Press n for the next step." in learner.host.page.view().text
+
+
+@pytest.mark.parametrize(
+    ("name", "step"),
+    [
+        *(("log-replication", it) for it in ("a-guess", "wrong-term", "wrong-entries", "exam-late-message")),
+        ("commit", "too-far"),
+    ],
+)
+def test_after_going_back_the_picture_shows_no_other_message_than_the_text(name, step):
+    learner = at(name, step)
+    assert learner.host.page._show.players[0].scene().flying
+    learner.solve()
+
+    learner.press("enter", "b")
+
+    assert not learner.host.page._show.players[0].scene().flying
+
+
+@pytest.mark.parametrize(
+    ("step", "keys", "title"),
+    [
+        ("two-candidates", "2 enter", "Right."),
+        ("two-candidates", "h 2 enter", "Right."),
+        ("two-candidates", "1 enter", "This is the solution."),
+        ("two-candidates", "h s", "This is the solution."),
+        ("is-a-rule-broken", "1 enter 2 enter", "Right."),
+        ("is-a-rule-broken", "h s", "This is the solution."),
+    ],
+)
+def test_a_reload_keeps_a_right_answer_as_the_learners_own(step, keys, title):
+    learner = at("elections", step)
+    learner.press(*keys.split())
+    learner.see_all()
+    learner.press("enter")
+
+    learner.send({"open": learner.now["address"]})
+    learner.press("b")
+
+    assert title in learner.view.text
