@@ -519,6 +519,8 @@ class _Writer:
         main_us = self.timeline.time_of(finding.main)
         changes = changes_before(self.history, finding.from_us, main_us + MOMENT) if self.history.is_etcd else []
         changes = [it for it in changes if not is_correction(self.history, it)]
+        if finding.kind in ("short-timeout", "rare-heartbeats"):  # Their steps already name the cause.
+            changes = []
         if finding.kind in ("overloaded", "heartbeat-late", "killed", "stopped"):  # Only the node's own changes matter.
             changes = [it for it in changes if it.values.get("node") in finding.nodes]
         if "ends" in last.marks and finding.kind not in ("wrong-flags", "no-memory", "disk-error"):
@@ -549,8 +551,6 @@ class _Writer:
         events = {it.event for it in finding.steps}
         told = [it.at_us for name in _COMMAND_SIGNS for it in self.history.all(name) if it.position in events]
         new = [it for it in steps if all(abs(it.at_us - at_us) > MOMENT for at_us in told)]
-        if finding.kind in ("short-timeout", "rare-heartbeats"):  # Their first step already names the setting.
-            new = [it for it in new if all((it.file, it.line) != (own.file, own.line) for own in finding.steps)]
         kept = [*new[:1], *finding.steps, *new[1:]]
         kept = sorted(kept, key=lambda it: it.event in self.repeats)[:MOST_STEPS]
         kept = [it for it in kept if it.event == finding.main or not _repeats_start(it, changes, new[:1])]
@@ -701,7 +701,7 @@ class _Writer:
             leads = tr("{node} leads term {term}."), tr("{node} leads.")
             words = LAST_LEADER if is_lost or history.shutdown or leader.node not in history.files else leads
             said.append(fill(words, {**leader.values, "node": leader.node, "leader": leader.node, "enough": True}))
-        said.append(self._last_transfer())
+        said.append(self._transfers())
         removed = sorted({it.node for it in history.all("removed") + history.all("removed-still-running")})
         said.append(fill(tr("Somebody removed {nodes}."), {"nodes": removed}))
         restarted = sorted({it.node for it in history.all("started") if it.values.get("term")})
@@ -779,7 +779,7 @@ class _Writer:
         loss = self._lost_connections(broke) if broke and broke.peer not in named else ""
         same_term = fill(SAME_TERM, leaders_of_one_term(history))
         stop = self._last_stop() if self.surely_missing() else ""  # Voters without log files can still be running.
-        return sentences(same_term, self._last_transfer(), stop, loss, removal)
+        return sentences(same_term, self._transfers(), stop, loss, removal)
 
     def _lost_connections(self, last: Sign) -> str:
         """Return a sentence that names all nodes which lose their connection to one node at the end."""
@@ -787,19 +787,20 @@ class _Writer:
         text = tr("Just before the files end, {nodes} <nodes:loses its connection|lose their connections> to {peer}.")
         return fill(text, {"nodes": sorted({it.node for it in signs if it.peer == last.peer}), "peer": last.peer})
 
-    def _last_transfer(self) -> str:
-        """Return a sentence about the last leadership transfer. Leave out a transfer during a shutdown."""
+    def _transfers(self) -> str:
+        """Return the number of leadership transfers, and the first one. Leave out a transfer during a shutdown."""
         history = self.history
-        for new in () if history.simulated else reversed(history.all("new-leader")):
-            if (
-                new.peer not in ("", new.node)
-                and is_handover(history, new)
-                and not history.period("down", new.peer, new.at_us)
-            ):
-                values = {"time": self._time(new.at_us), "old": new.peer, "new": new.node}
-                text = tr("The files also show a planned change: at {time}, {old} transferred its leadership to {new}.")
-                return fill(text, values)
-        return ""
+        changes = (it for it in history.all("new-leader") if it.peer not in ("", it.node))
+        found = [it for it in changes if is_handover(history, it) and not history.period("down", it.peer, it.at_us)]
+        if history.simulated or not found:
+            return ""
+        one = tr("The files also show a planned change: at {time}, {old} transferred its leadership to {new}.")
+        several = tr(
+            "The files also show {count} planned changes of the leader. "
+            "The first was at {time}: {old} transferred its leadership to {new}."
+        )
+        values = {"count": len(found), "time": self._time(found[0].at_us), "old": found[0].peer, "new": found[0].node}
+        return fill(several if len(found) > 1 else one, values)
 
     def _last_stop(self) -> str:
         """Return sentences about a shutdown at the end of the files, or "" if there is none."""
@@ -882,6 +883,7 @@ class _Writer:
         values["sender"] = address = values.get("address", "")
         if owner := history.node_at(address):  # The sender can also be a client on the node's machine.
             values["sender"] = tr("{node}'s address {address}", node=owner, address=address)
+        values["setting"] = re.sub(r"^([\d.]+)(m?s)$", r"\1 \2", values.get("setting", ""))
         values["not_fatal"] = "ends" not in case.marks
         values["one_try"] = case.values.get("tries") == 1
         values["one_moment"] = values["time"] == values["end"]

@@ -150,6 +150,8 @@ def _is_part_of(main: Case, case: Case, stops: int) -> bool:
         return set(case.values["failed"]) >= set(case.nodes) and "back" not in case.marks
     if main.marks.get("refusal") in case.signs:
         return True
+    if main.kind == "rare-heartbeats" and case.kind == "returning-node" and case.first.node == main.node:
+        return main.start_us <= case.first.at_us <= main.end_us and not case.values.get("away")
     if main.kind == "log-behind" and case.kind == "unreachable" and main.marks.get("failure") in case.signs:
         return "new_leader" not in case.marks
     if not {*(main.nodes or [main.values.get("owner", "")]), *main.values.get("new", ())} >= set(case.nodes):

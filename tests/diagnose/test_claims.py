@@ -251,3 +251,32 @@ def test_a_late_answer_is_an_answer() -> None:
 
     assert "the answers to the vote requests came too late" in text
     assert "no answer" not in text
+
+
+RARE_HEARTBEATS = (
+    "0 a boots; 0 a beats 100ms; 0 a starts 0; 0 abc voters 10 11 12; 1 b leads 2; 1 ac follows b 2; "
+    "5 a stops; 6 a boots; 6 a beats 3000ms; 6 a starts 2; 6.1 a follows b 2; "
+    "10 b hands-over a; 10.1 a leads 3; 10.1 bc follows a 3; "
+    "11.5 b asks 4; 11.6 a sees-term b 4; 12.5 b asks 5; 12.6 b leads 5; 12.6 ac follows b 5; "
+    "20 b hands-over a; 20.1 a leads 6; 20.1 bc follows a 6; "
+    "21.5 b asks 7; 21.6 a sees-term b 7; 22.5 b asks 8; 22.6 b leads 8; 22.6 ac follows b 8"
+)
+
+
+def test_of_several_transfers_the_diagnosis_names_the_first_one(tmp_path: Path) -> None:
+    write_logs(RARE_HEARTBEATS, tmp_path / "logs")
+
+    assert "2 planned changes of the leader. The first was at 02:00:10" in diagnosed(tmp_path / "logs").remarks
+
+
+def test_rare_heartbeats_explain_why_this_leader_steps_down(tmp_path: Path) -> None:
+    write_logs(RARE_HEARTBEATS, tmp_path / "logs")
+
+    assert [it.kind for it in diagnosed(tmp_path / "logs").findings] == ["rare-heartbeats"]
+
+
+def test_the_first_advice_for_rare_heartbeats_is_the_repair() -> None:
+    finding = diagnosed(OUTAGES / "slowbeat-35").findings[0]
+
+    assert finding.do_first[0].text.startswith("Give all nodes the same")
+    assert "waited 5 s between heartbeats" in finding.headline

@@ -1522,3 +1522,14 @@ def test_a_warning_about_files_keeps_its_level():
 
     assert any(it.startswith("warning: failed to read files") for it in notes)
     assert "logs a message." not in reader.view.text
+
+
+def test_the_card_of_a_step_that_starts_an_election_has_the_text_and_the_line_of_this_step():
+    reader = dropped(*sorted((OUTAGES / "slowbeat-35").glob("*.gz")))
+
+    reader.use("n1 asks for votes.")
+    reader.use("All events")
+
+    assert texts(reader, "sentence")[0] == "n1 asks for votes."
+    (row,) = (it.text for it in reader.view.walk() if it.attributes.get("data-centre"))
+    assert row.endswith("n1.log.gz:121")

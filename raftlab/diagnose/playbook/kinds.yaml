@@ -140,7 +140,7 @@ files-gone:
   headline: "{node} stopped: a part of its data directory was missing."
   together: "{nodes} stopped: parts of their data directories were missing."
   effect: *start-fails
-  steps: {first: "{node} stops with `{text}`.", back: *works}
+  steps: {first: "{node} stops with this error: `{text}`.", back: *works}
 damaged-files:
   until: works-again
   headline:
@@ -150,16 +150,16 @@ damaged-files:
   effect: *start-fails
   steps:
     <<: &fatal-steps
-      first: ["{node} stops with `{error}`.", "{node} stops with `{text}`."]
+      first: ["{node} stops with this error: `{error}`.", "{node} stops with this error: `{text}`."]
       stop: *stops
       last: "{node} logs this error again."
       back: *works
     first:
-      - "{?bad_length}{node} stops with `{error}`. In its Raft log on disk (the WAL), a record has an impossible length."
-      - "{?wal}{?bad_sum}{node} stops with `{error}`. In its Raft log on disk (the WAL), a record has a wrong checksum."
-      - "{?wal}{node} stops with `{error}`: it can't use its Raft log on disk (the WAL)."
-      - "{node} stops with `{error}`."
-      - "{node} stops with `{text}`."
+      - "{?bad_length}{node} stops with this error: `{error}`. In its Raft log on disk (the WAL), a record has an impossible length."
+      - "{?wal}{?bad_sum}{node} stops with this error: `{error}`. In its Raft log on disk (the WAL), a record has a wrong checksum."
+      - "{?wal}{node} stops with this error: `{error}`. It can't use its Raft log on disk (the WAL)."
+      - "{node} stops with this error: `{error}`."
+      - "{node} stops with this error: `{text}`."
     attempt: "{?stop.seen}{node} tries to restart."
 inconsistent-data:
   until: unknown
@@ -908,7 +908,7 @@ late-answers:
   when: [answers_come_late, name_all_who_search]
   unless: [any, late-answers]
   headline: "The elections of {nodes} failed, because the answers to the vote requests came too late."
-  effect: &no-leader ["The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} on, {node} finds no leader. At {end}, it still has none."]
+  effect: &no-leader ["The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} until at least {end}, {node} finds no leader."]
   steps:
     late: "{node} ignores {late.peer}'s answer: {node} is already in a higher term."
     first_try: "{node} begins to ask for votes. It asks at least {tries}."

@@ -177,10 +177,10 @@ jwt-35:
 - 'n2 could not start because of a setting: `auth: invalid auth options`.'
 - 'n1 sent heartbeats too late. Perhaps its CPU or its disk was overloaded.'
 slowbeat-35:
-- Leader n2 waited 5s between heartbeats, and n1 started an election.
+- Leader n2 waited 5 s between heartbeats, and n1 started an election.
 - 'n1 sent heartbeats too late. Perhaps its CPU or its disk was overloaded.'
 timeout-34:
-- n3 started with an election timeout of only 25ms, and asked for votes at least 241 times.
+- n3 started with an election timeout of only 25 ms, and asked for votes at least 241 times.
 - n3 had a higher term and made the leader step down.
 login-34:
 - etcd refused clients, because their login failed or they had no permission.
@@ -299,5 +299,5 @@ delayed-34:
 delayedprevote-34:
 - The elections of n1, n2 and n3 failed, because the answers to the vote requests came too late.
 timers-34:
-- Leader n1 waited 1s between heartbeats, and n3 started an election.
+- Leader n1 waited 1 s between heartbeats, and n3 started an election.
 - n3 was stopped with a signal.

@@ -20,6 +20,7 @@ from raftlab.core.events import (
     NodeCrashed,
     NodeObserved,
     SourceNoted,
+    VoteCounted,
 )
 from raftlab.core.model import UNKNOWN, Cluster, Status, is_etcd_id, original_name
 from raftlab.core.screen_text import screen_text
@@ -149,6 +150,8 @@ class Stepper:
             is_unclear = ended - {event.node} or (self._quote and not has_quotation)
             if isinstance(event, NodeObserved) or (isinstance(event, SourceNoted) and is_unclear):
                 self._scene = replace(self._scene, sentence=screen_text(step.text))
+            if isinstance(event, VoteCounted):  # The picture includes the node's own vote, which follows the step.
+                self._scene, self._marked = replace(self._scene, sentence=screen_text(step.text)), self.proofs[step]
             if event.node != proof.node or event.at_us < proof.at_us:
                 self._is_named_by_step, self._marked, self._quote = True, self.proofs[step], ""
                 self._scene = replace(self._scene, sentence=screen_text(step.text), reason=step.when)
