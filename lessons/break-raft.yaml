@@ -187,7 +187,7 @@ rules:
     title: Ask before an election
     sentence: With PreVote, a node starts an election only if a majority would vote for it.
     protects: Liveness
-    why: A node that can't hear the leader starts elections. The node's higher term makes a healthy leader step down. With PreVote, the node keeps its term until a majority says yes.
+    why: "A node that can't hear the leader starts elections. Its higher term makes the leader step down. With PreVote, it keeps its term. These nodes lack a second rule that would help: ignore vote requests while you hear a leader."
     with_rule: n3 asks first, but hears no "yes". So n3 stays in term 1, and n1 stays the leader. n1 commits all 30 commands.
 
 famous:
@@ -210,7 +210,7 @@ famous:
   partition-2020:
     title: The partial partition of 2020
     variant: no-pre-vote
-    about: At Cloudflare, the network partly failed. Here you see a similar fault.
+    about: As at Cloudflare, leaders keep changing. But this fault differs, and 2 rules are off.
 
 # The game. A move is a word of `MOVES` in session/room/game.py, and a node. `finds` is a rule that can be off.
 experiments:

@@ -73,7 +73,13 @@ SETTINGS: Final = {
     "no-pre-vote": Setting(
         replace(_LED, parameters=Parameters(pre_vote=True)),
         tuple(SetLink(one, other, cut=True) for one, other in permutations(_THREE, 2)),
-        (tr("These runs use the setting `pre-vote: true`."),),
+        (
+            tr(
+                "These nodes lack a rule from section 6 of the Raft paper (`vote-heeds-leader: false`). With that "
+                "rule, a node ignores vote requests while it hears from a leader. That can prevent this problem, too."
+            ),
+            tr("These runs use the setting `pre-vote: true`."),
+        ),
     ),
     "no-check-quorum": Setting(
         replace(_LED, nodes=_FOUR, parameters=Parameters(pre_vote=True, check_quorum=True)),

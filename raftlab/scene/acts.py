@@ -729,7 +729,9 @@ def _following(picture: Picture, name: str, leader: str) -> Picture:
     row, sender = picture.row(name), picture.row(leader)
     if row is None or sender is None or (row.term or 0) >= (sender.term or 0):
         return picture
-    return _changed(picture, (name,), lambda it: replace(it, term=sender.term, role="follower"))
+    return _changed(
+        picture, (name,), lambda it: replace(it, term=sender.term, role="follower", is_passed_candidate=False)
+    )
 
 
 def _counted(bar: Bar, name: str) -> Bar:
@@ -772,8 +774,10 @@ def _with(picture: Picture, roles: dict[str, str]) -> Picture:
 
 def _in_term(picture: Picture, names: Collection[str], term: int) -> Picture:
     """Return the picture after the followers in `names` have heard of `term`."""
-    followers = [name for name in names if not _is_forward(picture, name)]
-    return _changed(picture, followers, lambda row: replace(row, term=max(row.term or 0, term)))
+    behind = [
+        row.name for row in picture.rows if row.name in names and row.role == "follower" and (row.term or 0) < term
+    ]
+    return _changed(picture, behind, lambda row: replace(row, term=term, is_passed_candidate=False))
 
 
 def _given(picture: Picture, source: str, targets: Collection[str]) -> Picture:

@@ -684,7 +684,7 @@ class Painting:
     def _ring(self, row: Row, x: float, y: float, radius: float) -> list[Shape]:
         """Draw the ring of a candidate, a leader or an old leader, and the crown. A follower can have a timer."""
         theme, key = self.theme, f"{row.name} ring"  # not for people
-        if row.role == "candidate":
+        if row.shown_role == "candidate":
             later = self.later.row(row.name)
             ring: list[Shape] = [
                 Circle(key, 1, x, y, radius + 9, "", theme.ink, 5, DASHED if row.is_pre_candidate else SOLID)
@@ -752,10 +752,10 @@ class Painting:
         colour, ink = term_colour(row.term or 0), theme.muted if crashed else text_on_term(row.term or 0)
         rims = {"leader": theme.ring, "candidate": theme.ink, "old": theme.muted}
         found: list[Shape] = []
-        if row.role in rims:
+        if row.shown_role in rims:
             style = DASHED if row.is_pre_candidate else SOLID
-            rim = Box(f"{key} ring", 1, left - 9, top - 9, width + 18, height + 18, 38, "", rims[row.role], 6, style)
-            found.append(rim)
+            rim = rims[row.shown_role]
+            found.append(Box(f"{key} ring", 1, left - 9, top - 9, width + 18, height + 18, 38, "", rim, 6, style))
         fill, line = (theme.ground, theme.muted) if crashed else (colour, term_line(row.term or 0, theme))
         style = DASHED if row.is_learner and not crashed else SOLID
         if style == DASHED:

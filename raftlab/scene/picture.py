@@ -79,6 +79,7 @@ class Row(Struct, frozen=True):
         shows_snapshot_term: If true, the snapshot's label is its term, and not its entries.
         is_role_unknown: If true, the node runs and is drawn among the followers, but the trace doesn't show its role.
         is_pre_candidate: If true, this "candidate" asks only for pre-votes.
+        is_passed_candidate: If true, this "follower" is really a candidate, but another node is ahead of it.
         timer: The election timer has this part of the longest timeout left. With 0, the picture shows no timer.
         runs_out_next: If true, the timer is bright, because it will run out before all other election timers.
         time_left: This text beside the log says when the election timer runs out, such as "40 ms".
@@ -110,6 +111,12 @@ class Row(Struct, frozen=True):
     commit_index: int = 0
     is_stopped: bool = False
     group: str = ""
+    is_passed_candidate: bool = False
+
+    @property
+    def shown_role(self) -> str:
+        """Return the role that the node's ring shows. Unlike `role`, it doesn't decide where the node is drawn."""
+        return "candidate" if self.is_passed_candidate and self.role == "follower" else self.role
 
 
 class Check(Struct, frozen=True):
@@ -380,6 +387,7 @@ class Stage:
             log.snapshot_index, not is_voter(cluster, node),
             last="" if is_shown else last, never_ran=node.never_ran, snapshot_term=log.snapshot_term or 0,
             is_role_unknown=node.role is UNKNOWN and status == "up",
+            is_passed_candidate=node.role is CANDIDATE and status == "up" and role == "follower",
         )  # fmt: skip
 
     def columns(self, cluster: Cluster, lit: int = 0) -> tuple[int, ...]:

@@ -194,7 +194,7 @@ def description(shown: Picture) -> Element:
 
 
 def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
-    role = "learner" if row.is_learner and row.role == "follower" else row.role
+    role = "learner" if row.is_learner and row.role == "follower" else row.shown_role
     if row.is_pre_candidate:
         role = "pre-candidate"
     if role == "leader" and shown.is_from_log_files:

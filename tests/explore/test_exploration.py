@@ -139,6 +139,32 @@ def test_a_wrong_membership_change_is_marked_before_its_commit() -> None:
     )
 
 
+def test_a_wrong_match_index_is_marked_before_its_commit() -> None:
+    timeline = breaks("match-on-rejection").timeline
+    assert timeline is not None
+    sentences = [beat.sentence for beat in tell(timeline).beats]
+
+    assert sentences[sentences.index("Here n2 makes a mistake, because a rule is off.") + 1] == "n2 commits `x=2`."
+
+
+@pytest.mark.parametrize("words", ["n4 says no: it still hears from a leader.", "starts no election", "0 of 30"])
+def test_the_story_without_check_quorum_gives_each_fact_once(words: str) -> None:
+    timeline = breaks("no-check-quorum").timeline
+    assert timeline is not None
+
+    assert sum(words in beat.sentence + beat.reason for beat in tell(timeline).beats) == 1
+
+
+def test_the_run_without_pre_vote_is_harmless_if_the_nodes_heed_their_leader() -> None:
+    runs = RandomRuns(("no-pre-vote",), SETTINGS["no-pre-vote"])
+    finished(runs)
+    assert runs.found is not None
+
+    _, damage = runs.play(replace(runs.found, parameters=replace(runs.found.parameters, vote_heeds_leader=True)))
+
+    assert not damage
+
+
 def test_a_wrong_win_is_marked_before_the_empty_entry() -> None:
     timeline = breaks("quorum-of-the-union").timeline
     assert timeline is not None
@@ -288,6 +314,7 @@ def test_a_shortest_run_names_its_limits(variant: str) -> None:
         ("same-timeout", "start at the same moment"),
         ("timeout-below-round-trip", "15 to 20 ms"),
         ("no-pre-vote", "`pre-vote: true`"),
+        ("no-pre-vote", "`vote-heeds-leader: false`"),
         ("no-check-quorum", "`check-quorum: true`"),
         ("listen-to-anybody", "`vote-heeds-leader: true`"),
         ("listen-to-anybody", '"old+new" is'),

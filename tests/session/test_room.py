@@ -16,6 +16,7 @@ from raftlab.session.room.game import MOVES, Game, moves_of, suspects
 from raftlab.session.room.secret_run import SecretRun
 from raftlab.tui.home import HomeScreen
 from raftlab.tui.room import RoomScreen
+from raftlab.web.stage import _row_in_words
 from tests.explore.companions import finished
 from tests.tui.screens import SMALL, WIDE, showing, words_on
 from tests.web.reader import Reader
@@ -504,13 +505,13 @@ def test_the_game_says_why_a_leader_without_an_election_starts_no_election() -> 
 
 @pytest.mark.parametrize("secret", ["vote-twice", "read-at-once"])
 @pytest.mark.parametrize("command", [Propose("x=1", "n1"), Propose("x=1", "n2")])
-def test_after_a_repair_the_game_says_what_makes_two_leaders_talk(secret: str, command: Propose) -> None:
+def test_after_a_repair_the_game_says_why_two_leaders_do_not_talk(secret: str, command: Propose) -> None:
     room = game_with(secret)
     press(room, "7")
     for it in (SetTimer("n1", 0), Partition((("n1",), ("n2", "n3"))), SetTimer("n2", 0), Heal()):
         room.game.give(it)
     assert "the timers are off" in room.panel().note
-    assert room.game.run.player.show.beats[-1].reason.endswith("until a client asks it for something.")
+    assert room.game.run.player.show.beats[-1].reason.endswith("a leader sends no regular heartbeats.")
 
     room.game.give(command)
 
@@ -936,3 +937,19 @@ def test_the_healthy_follower_has_the_new_entry_when_experiment_6_goes_wrong() -
     player = after_experiment("append-without-comparing", "6").game.run.player
 
     assert [it.log.last_index for it in player.state().nodes.values()] == [2, 2, 2]
+
+
+def test_a_candidate_that_follows_a_leader_is_said_to_get_its_votes_too_late() -> None:
+    run = SecretRun("lead-on-in-higher-term", [SetTimer("n1", 0), SetTimer("n2", 0)])
+
+    assert "This message arrives before the votes of n1 and n3." in run.player.show.beats[-1].reason
+
+
+def test_a_candidate_beside_a_leader_is_described_as_a_candidate() -> None:
+    player = at_the_end("no-pre-vote", "1").panel().player
+    assert player is not None
+    shown = player.show.act(6).end
+
+    words = [next(_row_in_words(row, shown)) for row in shown.rows]
+
+    assert words == ["n1 is a follower.", "n2 is the leader.", "n3 is a candidate."]

@@ -300,8 +300,8 @@ ELECTIONS: tuple[Rule, ...] = (
             Variant(
                 "no-check-quorum",
                 tr(
-                    "A leader doesn't step down when it gets no answers from a majority. If its messages reach the "
-                    "followers, they do not elect another leader."
+                    "A leader doesn't step down when it gets no answers from a majority. A follower that still hears "
+                    "this leader starts no election."
                 ),
                 "star-partition",
                 ("Liveness",),

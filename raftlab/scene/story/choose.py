@@ -162,6 +162,8 @@ def _damage_facts(timeline: Timeline, found: list[Beat], damage: int, end: int) 
     told = (it.facts["text"] for it in found if it.kind == "broken" and it.position == damage)
     what = next(told, tr("{sentence}.", sentence=shown(broken.text)))
     verdict = tr("This run breaks {invariant}.", invariant=shown(broken.invariant))
+    if broken.invariant == "Liveness":  # The beat before this one already has the numbers.
+        return {"text": verdict, "because": ""}
     if timeline.time_of(end) == broken.at_us:
         first, *rest = _first_sentence_and_rest(what)
         return {"text": first, "because": sentences(*rest, verdict)}

@@ -372,7 +372,9 @@ class Elections:
         elif last is not None and last.kind.startswith("pre.") and last.facts["term"] == election.term:
             last.kind = "pre.again"
         else:
-            tries[election.node] = self._note("pre.ask", election.position, election)
+            tries[election.node] = self._note(
+                "pre.ask", election.position, election, because=_pre_vote_reason(election)
+            )
 
     def _again(self, last: Beat, election: Election) -> Beat:
         """Return the "asks again" beat for a repeated election without a winner. Reuse `last` if it is such a beat."""
@@ -622,3 +624,16 @@ def _why_refused(reason: str, who: list[str], election: Election) -> str:
             nodes=nodes,
         ),
     }.get(reason, "")
+
+
+def _pre_vote_reason(election: Election) -> str:
+    """Return the reason for a PreVote round that fails. If some nodes refuse because they hear a leader, name them."""
+    loyal = sorted(it.node for it in election.no if it.reason == "lease")
+    if not loyal:
+        return tr("This is PreVote: a node starts a new term only if a majority says yes.")
+    return tr_count(
+        "This PreVote needs a majority. {nodes} says no: it still hears from a leader.",
+        "This PreVote needs a majority. {nodes} say no: they still hear from a leader.",
+        len(loyal),
+        nodes=list_or_count(loyal),
+    )

@@ -470,6 +470,7 @@ def _effects(step: NodeStep) -> Iterator[str]:
             name=name,
             leader=new.leader,
         )
+        yield from _late_votes(step)
     if old.role is CANDIDATE and isinstance(message, m.RequestVoteReply) and new.current_term > old.current_term:
         yield tr("{name} is now a follower in term {term}.", name=name, term=new.current_term)
     for vote in step.all(e.VoteGranted):
@@ -583,6 +584,20 @@ def _same_refusals(timeline: Timeline, refusal: e.VoteRefused) -> str:
         candidate=refusal.candidate,
         term=refusal.term,
     )
+
+
+def _late_votes(step: NodeStep) -> Iterator[str]:
+    """Yield a sentence if votes for a candidate are still in the network. It explains why they don't count."""
+    vote = m.RequestVoteReply(step.before.current_term, granted=True)
+    sent = [it for it in step.timeline.events(0, step.start) if isinstance(it, e.MessageSent) and it.to == step.name]
+    voters = {str(it.node) for it in sent if it.message == vote and it.fate == "deliver"}
+    if late := sorted(voters - step.before.votes.keys()):
+        yield tr_count(
+            "This message arrives before the vote of {nodes}.",
+            "This message arrives before the votes of {nodes}.",
+            len(late),
+            nodes=list_or_count(late, 9),
+        )
 
 
 def _details(step: NodeStep, sender: str) -> Iterator[str]:
@@ -735,15 +750,19 @@ def _add_mistakes(steps: list[NodeStep], beats: list[Beat]) -> None:
     for variant in [it for rule in RULES for it in rule.variants if it.id in off]:
         for step, correct in _wrong_steps(steps, off, variant.id).items():
             own = [it for it in beats if it.facts["start"] <= step.start <= it.position]
-            # If the mistake is a win, a commit or a membership change, show it before the beats that follow from it.
-            place = next((beats.index(it) + 1 for it in own if _is_wrong(it, correct)), len(beats))
+            # Show the mistake before the beats that follow from it.
+            place = next((beats.index(it) + 1 for it in own if _is_wrong(it, step, correct)), len(beats))
             beat, facts = (own or [step.beat("")])[0], {"node": step.name, "start": step.start}
             reason = tr("This is the mistake: {sentence}", sentence=variant.sentence)
             beats.insert(place, Beat("found.mistake", beat.position, beat.at_us, facts, 99, _mistake(step), reason))
 
 
-def _is_wrong(beat: Beat, correct: list[e.Event]) -> bool:
-    """Return whether a beat shows a win, or a commit or membership change that the `correct` events don't have."""
+def _is_wrong(beat: Beat, step: NodeStep, correct: list[e.Event]) -> bool:
+    """Return whether a beat shows a win, or a match index, commit or change that the `correct` events don't have."""
+    right = {it.match_index for it in correct if isinstance(it, e.ProgressChanged)}
+    right |= {0, *(it.match_index for it in step.before.progress.values())}
+    if any(it.match_index not in right for it in step.all(e.ProgressChanged)):
+        return True
     kinds = set(map(type, correct))
     is_wrong_commit = "is_commit" in beat.facts and e.CommitAdvanced not in kinds
     return beat.kind == "elect.win" or is_wrong_commit or e.ConfigRefused in kinds

@@ -46,7 +46,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "pre.again": (
         6,
         tr("{node} keeps asking whether it could win. It stays in term {term}."),
-        tr("This is PreVote: a node starts a new term only if a majority says yes."),
+        "{because}",
     ),
     "down.term": (
         7,

@@ -92,7 +92,7 @@ def _beat(lane: Lane, sentence: str, reason: str = "") -> Beat:
 def _quiet_reason(command: AnyCommand) -> str:
     """Return the second line for a command that causes no beat, or ""."""
     if isinstance(command, Heal):  # A heartbeat here would end experiments 5 and 6 before their last move.
-        return tr("In this game, no timer runs. So a leader is silent until a client asks it for something.")
+        return tr("In this game, no timer runs. So a leader sends no regular heartbeats.")
     return ""
 
 
