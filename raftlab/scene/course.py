@@ -29,8 +29,6 @@ _SENDING: Final = (
     "read.log", "read.noop", "read.index", "read.proof", "snap.send", "conf.learn", "conf.joint",
 )  # fmt: skip
 """These kinds of beats are about the moment at which a node sends messages. The messages arrive later."""
-ANSWERS: Final = ("elect.votes", "entry.yes")
-"""These kinds of beats show the answers that complete a majority."""
 
 
 class Stop(Struct, frozen=True):
@@ -50,12 +48,11 @@ class Stop(Struct, frozen=True):
 class Course:
     """Finds the `Stop` of each beat.
 
-    With `is_exact`, a beat that shows the last vote or confirmation stops before the receiver counts this answer.
-    So a command can come between the answer and the win or the commit.
+    In a lecture, a commit after an action doesn't send an entry again that has already arrived.
     """
 
-    def __init__(self, director: Director, beats: Sequence[Beat], start: int, *, is_exact: bool = False) -> None:
-        self._is_exact = is_exact
+    def __init__(self, director: Director, beats: Sequence[Beat], start: int, *, is_lecture: bool = False) -> None:
+        self._is_lecture = is_lecture
         self._director, self._beats = director, beats
         self._stage, self._timeline = director.stage, director.stage.timeline
         self._start = start
@@ -77,7 +74,7 @@ class Course:
         earlier = self._stops[-1] if self._stops else Stop(act, self._start - 1, self._start - 1)
         following = next((it for it in map(_origin, self._beats[number + 1 :]) if it is not beat), None)
         start = self._moved(act.start, earlier.shown) if act.start.position < earlier.shown else act.start
-        if (number == 0 and beat.kind == "entry.commit") or (self._is_exact and "resumed" in beat.facts):
+        if (number == 0 and beat.kind == "entry.commit") or (self._is_lecture and "resumed" in beat.facts):
             act = _without_arrived(act, start)
         for flight in act.flights:
             # A node has answered before it crashed. The answer must not fly out of the crashed node.
@@ -97,8 +94,6 @@ class Course:
             shown = max(earlier.shown, min(act.end.position, director.before(beat.position)))
             end = self._moved(act.end, shown) if act.end.position < shown else act.end
             if self._moved(end, last).rows != end.rows:
-                if self._is_exact and beat.is_about(*ANSWERS):
-                    last = shown
                 return Stop(Act(start, end, act.flights), last, shown)
         end = self._moved(act.end, last)
         if act.start == act.end and not act.flights:

@@ -132,7 +132,7 @@ class Show:
         self._sales = sales_in(timeline) if is_lecture else []
         self._groups = voter_groups(timeline) if is_lecture and not hidden else {}
         if timeline.header.is_simulation:
-            self._course = Course(self._director, self.beats, start, is_exact=is_lecture)
+            self._course = Course(self._director, self.beats, start, is_lecture=is_lecture)
         self._acts: dict[int, Act] = {}
         self._landings: dict[int, list[tuple[int, Picture]]] = {}
         self.terms = tuple(self._term(beat) for beat in self.beats)

@@ -9,21 +9,20 @@ from __future__ import annotations
 from threading import Thread
 from typing import TYPE_CHECKING, Final
 
-from raftlab.core.commands import Crash, Partition, Propose
+from raftlab.core.commands import Crash, Propose
 from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED
 from raftlab.core.scenario import StoryLine
 from raftlab.language import tr
-from raftlab.scene.course import ANSWERS
 from raftlab.scene.reach import members, reached, runs
 from raftlab.scene.scene import Show
 from raftlab.scene.story.after_action import (
     end_of_story,
-    lost_answer,
     name_buyers,
     name_other_client,
     name_own_entry,
     nothing_missing,
+    safe_ending,
 )
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.gaps import explain_gaps, name_skipped_elections
@@ -334,7 +333,7 @@ class Player:
         if most_events:
             lane.run_limited(until_us, most_events)
         lane.move_to(until_us)
-        is_lecture, is_counting = self.show.is_lecture, self.show.beats[self.beat].is_about(*ANSWERS)
+        is_lecture = self.show.is_lecture
         self._before.append((self.lane, self.show, self.beat, command))
         self._ahead.clear()
         self.lane = lane
@@ -348,14 +347,14 @@ class Player:
                 beats = [asked, *self.show.beats]
                 self.show = Show(lane.timeline, beats=beats, start=position + 1, stop=stop, is_lecture=True)
             self.show.simplify_commits()
+        elif isinstance(command, Propose) and (beats := safe_ending(lane.timeline, self.show.beats, position)):
+            self.show = Show(lane.timeline, beats=beats, start=position + 1, is_complete=True)
         if any(client.workload for client in lane.state().clients.values()):
             own = [it.text for _, it in self.actions if isinstance(it, Propose)]
             name_other_client(lane.timeline, self.show.beats, own, self._seen())
         if isinstance(command, Propose) and command.client == "you" and lane.state().clients:
             name_own_entry(self.show.beats, command.text)
         if is_lecture:
-            if is_counting and isinstance(command, Partition):
-                self.show.beats[0].reason = lost_answer(timeline, position, lane.state()) or self.show.beats[0].reason
             self.show.explain_filled_copies()
             explain_gaps(lane.timeline, self.show.beats, position)
             name_buyers(self.show.beats)

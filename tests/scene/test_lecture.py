@@ -248,6 +248,15 @@ def test_the_hall_hears_that_a_buyer_gets_no_ticket_while_3_nodes_are_down() -> 
     assert "nobody gets a ticket" in beat.reason
 
 
+def test_the_rule_about_earlier_entries_highlights_no_column_and_no_deleted_entry() -> None:
+    end = scene(9).act(len(scene(9).beats) - 1).end
+    assert (end.lit, end.deleted) == (0, ())
+
+
+def test_the_two_bars_of_a_joint_change_count_the_nodes_that_have_the_entry() -> None:
+    assert [bar.counted for bar in scene(11).act(1).end.bars] == [("n3",), ("n3", "n4", "n5")]
+
+
 @pytest.mark.parametrize("number", [1, 2, 3, 4, 5, 6, 7, 8, 9, 11])
 def test_nothing_is_pale_under_the_rule_of_a_scene(number: int) -> None:
     end = scene(number).act(len(scene(number).beats) - 1).end

@@ -284,8 +284,8 @@ def test_a_second_o_returns_to_the_step_with_the_rule() -> None:
     assert (it.parts, it.player.beat) == ([parts()["7-two-leaders"]], 2)
 
 
-def test_a_crash_can_come_between_the_last_confirmation_and_the_commit() -> None:
-    it = at_first("ann-buys", "entry.yes")
+def test_a_crash_can_come_between_the_copies_and_the_commit() -> None:
+    it = at_first("ann-buys", "entry.send")
     press(it, *"1c")
 
     assert (scene_of(it).sentence, it.view().message) == ("Leader n1 crashes.", "")
@@ -318,10 +318,20 @@ def test_the_live_question_shows_no_earlier_sale_and_no_ticket_follows_it(keys: 
     assert asked.tickets == show.act(len(show.beats) - 1).end.tickets
 
 
-def test_the_caption_says_if_a_cut_stops_an_answer_that_the_bar_has_shown() -> None:
-    it = at_first("ann-buys", "entry.yes")
-    press(it, *"1/")
-    assert scene_of(it).reason == "n1 hasn't counted the answer of n3 yet. Now this answer gets lost."
+@pytest.mark.parametrize(("keys", "result"), [("1cnnwn/L", "n4 commits your entry."), ("1cnnnn4c", "n4 commits Eva's")])
+def test_an_action_cannot_take_back_a_majority_that_the_bar_has_shown(keys: str, result: str) -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, *keys[:-2])
+    assert scene_of(it).after.bars[0].label == "3 of 5 confirmed"
+
+    press(it, *keys[-2:])
+    assert it.view().message.startswith(f"Just before that: {result}")
+
+
+def test_the_caption_names_a_buyer_whose_entry_joins_the_teachers_entry() -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, *"1cnnwn/Lw")
+    assert "Eva asks for a ticket, too." in scene_of(it).reason
 
 
 def test_after_an_action_no_picture_needs_the_rule_about_older_terms() -> None:
@@ -573,7 +583,7 @@ def test_no_confirmation_flies_out_of_a_crashed_node() -> None:
 
 
 def test_a_buyer_stays_in_the_picture_when_her_leader_crashes() -> None:
-    it = at_first("ann-buys", "entry.yes")
+    it = at_first("ann-buys", "entry.send")
     press(it, "1", "c")
     assert [(client.name, client.words) for client in it.player.show.act(0).end.waiting] == [("Ann", "must ask again")]
 
@@ -643,7 +653,7 @@ def test_undo_or_another_action_ends_an_action_that_page_up_has_left(keys: list[
     assert len(it.player.actions) == count
 
 
-@pytest.mark.parametrize("keys", ["3c..1c", "1c...4/w"])
+@pytest.mark.parametrize("keys", ["3c.1c", "1c...4/w"])
 def test_the_caption_says_why_a_buyer_with_a_committed_entry_has_no_ticket(keys: str) -> None:
     it = at_first("crash-any-node", "own")
     press(it, *("pagedown" if key == "." else key for key in keys))

@@ -632,7 +632,7 @@ def test_a_new_entry_in_figure_8_also_commits_the_older_one() -> None:
     it.player.go(next(number for number, beat in enumerate(it.player.show.beats) if beat.question))
     it.player.act(Propose("z=3"))
 
-    assert "s1 commits an entry of term 4, and all entries before it." in [beat.reason for beat in it.player.show.beats]
+    assert "s1 commits `z=3`. This also commits `x=2`." in [beat.sentence for beat in it.player.show.beats]
 
 
 def at_step(scene: int, step: int) -> Presenter:
@@ -845,6 +845,15 @@ def test_figure_8_shows_the_lost_election_as_a_step_of_its_own() -> None:
 
 def test_the_message_that_makes_a_leader_step_down_stays_in_the_picture() -> None:
     assert [it.flight.text for it in scene_of(scenario_at("symmetric-partition", 11)).flying] == ["term 2"]
+
+
+def test_the_safe_ending_of_figure_8_ends_with_the_older_entry() -> None:
+    it = scenario_at("figure-8", 11)
+    press(it, "w")
+
+    last = it.player.show.beats[-1]
+    assert last.sentence == "s1 commits `z=3`. This also commits `x=2`."
+    assert last.reason == "A majority has an entry of s1's own term. Now no leader can replace `x=2`."
 
 
 def test_figure_8_offers_the_safe_ending_right_after_its_question() -> None:

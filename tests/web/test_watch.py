@@ -135,6 +135,10 @@ def test_the_copied_code_embeds_a_page_that_has_no_menu_and_takes_no_focus():
     assert (values(frame, "href"), values(frame, "data-focus")) == ([link], [])
 
 
+def test_the_name_of_a_scenario_is_enough_to_present_it() -> None:
+    assert Reader("#/present/figure-8?step=3").view.text == Reader("#/present/scenario/figure-8?step=3").view.text
+
+
 @pytest.mark.parametrize("page", ["watch", "present/scenario"])
 def test_with_reduced_motion_a_beat_has_only_a_few_pictures(page):
     def pictures(is_calm):

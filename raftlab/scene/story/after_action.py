@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from raftlab.core.events import ClientAsked, MessageReceived
+from raftlab.core.events import ClientAsked
 from raftlab.core.model import LEADER
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, reached, runs
-from raftlab.scene.story.words import is_person, tight
+from raftlab.scene.story.words import entry_name, is_person, tight
 from raftlab.view.quorum import is_quorum
 
 if TYPE_CHECKING:
@@ -59,14 +59,26 @@ def end_of_story(timeline: Timeline, action: int) -> int | None:
     return min(timeline.step_start(asked), timeline.index_at(max(quiet_us, timeout_us + _QUIET_US)) + 1)
 
 
-def lost_answer(old: Timeline, position: int, cluster: Cluster) -> str:
-    """If the message after `position` in the run `old` can't arrive in `cluster`, say so. Otherwise return ""."""
-    it = old.event(position + 1)
-    if not isinstance(it, MessageReceived) or not cluster.is_cut(it.sender, str(it.node)):
-        return ""
-    return tr(
-        "{node} hasn't counted the answer of {sender} yet. Now this answer gets lost.", node=it.node, sender=it.sender
-    )
+def safe_ending(timeline: Timeline, beats: list[Beat], action: int) -> list[Beat]:
+    """Return the beats up to the commit that an older term's entry has waited for at the position `action`.
+
+    The last beat names this entry. Without such a commit, return no beats.
+    """
+    cluster = timeline.state(action)
+    leader = cluster.leader()
+    older = leader.log.entry(leader.log.last_index) if leader else None
+    if leader is None or older is None or not waits_for_new_entry(cluster):
+        return []
+    for count, beat in enumerate(beats, 1):
+        if beat.kind == "entry.commit" and beat.facts["index"] > older.index:
+            if timeline.state(beat.position).nodes[beat.facts["node"]].current_term != leader.current_term:
+                break
+            names = {"node": leader.name, "what": beat.facts["what"], "older": entry_name(older)}
+            beat.sentence = tr("{node} commits {what}. This also commits {older}.").format(**names)
+            text = tr("A majority has an entry of {node}'s own term. Now no leader can replace {older}.")
+            beat.reason = text.format(**names)
+            return beats[:count]
+    return []
 
 
 def nothing_missing(hidden: int) -> str:
@@ -119,6 +131,9 @@ def name_other_client(timeline: Timeline, beats: list[Beat], own: list[str], see
             unnamed -= set(new)
             beat.facts["whose"] = tr("An automatic client sent {what}.", what=listed([f"`{it}`" for it in new]))
             beat.reason = sentences(beat.facts["whose"], beat.reason)
+        waiting = [it.text for it in beat.facts["entries"]] if beat.kind == "entry.wait" else []
+        if set(waiting) & set(own) and (people := [it for it in waiting if it in sent - strange]):
+            beat.reason = sentences(beat.reason, tr("{person} asks for a ticket, too.", person=people[0]))
         if own and beat.is_about("entry.commit", "entry.can"):
             leader = timeline.state(beat.position).nodes[beat.facts["node"]]
             entry = leader.log.entry(beat.facts["index"])

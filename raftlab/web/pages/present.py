@@ -18,6 +18,7 @@ from raftlab.scene.places import HEIGHT, WIDTH
 from raftlab.scene.shapes import Text
 from raftlab.scene.story.beat import LETTERS
 from raftlab.session.experiment import Experiment, Replay, act_within_limits, moment_options, number_in
+from raftlab.session.opening import scenario_names
 from raftlab.session.parts import lecture_parts, lesson_parts, other_parts
 from raftlab.session.presenter import BACK, BLACK, NEXT, Part, Presenter
 from raftlab.web.elements import Element, button, marked, tag
@@ -31,8 +32,10 @@ _SPOKEN = ("sentence", "reason", "message", "text", "title", "field", "option", 
 
 
 def open_page(browser: Browser, address: Address) -> Page:
-    """Return the page for the address `lecture`, `short-lecture`, `scenario/NAME` or `lesson/NAME`."""
+    """Return the page for the address `lecture`, `short-lecture`, `lesson/NAME`, `scenario/NAME` or only `NAME`."""
     kind, _, name = address.name.partition("/")
+    if address.name in scenario_names():
+        kind, name = "scenario", address.name
     if kind == "scenario":
         run = Experiment(name, address.options)
         part = Part(name, run.scenario.title, lambda: run.player)
