@@ -518,7 +518,7 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
         ("04-elections", "n2's timer had 210 ms left", "n2's timer kept running"),
         ("05-split-votes", "In a new term, every node can vote again", "## narrow-or-wide"),
         ("05-split-votes", "every timer takes exactly 300 ms", "choose a better range"),
-        ("06-log-replication", "its entry 4 in term 2", "What does n3 do with this message?"),
+        ("06-log-replication", "its entry 4 as the leader of term 2", "What does n3 do with this message?"),
         ("06-log-replication", "the leader n1", "What does n3 do with this message?"),
     ],
 )
