@@ -152,6 +152,8 @@ def _is_part_of(main: Case, case: Case, stops: int) -> bool:
         return True
     if main.kind == "rare-heartbeats" and case.kind == "returning-node" and case.first.node == main.node:
         return main.start_us <= case.first.at_us <= main.end_us and not case.values.get("away")
+    if main.kind == "short-timeout" and case.kind == "returning-node" and case.first == main.marks.get("old_leader"):
+        return not case.values.get("away")
     if main.kind == "log-behind" and case.kind == "unreachable" and main.marks.get("failure") in case.signs:
         return "new_leader" not in case.marks
     if not {*(main.nodes or [main.values.get("owner", "")]), *main.values.get("new", ())} >= set(case.nodes):

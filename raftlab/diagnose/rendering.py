@@ -71,18 +71,26 @@ def as_markdown(diagnosis: Diagnosis) -> str:
         parts.append("\n".join(f"{count}. {it.when} {_escaped(it.text)} (`{place}`)" for count, (it, place) in steps))
         parts.append(AFTER_MAIN if number and finding.do_first else "")
         for count, action in enumerate(finding.do_first):
-            later = tr("**Otherwise:** {text}") if action.is_fallback else tr("**Then:** {text}")
-            form = later if count or number else tr("**Do this first:** {text}")
-            parts.append(form.format(text=_escaped(action.text)))
+            words = label(action, count, is_main=not number)
+            parts.append((f"**{words}** " if words else "") + _escaped(action.text))
             risk, reason = map(_escaped, action.around_command())
             parts += [_once(action.note, noted), risk, indent(action.command, " " * 4), reason]
     return "\n\n".join(filter(None, parts)) or _escaped(diagnosis.headline)
 
 
+def label(action: Action, count: int, *, is_main: bool = True) -> str:
+    """Return a label such as "Then:", or "" if the action needs none. `count` is the number of earlier actions."""
+    if not count:
+        return tr("Do this first:") if is_main else ""
+    if action.is_fallback:
+        return tr("Otherwise:")
+    # An action with a condition can be one of two choices, so it doesn't always follow the previous action.
+    return "" if action.text.startswith(tr("If")) else tr("Then:")
+
+
 def labelled(action: Action, count: int, *, is_main: bool = True) -> str:
-    """Return the action's text after a label such as "Then:". `count` is the number of actions before this one."""
-    later = tr("Otherwise: {text}") if action.is_fallback else tr("Then: {text}")
-    return (tr("Do this first: {text}") if is_main and not count else later).format(text=action.text)
+    """Return the action's text after its label."""
+    return f"{label(action, count, is_main=is_main)} {action.text}".replace("： ", "：", 1).lstrip()
 
 
 def _once(note: str, noted: set[str]) -> str:

@@ -20,6 +20,7 @@ _NOTES: Final = 3
 _RECENT_US: Final = 5_000_000
 """An older log line rarely explains a timeout."""
 _SIGNAL: Final = "received signal"  # not for people
+_CONNECTED: Final = "peer became active"  # not for people
 
 
 def heard_nobody(past: Past, name: str | None) -> list[Reason]:
@@ -106,7 +107,11 @@ def _down(past: Past, name: str, since: int, heard: int) -> list[Reason]:
 def _notes(past: Past, name: str | None, other: str, since: int) -> list[Reason]:
     """Look in the log file of the node `name`, and find up to 3 recent lines that mention the node `other`."""
     start_us = past.timeline.time_of(past.position) - _RECENT_US
-    lines = past.back(e.SourceNoted, node=name, since=since)
+    # A node that shuts down closes its own connections. These lines don't explain a silence.
+    since = past.last(e.NodeRestarted, node=name, since=since) or since
+    if past.last(e.SourceNoted, node=name, since=since, where=lambda it: it.text.startswith(_SIGNAL)):
+        return []
+    lines = (it for it in past.back(e.SourceNoted, node=name, since=since) if not it[1].text.startswith(_CONNECTED))
     notes = (at for at, note in lines if note.at_us >= start_us and _names(note.text, other))
     return [
         Reason(at, tr("this line mentions {other}, and perhaps shows the cause", other=other), True)

@@ -10,7 +10,7 @@ from typing import Final
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import Diagnosis, Finding, Step
 from raftlab.diagnose.playbook import Action
-from raftlab.diagnose.rendering import AFTER_MAIN
+from raftlab.diagnose.rendering import AFTER_MAIN, label
 from raftlab.language import tr
 from raftlab.web.elements import Child, Element, marked, tag
 
@@ -100,16 +100,13 @@ def _advice(first: Action, *later: Action, to_main: Child = None) -> Element:
         )
 
     def then(number: int, action: Action) -> Child:
-        words = (
-            tag("b", f"{number}. ", tr("Otherwise:") if action.is_fallback else tr("Then:")),
-            " ",
-            _words(action.text),
-        )
+        words = tag("b", f"{number}. {label(action, number - 1)}".rstrip()), " ", _words(action.text)
         if action.command or action.around_command()[0]:
             return tag("p", words), how(action)
         return tag("p", words, " ", tag("span.muted", _words(action.reason)))
 
-    title = tag("p.muted", bool(later) and "1. ", tr("Then:") if to_main else tr("Do this first"))
+    heading = ("1. " if later else "") + ("" if to_main else tr("Do this first"))
+    title = bool(heading) and tag("p.muted", heading)
     actions = tag("h2", _words(first.text)), how(first), (then(*it) for it in enumerate(later, 2))
     return tag("aside", to_main, title, actions)
 

@@ -103,7 +103,7 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
         ("addstop-35", "there is still no leader after 5 minutes"),
         ("newips-35", "If there is no leader after 5 minutes, stop all nodes."),
         ("emptyrepair-35", "Do this first: If n2 still runs, stop it at once."),
-        ("forcenew-35", "Otherwise: If you choose the old cluster"),
+        ("forcenew-35", "5. If you choose the old cluster"),
         ("forcenew-35", "Risk: you lose the changes that only the other cluster has"),
         ("forcenew-35", "stop n3, and keep a copy"),
         ("emptymajority-35", "even if no client uses this node"),

@@ -271,3 +271,18 @@ def test_the_advice_for_too_many_files_also_starts_the_other_node_that_is_down(t
     [finding] = (it for it in diagnosed(tmp_path / "logs").findings if it.kind == "file-limit")
 
     assert any("If a is down" in it.text for it in finding.do_first)
+
+
+def test_a_restart_with_a_short_timeout_is_no_lost_contact(tmp_path: Path) -> None:
+    write_logs(
+        "0 abc warns election = 5000ms; healthy; 20 c stops; 21 c warns election = 100ms; 21 c starts 2; "
+        "21.1 c connects a; 21.2 c asks 3; 21.2 ab ignores c; 21.3 c asks 4; 21.3 ab ignores c; 21.4 c asks 5; "
+        "21.5 a sees-term c 5; 21.6 c asks 6; 21.7 c leads 6; 21.7 ab follows c 6",
+        tmp_path / "logs",
+    )
+
+    text = as_text(diagnose(open_traces([str(tmp_path / "logs")]).timeline, "logs"))
+
+    assert "Also found" not in text
+    assert "c's higher term made leader a step down" in text
+    assert "Before, the timeout was 5000 ms." in text

@@ -73,7 +73,7 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
         ("wipe-34", "Add your TLS flags", "already repaired"),
         (
             "copyvote-34",
-            "main finding.\n.*Then: Turn on PreVote.*\n.*all nodes are running",
+            "main finding.\n  (1. )?Turn on PreVote.*\n.*all nodes are running",
             "(?s)Also found.*this first",
         ),
         ("copyvote-34", "If all addresses are right, n2 probably has a copy", "Find out why n3 started elections"),

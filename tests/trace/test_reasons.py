@@ -184,6 +184,13 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
             *((at, "this line mentions n1, and perhaps shows the cause") for at in (5, 4, 3)),
         ],
     ),
+    "an election timeout, not by the node's own shutdown or a new connection": (
+        [
+            FOLLOWS_N1, happens(e.SourceNoted, "n2", "lost n1"), happens(e.NodeRestarted, "n2"),
+            happens(e.SourceNoted, "n2", "peer became active (peer-id: n1)"), TIMEOUT,
+        ],
+        [(3, "after this, n2 heard from no leader for some time")],
+    ),
     "the election timeout of an old leader": (
         [happens(e.BecameLeader, "n2", 1), happens(e.BecameFollower, "n2", 2), TIMEOUT],
         [(2, "as a result, n2 was no longer the leader")],

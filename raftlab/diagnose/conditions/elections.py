@@ -32,6 +32,15 @@ def doubts_running_leaders(case: Case) -> bool:
         return False
     case.marks |= {"asks": searches[0], "ignored": ignored[0]}
     case.values["tries"], case.end_us = tries, searches[-1].end_us
+    history = case.history
+    higher = history.all("higher-term", "", searches[0].at_us, case.end_us + SECOND)
+    by_leaders = (it for it in higher if history.last("leads", it.node, end_us=it.at_us))
+    by_leaders = (it for it in by_leaders if not history.has_stepped_down(it.node, it.at_us))
+    case.mark("old_leader", next((it for it in by_leaders if it.peer == case.node), None))
+    settings = history.all("setting", case.node, end_us=case.first.at_us - 1)
+    timeouts = [it for it in settings if it.values["flag"] == "election-timeout" and it.position < case.first.position]
+    if timeouts and logged_duration(timeouts[-1].values["value"] + "ms") != logged_duration(case.values["setting"]):
+        case.values["old_timeout"] = timeouts[-1].values["value"]
     return True
 
 
@@ -110,12 +119,20 @@ def term_has_no_leader(case: Case) -> bool:
         is_heard = case.mark("heard", next((it for it in early if it.peer == case.node), None))
         led_on = leader and leader.at_us < sign.at_us - 2 * SECOND
         was_cut = (history.is_etcd and led_on) or history.first("healed", "", search.at_us + 1, sign.at_us)
-        case.values["away"] = was_cut and not is_heard and tries > 1
+        case.values["away"] = was_cut and not is_heard and tries > 1 and not _has_just_reconnected(case, search)
     if new:
         case.marks["new_leader"], case.end_us = new, new.at_us
         if case.is_majority(len(history.files)):
             case.values["leaderless_us"] = new.at_us - sign.at_us
     return True
+
+
+def _has_just_reconnected(case: Case, search: Sign) -> bool:
+    """Return whether the node connected to the leader just before its first election, and kept this connection."""
+    history, sign = case.history, case.first
+    made = history.all("connected", case.node, search.at_us - SECOND, search.at_us)
+    lost = history.all("disconnected", case.node, made[0].at_us, sign.at_us) if made else []
+    return sign.node in {it.peer for it in made} - {it.peer for it in lost}
 
 
 def note_earlier_trouble(case: Case) -> bool:

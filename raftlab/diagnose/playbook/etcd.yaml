@@ -436,11 +436,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
     - text: "{?only_one}{?no_side_chosen}If you choose the old cluster, stop {node}, and keep a copy of its data. Then start the other nodes with their old data."
       wipes: true
-      is_fallback: true
-      reason: "Don't start {node} with its data: the other nodes would stop."
-    - text: "{?only_one}{?no_side_chosen}If you chose the old cluster, wait until it has a leader. Remove {node} from this cluster, and add it again."
-      wipes: true
-      reason: "Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`."
+      reason: "Don't start {node} with its data: the other nodes would stop. Wait until the old cluster has a leader. Remove {node} from this cluster, and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`."
     - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with this data."
       wipes: true
       reason: "If {node} starts with this data, the other nodes stop. Remove {node} from their cluster, and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."

@@ -581,9 +581,10 @@ short-timeout:
   when: [doubts_running_leaders]
   headline: "{node} started with an election timeout of only {setting}, and asked for votes at least {tries}."
   together: "{nodes} started with an election timeout of only {setting}, and asked for votes again and again."
-  effect: "{node} first asks for votes at {asks.time}."
+  effect: ["At {old_leader.time}, {node}'s higher term made leader {old_leader} step down.", "{node} first asks for votes at {asks.time}."]
   steps:
-    first: "{node} starts with an election timeout of {setting}."
+    first: ["{node} starts with an election timeout of {setting}. Before, the timeout was {old_timeout} ms.", "{node} starts with an election timeout of {setting}."]
+    old_leader: "{old_leader} sees {node}'s higher term and steps down."
     asks: "{node} asks for votes."
     ignored: "{ignored} sees no need for a new leader, so it ignores {node}'s request."
     stop: *stops

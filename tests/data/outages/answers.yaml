@@ -181,7 +181,6 @@ slowbeat-35:
 - 'n1 sent heartbeats too late. Perhaps its CPU or its disk was overloaded.'
 timeout-34:
 - n3 started with an election timeout of only 25 ms, and asked for votes at least 241 times.
-- n3 had a higher term and made the leader step down.
 login-34:
 - etcd refused clients, because their login failed or they had no permission.
 httpclient-35:
