@@ -730,6 +730,7 @@ def test_each_other_problem_that_can_happen_has_an_example() -> None:
         & content().symptoms.keys() - {rule.protects, "Liveness"}
     }
     own = {"change-before-own-commit, Election Safety", "change-before-own-commit, Log Matching"}
+    own |= {"lead-on-in-higher-term, Leader Completeness"}
 
     assert pairs == content().examples.keys() - own
 
@@ -953,3 +954,14 @@ def test_a_candidate_beside_a_leader_is_described_as_a_candidate() -> None:
     words = [next(_row_in_words(row, shown)) for row in shown.rows]
 
     assert words == ["n1 is a follower.", "n2 is the leader.", "n3 is a candidate."]
+
+
+def test_a_refusal_that_never_reaches_the_asking_node_is_not_told() -> None:
+    room = at_the_end("no-pre-vote", "1")
+    press(room, "enter", "enter")
+
+    assert "says no" not in " ".join(story_of(room))
+
+
+def test_a_saving_that_leaves_out_an_entry_says_why() -> None:
+    assert "this saving began before" in " ".join(story_of(at_the_end("acknowledge-before-fsync", "1")))

@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from raftlab.core.model import Config, Node
     from raftlab.scene.story.beat import Beat
     from raftlab.scene.story.walk import Walk
+    from raftlab.trace import Timeline
 
 _NEVER: Final = 1 << 62
 _ANSWERS_TO_A_LEADER: Final = (AppendEntriesReply, HeartbeatReply, InstallSnapshotReply)
@@ -373,7 +374,7 @@ class Elections:
             last.kind = "pre.again"
         else:
             tries[election.node] = self._note(
-                "pre.ask", election.position, election, because=_pre_vote_reason(election)
+                "pre.ask", election.position, election, because=_pre_vote_reason(election, self.walk.timeline)
             )
 
     def _again(self, last: Beat, election: Election) -> Beat:
@@ -626,9 +627,10 @@ def _why_refused(reason: str, who: list[str], election: Election) -> str:
     }.get(reason, "")
 
 
-def _pre_vote_reason(election: Election) -> str:
+def _pre_vote_reason(election: Election, timeline: Timeline) -> str:
     """Return the reason for a PreVote round that fails. If some nodes refuse because they hear a leader, name them."""
-    loyal = sorted(it.node for it in election.no if it.reason == "lease")
+    heard = (it for it in election.no if not timeline.state(it.position).is_cut(it.node, election.node))
+    loyal = sorted(it.node for it in heard if it.reason == "lease")
     if not loyal:
         return tr("This is PreVote: a node starts a new term only if a majority says yes.")
     return tr_count(

@@ -361,11 +361,12 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
     for done in step.all(e.FsyncDone):
         saved = node.log.between(step.before.durable_index + 1, done.up_to)
         later = node.log.between(node.durable_index + 1, node.log.last_index)
+        not_saved = tr("The disk still lacks {entries}, because this saving began before {name} changed its log.")
         return (
             tr("{name} saves {entries} on its disk.", name=name, entries=_named(saved))
             if saved
             else tr("{name} saves its term and vote on its disk.", name=name),
-            *([tr("{name} has not saved {entries} yet.", name=name, entries=_named(later))] if later else []),
+            *([not_saved.format(name=name, entries=_named(later))] if later else []),
         )
     return tuple(_sent(step)) if isinstance(step.events[0], e.TimerFired) else ()
 
