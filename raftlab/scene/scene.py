@@ -415,7 +415,7 @@ class Show:
             if beat.facts.get("is_simple"):
                 return tr("{node} waits until a majority has a new entry.", node=leader.name)
             return tr("{node} waits until a majority has an entry of its own term.", node=leader.name)
-        if entry and self.is_lecture:
+        if entry and self.is_lecture and "=" in entry.text:  # A name alone would sound like a person.
             return tr("{node} waits until a majority has confirmed {what}.", node=leader.name, what=entry_name(entry))
         return tr("{node} waits until a majority has confirmed entry {index}.", node=leader.name, index=index)
 

@@ -306,6 +306,7 @@ def test_no_caption_announces_a_sale_while_its_messages_still_fly(number: int) -
 
 def test_the_caption_before_a_commit_names_the_command() -> None:
     assert scene(4).lead_in(1) == "n1 waits until a majority has confirmed `x=Ann`."
+    assert not [it for it in map(scene(5).lead_in, range(len(scene(5).beats))) if it.endswith("`Eva`.")]
 
 
 def test_the_hall_sees_which_voters_confirm_the_new_list() -> None:

@@ -789,7 +789,7 @@ def test_after_a_win_the_experiment_goes_well_with_the_rule_on(secret: str) -> N
 
     assert not room.game.run.broken
     assert next(it.answer for it in content().experiments if it.finds == secret) in room.panel().news
-    assert room.panel().buttons[0].label == "Play again"
+    assert room.panel().buttons[0].label == "New game"
 
 
 def test_a_winner_can_play_again_at_once() -> None:
@@ -800,7 +800,7 @@ def test_a_winner_can_play_again_at_once() -> None:
             reader.use(content().rules[name].title)
     assert "You found it!" in reader.view.text
 
-    reader.use("Play again")
+    reader.use("New game")
 
     assert "Choose an experiment" in reader.view.text
 
@@ -886,7 +886,7 @@ def test_each_rule_of_the_game_is_a_switch_in_the_room() -> None:
 def test_the_list_for_a_guess_names_the_experiments_that_went_well() -> None:
     room = after_experiment("vote-twice", "4")
     press(room, "n")
-    assert "These experiments went well: 4." in room.panel().text
+    assert "Experiment 4 went well." in room.panel().text
 
 
 def test_an_experiment_that_another_problem_stops_says_that_its_question_has_no_answer() -> None:

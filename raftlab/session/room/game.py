@@ -10,7 +10,7 @@ from raftlab.core.commands import AnyCommand, Crash, Heal, Partition, Propose, R
 from raftlab.core.errors import CommandError
 from raftlab.core.model import Cluster
 from raftlab.explore import GUARANTEES
-from raftlab.language import listed, sentences, shown, tr
+from raftlab.language import listed, sentences, shown, tr, tr_count
 from raftlab.session.room.content import Experiment, content, harm_of
 from raftlab.session.room.panel import Button, Panel, is_last, paragraphs, start_at_difference, step_on
 from raftlab.session.room.secret_run import NODES, SecretRun
@@ -296,7 +296,10 @@ class Game:
         if seen:
             text = paragraphs(tr("Your experiments have shown:"), "\n".join(seen))
         if good := [str(at) for at, it in enumerate(content().experiments, 1) if self._results.get(it) == ""]:
-            text = paragraphs(text, tr("These experiments went well: {numbers}.", numbers=listed(good)))
+            went_well = tr_count(
+                "Experiment {numbers} went well.", "Experiments {numbers} went well.", len(good), numbers=listed(good)
+            )
+            text = paragraphs(text, went_well)
         back = Button(tr("Back"), partial(self._show, before), "escape")
         buttons, heading = [self._hint_button(), back], tr("Which rule do the nodes ignore?")
         return Panel("guessing", tr("Name the rule"), text, self._news, buttons, heading=heading, options=options)
@@ -321,7 +324,7 @@ class Game:
             note=picture,
             news=tr("**Why the rule exists:** {why}", why=rule.why),
             harm=harm_of(rule.protects),
-            buttons=[main, self._previous_button(), Button(tr("Play again"), self._begin, "g"), _LEAVE],
+            buttons=[main, self._previous_button(), Button(tr("New game"), self._begin, "g"), _LEAVE],
             player=player,
         )
 
@@ -329,7 +332,7 @@ class Game:
         player, experiment = self.run.player, _experiment_for(self._secret)[1]
         main, news = Button(tr("Next"), partial(step_on, player), "enter"), ""
         if is_last(player):
-            main = Button(tr("Play again"), self._begin, "enter g")
+            main = Button(tr("New game"), self._begin, "enter g")
             news = tr("**With the rule on:** {text}", text=experiment.answer)
         buttons, switch = [main, self._previous_button(), _LEAVE], (content().rules[self._secret].sentence, True)
         look: Literal["good", "plain"] = "good" if news else "plain"
