@@ -563,7 +563,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   peer-url-mismatch:
     - text: List the nodes with the command below. Copy their names and peer URLs to `--initial-cluster` and `--initial-advertise-peer-urls`.
       command: etcdctl member list -w table
-      reason: "If {node} isn't in the list, run `etcdctl member add` first."
+      reason: "A line without a name is a node that was added, but has never started. Such a line can be meant for {node}. Run `etcdctl member add` only if no line is meant for {node}."
   already-running:
     - {text: "Find the other process on {node}'s machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process until you know whether it is a working node.}
     - text: "{?address}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."

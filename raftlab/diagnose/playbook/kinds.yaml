@@ -833,10 +833,10 @@ leaders-killed:  # chains.py makes this kind from several cases of `killed`.
   headline: "At least {count} times in a row, the leader ended suddenly."
   effect: "This happened to {nodes}, from {time} to {last.time}. These cases probably have the same cause."
   steps:
-    first: "Leader {first} ends (case 1 of {count})."
-    second: "Leader {second} ends (case 2 of {count})."
-    last: "Leader {last} ends (case {count} of {count})."
-    third: "Leader {third} ends (case 3 of {count})."
+    first: "The process of leader {first} ends (case 1 of {count})."
+    second: "The process of leader {second} ends (case 2 of {count})."
+    last: "The process of leader {last} ends (case {count} of {count})."
+    third: "The process of leader {third} ends (case 3 of {count})."
     back: "{back} restarts."
 stopped:
   sign: down
