@@ -166,11 +166,12 @@ class _Cache:
         """Add rows with new keys."""
         self._count += len(new)
         if 8 * self._count > len(self._rows):
-            new = np.vstack([self._rows[self._rows[:, 0] != _NO_KEY], new])
+            new = np.vstack([self._rows.compress(self._rows[:, 0] != _NO_KEY, axis=0), new])
             self._rows = np.full((8 << self._count.bit_length(), new.shape[1]), _NO_KEY)
         while len(new):
-            slots, firsts = np.unique(self._find(new[:, 0]), return_index=True)
-            self._rows[slots], new = new[firsts], np.delete(new, firsts, axis=0)
+            slots = self._find(new[:, 0])
+            self._rows[slots] = new  # If several rows want a slot, the last row wins.
+            new = new[self._rows[slots, 0] != new[:, 0]]
 
 
 class _Arrays:
