@@ -23,9 +23,9 @@ symptoms:
 
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
-  Election Safety: If both leaders get commands, followers can accept entries from both. Then nodes can apply different commands.
+  Election Safety: If both leaders get commands, followers can accept entries from both. Then nodes can get different data.
   Leader Completeness: The leader can overwrite it, even if a client has heard "done".
-  Log Matching: The nodes don't notice the difference, so they can apply different commands.
+  Log Matching: The nodes don't notice the difference, so they can get different data.
   State Machine Safety: The nodes can then have different data, and give different answers.
   Linearizable Read: The client can't tell that the value is old. (Correct reads are called linearizable.)
 
@@ -219,65 +219,91 @@ experiments:
     question: n3 misses the command `x=1`. Can n3 still become the leader?
     moves: [elect n1, cut n3, write n1, cut n1, elect n3]
     purposes:
+      elect n1: Only a **leader** takes commands. To become the leader, n1 needs the votes of a **majority**, 2 of 3 nodes.
       cut n3: The next step cuts off n3, so that n3 misses the command.
-      cut n1: The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
-    answer: n2 refuses to vote for n3, because n3's log is behind. If n3 became the leader, the committed `x=1` could get lost.
+      write n1: The leader stores a command as an **entry** in its **log**, a numbered list. Then it copies the entry to the other nodes.
+      cut n1: A majority has `x=1`, so n1 **commits** it. Now it must never get lost. The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
+      elect n3: With all rules on, n3 loses this election.
+    answer: n3's log is behind, because it lacks `x=1`. So n2 refuses to vote for n3. If n3 became the leader, the committed `x=1` could get lost.
     finds: vote-without-comparing
     hint: Look at the logs of n2 and n3. Should n2 vote for n3?
   - title: Two candidates
-    question: Can n1 and n3 both win term 1?
+    question: Can n1 and n3 both become the leader of term 1?
     moves: [cut n3, elect n1, cut n1, elect n3]
     purposes:
-      cut n3: The next step cuts off n3, so that n3 stays in term 0.
+      cut n3: The next step cuts off n3, so that n3 misses n1's election.
+      elect n1: n1 becomes a **candidate**, and votes for itself. To win, it needs the votes of a **majority**, 2 of 3 nodes.
       cut n1: The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
+      elect n3: n3 is still in term 0, so its election is in term 1, too. With all rules on, n3 loses.
     answer: n2 has already voted in term 1, so only n1 wins. With a second vote from n2, term 1 would have two leaders.
     finds: vote-twice
     hint: No node restarts. Which candidates get a vote from n2?
   - title: A voter that restarts
     question: n2 votes for n1, and restarts. Can n3 then win term 1, too?
-    moves: [cut n3, elect n1, crash n2, restart n2, cut n1, elect n3]
+    preparation:
+      - moves: [cut n3, elect n1]
+        sentence: n1 has already won the election of term 1, with n2's vote.
+        why: n3 is cut off, so it has missed this election.
+    moves: [crash n2, restart n2, cut n1, elect n3]
     purposes:
-      cut n3: The next step cuts off n3, so that n3 stays in term 0.
       crash n2: The next step crashes n2, so that n2 keeps only what is on its disk.
       cut n1: The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
+      elect n3: n3 is still in term 0, so its election is in term 1, too. With all rules on, n3 loses.
     answer: n2 still knows its vote for n1, so n3 loses. If n2 forgot this vote, term 1 would have two leaders.
     finds: forget-vote-at-restart
-    doubt: Two rules can cause this. Experiment 2 tells them apart.
+    doubt: Two rules can cause this problem. Experiment 2 tells them apart.
     hint: n2 votes twice. Does n2 also vote twice in experiment 2, without a restart?
   - title: A leader that is cut off
-    question: A client asks the old leader n1 for `x`. What does n1 answer?
-    moves: [elect n1, write n1, cut n1, elect n2, write n2, read n1]
+    question: n1 misses a new value of `x`. What does n1 tell a client that reads `x`?
+    preparation:
+      - moves: [elect n1, write n1]
+        sentence: n1 is already the leader of term 1.
+        why: A client has sent the command `x=1`, and all nodes have stored it.
+    moves: [cut n1, elect n2, write n2, read n1]
     purposes:
-      write n1: The next step gives `x` its first value.
       cut n1: The next step cuts off n1, so that n1 misses the next election.
-      elect n2: The next step elects a new leader for n2 and n3.
-      write n2: The next step changes `x` while n1 is cut off.
-    answer: n1 sends heartbeats to check that it still leads, but gets no reply. So n1 doesn't answer. That is right, because n1 has only the old value of `x`.
+      elect n2: n2 and n3 are a majority, so they can elect a new leader without n1.
+      write n2: The next step changes `x`. n1 won't notice this, and still believes that it leads.
+      read n1: With all rules on, the client doesn't get the old value `x=1`.
+    answer: n1 sends heartbeats (messages without entries) to check that it still leads. No node replies, so the client gets no answer. That is better than the old value of `x`.
     finds: read-at-once
     hint: n1 reaches no other node. Should n1 answer the client?
   - title: A second election
     question: What does the leader n1 do when it hears from a new leader?
-    moves: [elect n1, cut n1, elect n2, heal all, write n2]
+    preparation:
+      - moves: [elect n1]
+        sentence: n1 is already the leader of term 1.
+    moves: [cut n1, elect n2, heal all, write n2]
     purposes:
       cut n1: The next step cuts off n1, so that n1 misses the next election.
-      elect n2: The next step elects a new leader for n2 and n3.
-      heal all: The next step lets the new leader reach n1.
-      write n2: The next step makes n2 send a message to n1.
-    answer: n1 sees term 2, and becomes a follower. If n1 took term 2 but kept its crown, this term would have two leaders.
+      elect n2: n2 and n3 are a majority, so they can elect a new leader without n1.
+      heal all: n1 still believes that it leads. Raft allows two leaders if their terms differ. The next step lets n2 reach n1.
+      write n2: The next step makes n2 send a message to n1. With all rules on, only n2 leads after that.
+    answer: n1 sees the higher term 2, and steps down. Now n1 is a follower. If n1 took term 2 but stayed the leader, this term would have two leaders.
     finds: lead-on-in-higher-term
-    hint: n1 has won only term 1. What is n1's role in term 2?
+    hint: n1 has won only term 1. Should n1 be a leader in term 2?
   - title: An entry from an old leader
-    question: n3 and leader n1 have different first entries. Does n3 notice this?
+    question: n3 and the leader get different first entries. Does n3 notice this?
     # Only a leader that won with entry 1 in its log sends entry 2 alone. So the preparation needs a third election.
     # The old leader is n3, so that n2 gets each message before the run can stop at n3's mistake.
     # Without the crash, "Step down" would decide this election: with that rule off, n2 stays the leader.
-    preparation: [elect n3, cut n3, write n3, elect n2, write n2, crash n2, restart n2, elect n1]
-    start: The old leader n3 is cut off, and has `x=1`. The new leader n1 has `x=2` instead.
+    preparation:
+      - sentence: "The plan: n3 gets a wrong entry 1. Then a leader sends only entry 2."
+        why: The next 3 pictures prepare this.
+      - moves: [elect n3, cut n3, write n3]
+        sentence: n3 wins term 1, is cut off, and stores `x=1` as entry 1.
+        why: No other node gets this entry.
+      - moves: [elect n2, write n2]
+        sentence: n2 wins term 2, and commits `x=2` as entry 1.
+        why: n3 misses this. Now its entry 1 is wrong.
+      - moves: [crash n2, restart n2, elect n1]
+        sentence: n2 crashes and restarts, and n1 wins term 3.
+        why: A new leader assumes that all nodes have its log. So it sends only new entries at first.
     moves: [heal all, write n1]
     purposes:
-      heal all: n3 led term 1, and n2 led term 2. Now n1 leads term 3, and has n2's entry. The next step lets n1 reach n3.
-      write n1: The next step makes n1 send entry 2. If n3's entry 1 differs from n1's, n3 must refuse entry 2.
-    answer: n1's message names the term of entry 1. So n3 notices the difference, and refuses entry 2. Then n1 sends entry 1, too. This entry replaces `x=1`, which was never committed.
+      heal all: The next step lets n1 reach n3.
+      write n1: The next step makes n1 send entry 2. With all rules on, n3 ends with the same log as n1.
+    answer: n1's message says that entry 1 is from term 2. n3's entry 1 is from term 1, so n3 refuses entry 2. Then n1 sends both entries. n3 can delete `x=1`, because it was never committed.
     finds: append-without-comparing
+    symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it.
     hint: Compare entry 1 on n3 and on n1. Should n3 accept entry 2?
-    damage: n3 would apply `x=1` instead of `x=2`.

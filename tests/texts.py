@@ -32,7 +32,7 @@ DATA = {
     #
     # Scenarios and lessons
     "lessons/break-raft.yaml": r"words|(symptoms|harms|examples)\..+|.+\.(purposes|remarks)\..+|"
-    r".+\.(title|sentence|why|with_rule|mistake|goes_on|on_note|about|question|hint|answer|damage|doubt|start)",
+    r".+\.(title|sentence|why|with_rule|mistake|goes_on|on_note|about|question|hint|answer|symptom|doubt)",
     "lessons/scenarios/*.yaml": r"title|topic|teaches|beats\.(say|why|ask|options|because)",
     "lessons/lecture/scenarios/*.yaml": r"title|teaches",
     "lessons/lecture/lecture.yaml": r"title|about|scenes\.(title|rule|notes"

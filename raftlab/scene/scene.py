@@ -486,7 +486,7 @@ class Show:
         if at < self.moving_ms(number) - CHANGE_MS:
             # The reason would name a number of votes or confirmations that the bar doesn't show yet.
             is_counting = any(it.kind == "vote" for it in act.flights)
-            if is_counting or self.lead_in(number):
+            if is_counting or self.lead_in(number) or beat.facts.get("reason_waits"):
                 sentence, reason = self.lead_in(number) or sentence, beat.facts.get("whose", "")
         if beat.kind == "elect.win" and at_ms < 0.7 * self.stepping_ms(number) and self.shown_before(number).bars:
             sentence, reason = self.beats[number - 1].caption, ""  # The bar doesn't show the last votes yet.

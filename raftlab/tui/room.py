@@ -106,7 +106,7 @@ class RoomScreen(Acting):
 
     def _tick(self, elapsed_ms: float) -> None:
         self.room.tick(elapsed_ms)
-        if player := self.room.panel().player:
+        if (player := self.room.panel().player) and player.moving:
             self._show_scene(player)
         else:
             self.update_views()

@@ -236,7 +236,7 @@ def test_the_reason_against_a_guess_is_true_in_each_experiment_that_goes_wrong(s
 def test_after_a_win_no_page_asks_whether_the_player_is_new() -> None:
     room = game_with("vote-twice")
     assert "new to Raft" in room.panel().text
-    press(room, "n", "1", "enter", "enter", "enter")
+    press(room, "n", "1", "g")
     assert room.panel().id == "experiments"
     assert "new to Raft" not in room.panel().text
     press(room, "L")
@@ -433,7 +433,9 @@ async def test_experiment_6_explains_its_moves_its_end_and_the_damage_in_a_small
         assert all(it in words_on(app) for it in ("first problem", "esc Experiments"))
         await pilot.press("n", "5")
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("It says: A follower", "n3 would apply", "L Back to the rules"))
+        assert all(
+            it in words_on(app) for it in ("It says: A follower", "sends the previous entry.", "L Back to the rules")
+        )
 
 
 def test_the_site_marks_the_sentence_of_a_switch_as_the_rule() -> None:
@@ -511,7 +513,7 @@ def test_after_a_repair_the_game_says_why_two_leaders_do_not_talk(secret: str, c
     for it in (SetTimer("n1", 0), Partition((("n1",), ("n2", "n3"))), SetTimer("n2", 0), Heal()):
         room.game.give(it)
     assert "the timers are off" in room.panel().note
-    assert room.game.run.player.show.beats[-1].reason.endswith("a leader sends no regular heartbeats.")
+    assert "nodes stay silent until" in room.game.run.player.show.beats[-1].reason
 
     room.game.give(command)
 
@@ -592,7 +594,7 @@ async def test_a_win_without_a_bad_run_names_the_experiment_in_the_picture() -> 
     async with showing(lambda: RoomScreen(game_with("append-without-comparing")), SMALL) as (app, pilot):
         await pilot.press("n", "5")
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("experiment 6", "n3 would apply", "L Back to the rules"))
+        assert all(it in words_on(app) for it in ("experiment 6", "The plan: n3 gets", "L Back to the rules"))
 
 
 def test_the_game_offers_to_go_back_only_where_the_key_works() -> None:
@@ -613,7 +615,7 @@ def test_an_experiment_says_the_purpose_of_a_move_before_the_move(number: int) -
     press(room, str(number))
     while not (panel := room.panel()).news:
         if panel.note:
-            seen[(experiment.preparation + experiment.moves)[len(room.game.run.commands)]] = panel.note
+            seen[(experiment.prepared_moves + experiment.moves)[len(room.game.run.commands)]] = panel.note
         press(room, "enter")
 
     assert seen == experiment.purposes
@@ -621,14 +623,15 @@ def test_an_experiment_says_the_purpose_of_a_move_before_the_move(number: int) -
 
 
 @pytest.mark.parametrize("secret", suspects())
-async def test_both_endings_of_the_game_name_the_harm_in_a_small_terminal(secret: str) -> None:
+async def test_a_small_terminal_shows_the_whole_harm_and_then_why_the_rule_exists(secret: str) -> None:
     room = after_experiment(secret, str([it.finds for it in content().experiments].index(secret) + 1))
     harm = content().harms[room.game.run.broken]
     async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
-        for keys in ([], ["n", str(suspects().index(secret) + 1)]):
+        for keys, text in (([], harm), (["n", str(suspects().index(secret) + 1)], content().rules[secret].why)):
             await pilot.press(*keys)
             await pilot.pause()
-            assert harm in room.panel().news + room.panel().harm
+            assert text in " ".join(words_on(app).split())
+            assert not room.panel().harm  # This text would be below the buttons, and off the screen.
             assert "Previous picture" in words_on(app)
 
 
@@ -689,14 +692,17 @@ def test_leaving_the_guess_returns_to_where_the_player_was(keys: tuple[str, ...]
 
 
 @pytest.mark.parametrize("secret", suspects())
-def test_experiment_6_starts_with_the_logs_that_its_first_picture_describes(secret: str) -> None:
+def test_the_first_pictures_of_experiment_6_show_one_term_each(secret: str) -> None:
     room = game_with(secret)
     press(room, "6")
+    player = room.game.run.player
+    assert (player.beat, player.show.terms) == (0, (0, 1, 2, 3))
+    for beat, name in zip(player.show.beats[1:], ("n3", "n2", "n1"), strict=True):
+        node = player.show.timeline.state(beat.position).nodes[name]
+        assert node.role.value == "leader"
+        assert f"{name} wins term {node.current_term}" in beat.sentence
 
     assert [it.log.entry(1).text for it in room.game.cluster().nodes.values()] == ["x=2", "x=2", "x=1"]
-    assert [it.reason for it in room.game.run.player.show.beats] == [content().experiments[5].start]
-    assert "The new leader n1 has `x=2`" in content().experiments[5].start
-    assert "n1 leads term 3" in content().experiments[5].purposes["heal all"]
     leader = room.game.cluster().nodes["n1"]
     assert (leader.role.value, leader.current_term, leader.log.entry(1).term) == ("leader", 3, 2)
     assert "Undo step" not in [it.label for it in room.panel().buttons]
@@ -705,9 +711,9 @@ def test_experiment_6_starts_with_the_logs_that_its_first_picture_describes(secr
 def test_experiment_6_names_the_different_entry_and_commits_only_the_new_entry() -> None:
     beats = after_experiment("vote-twice", "6").game.run.player.show.beats
 
-    assert len(beats) == 5
-    assert "their logs differ at entry 1" in beats[2].reason
-    assert beats[3].sentence == "n1 commits `x=3`."
+    assert len(beats) == 8
+    assert "their logs differ at entry 1" in beats[5].reason
+    assert beats[6].sentence == "n1 commits `x=3`."
 
 
 @pytest.mark.parametrize(("secret", "look"), [("vote-twice", "bad"), ("read-at-once", "good")])
@@ -781,7 +787,7 @@ def test_the_same_run_with_the_rule_on_differs_and_breaks_no_guarantee(variant: 
 
 @pytest.mark.parametrize("secret", suspects())
 def test_after_a_win_the_experiment_goes_well_with_the_rule_on(secret: str) -> None:
-    room = game_with(secret)
+    room = after_experiment(secret, str([it.finds for it in content().experiments].index(secret) + 1))
     press(room, "n", str(suspects().index(secret) + 1), "enter")
     assert not room.panel().news
     while not room.panel().news:
@@ -965,3 +971,69 @@ def test_a_refusal_that_never_reaches_the_asking_node_is_not_told() -> None:
 
 def test_a_saving_that_leaves_out_an_entry_says_why() -> None:
     assert "this saving began before" in " ".join(story_of(at_the_end("acknowledge-before-fsync", "1")))
+
+
+@pytest.mark.parametrize(("secret", "keys"), [("read-at-once", "u"), ("vote-twice", "n 1 enter")])
+def test_the_verdict_waits_until_the_messages_have_arrived(secret: str, keys: str) -> None:
+    room = after_experiment(secret, "2")
+    press(room, *keys.split())
+    while "refuses" not in room.game.run.player.show.beats[room.game.run.player.beat].reason:
+        press(room, "enter")
+    assert not room.panel().news
+    assert not room.game.run.player.scene().reason
+
+    room.tick(10_000)
+
+    assert "refuses" in room.game.run.player.scene().reason
+    assert content().experiments[1].answer in room.panel().news
+
+
+async def test_the_terminal_shows_the_verdict_without_a_key_when_the_picture_stops() -> None:
+    room = after_experiment("read-at-once", "2")
+    async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
+        await pilot.press("u", "enter")
+        assert isinstance(app.screen, RoomScreen)
+        app.screen._tick(10_000)
+        await pilot.pause()
+        assert "Nothing went wrong" in words_on(app)
+
+
+@pytest.mark.parametrize("key", "13")
+def test_a_player_who_wins_without_the_right_experiment_watches_it_first(key: str) -> None:
+    room = after_experiment("vote-twice", key)
+
+    press(room, "n", "1")
+
+    assert "Was it a guess?" in room.panel().text
+    assert room.game.run.player.beat == 0
+    assert room.game.saved() == ""
+    while not room.panel().news:
+        press(room, "enter")
+    assert content().harms["Election Safety"] in room.panel().news
+    press(room, "enter")
+    assert content().rules["vote-twice"].why in room.panel().news
+
+
+def test_only_one_experiment_shows_each_opening_election() -> None:
+    openings = [it.moves[: it.moves.index("elect n1")] for it in content().experiments if "elect n1" in it.moves]
+
+    assert len(openings) == len(set(openings))
+
+
+@pytest.mark.parametrize("secret", suspects())
+def test_no_caption_says_of_only_one_node_that_it_applies_entries(secret: str) -> None:
+    for key in "123456":
+        assert "applies" not in " ".join(story_of(after_experiment(secret, key)))
+
+
+@pytest.mark.parametrize("number", range(6))
+def test_an_experiment_says_before_its_last_move_what_to_expect(number: int) -> None:
+    experiment = content().experiments[number]
+
+    assert "With all rules on" in experiment.purposes[experiment.moves[-1]]
+
+
+def test_the_first_hint_for_different_logs_names_the_entries() -> None:
+    room = game_with("append-without-comparing")
+    press(room, "h")
+    assert "a wrong entry 1" in room.panel().news

@@ -193,7 +193,10 @@ def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[t
 
 
 def step_beats(timeline: Timeline, start: int, stop: int) -> list[Beat]:
-    """Return beats that only say what the nodes do, and name no broken rule. Assume that no message is late."""
+    """Return beats that only say what the nodes do, and name no broken rule. Assume that no message is late.
+
+    No beat says that a follower applies entries. Otherwise readers think that the leader doesn't apply them.
+    """
     return _told(_steps(timeline, start, stop), is_on_time=True)
 
 
@@ -277,7 +280,8 @@ def _tell(step: NodeStep, beats: list[Beat], *, is_on_time: bool, has_details: b
             misses_leader = any(it.name in step.loses_messages_to() for it in leaders)
             beats.append(step.beat(*words, missing=list(_missing(step)), sends=sends, misses_leader=misses_leader))
     else:
-        notes, cause = [*_effects(step), *(_details(step, first.sender) if has_details else ())], first.cause or 0
+        effects, cause = _effects(step, tells_applying=not is_on_time), first.cause or 0
+        notes = [*effects, *(_details(step, first.sender) if has_details else ())]
         is_copy = isinstance(step.timeline.event(cause), e.MessageDuplicated)
         if beats and cause in beats[-1].facts.get("sends", ()) and not is_copy and not step.leads_on():
             beats[-1].position, beats[-1].at_us = step.last, step.at_us
@@ -452,7 +456,7 @@ def _arrival(event: e.MessageReceived, *, is_copy: bool, is_late: bool) -> str:
     return tr("{name} gets an answer from {sender}.", name=name, sender=sender)
 
 
-def _effects(step: NodeStep) -> Iterator[str]:
+def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
     """Yield sentences that say how a message or a restart changes a node."""
     name, old, new = step.name, step.before, step.after
     if step.all(e.BecameLeader) and old.role is not LEADER:
@@ -554,7 +558,7 @@ def _effects(step: NodeStep) -> Iterator[str]:
             yield tr("{name} confirms {entries} without waiting for its disk.", name=name, entries=_named(unsaved))
     if step.all(e.SnapshotInstalled):
         yield tr("{name} installs the leader's snapshot.", name=name)
-    elif step.all(e.CommitAdvanced):
+    elif tells_applying and step.all(e.CommitAdvanced):
         yield tr(
             "{name} applies {entries}.",
             name=name,

@@ -52,28 +52,40 @@ class Famous(Struct, frozen=True):
     about: str
 
 
+class Stage(Struct, frozen=True):
+    """A part of an experiment's preparation. One picture shows the result of the `moves`, with the two texts."""
+
+    sentence: str
+    why: str = ""
+    moves: tuple[str, ...] = ()
+
+
 class Experiment(Struct, frozen=True, eq=False):
     """A prepared experiment helps the player to find the game's secret mistake.
 
     `finds` names a variant. If that variant is the secret mistake, the `moves` break a guarantee. If nothing breaks,
     the player sees `answer`. `purposes` says what a move is for, and `about` explains the whole experiment.
-    After a right guess, `damage` explains the experiment's last picture.
+    In the first hint, `symptom` can replace the general symptom of the guarantee.
     If two rules can make the experiment go wrong in the same way, `doubt` says how to tell them apart.
-    The `preparation` has moves that the player doesn't see. `start` describes the cluster after these moves.
+    The game does the moves of the `preparation` before the player begins.
     """
 
     title: str
     question: str
     moves: tuple[str, ...] = ()
-    preparation: tuple[str, ...] = ()
-    start: str = ""
+    preparation: tuple[Stage, ...] = ()
     finds: str = ""
     hint: str = ""
     answer: str = ""
     about: str = ""
-    damage: str = ""
+    symptom: str = ""
     doubt: str = ""
     purposes: dict[str, str] = {}
+
+    @property
+    def prepared_moves(self) -> tuple[str, ...]:
+        """Return the moves of all stages of the preparation."""
+        return tuple(move for stage in self.preparation for move in stage.moves)
 
 
 class Content(Struct, frozen=True):
@@ -106,8 +118,9 @@ def content() -> Content:
     """Load break-raft.yaml, and translate its texts."""
     found = msgspec.yaml.decode(data_path("lessons", "break-raft.yaml").read_bytes())
     of_rules = ("title", "sentence", "why", "with_rule", "mistake", "goes_on", "on_note")
-    texts = (*of_rules, "about", "question", "hint", "answer", "damage", "doubt", "start")
-    for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"], *found["safe"]):
+    texts = (*of_rules, "about", "question", "hint", "answer", "symptom", "doubt")
+    stages = [stage for it in found["experiments"] for stage in it.get("preparation", ())]
+    for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"], *found["safe"], *stages):
         item |= {key: tr(item[key]) for key in texts if key in item}
     for item in found["rules"].values():
         item["remarks"] = {beat: tr(text) for beat, text in item.get("remarks", {}).items()}

@@ -11,8 +11,9 @@ from raftlab.core.errors import CommandError
 from raftlab.core.model import Cluster
 from raftlab.explore import GUARANTEES
 from raftlab.language import listed, sentences, shown, tr, tr_count
-from raftlab.session.room.content import Experiment, content, harm_of
-from raftlab.session.room.panel import Button, Panel, is_last, paragraphs, start_at_difference, step_on
+from raftlab.session.player import Player
+from raftlab.session.room.content import Experiment, content
+from raftlab.session.room.panel import Button, Panel, has_ended, is_last, paragraphs, start_at_difference, step_on
 from raftlab.session.room.secret_run import NODES, SecretRun
 
 ALLOWED: Final = ("timer", "propose", "read", "partition", "heal", "crash", "restart")
@@ -57,7 +58,7 @@ def suspects() -> list[str]:
 def moves_of(experiment: Experiment) -> list[tuple[str, AnyCommand]]:
     """Return the button's label and the command for each move of an experiment, with its preparation."""
     moves, writes = [], 0
-    for word, node in map(str.split, experiment.preparation + experiment.moves):
+    for word, node in map(str.split, experiment.prepared_moves + experiment.moves):
         writes += word == "write"
         label, command = MOVES[word]
         moves.append((label.format(node=node, text=f"x={writes}"), command(node, f"x={writes}")))
@@ -82,21 +83,20 @@ class Game:
         self._results: dict[Experiment, str] = {}
         self._wrong: set[str] = set()
         self._bad_run: SecretRun | None = None
-        self._hints, self._is_restored = 0, False
+        self._hints, self._is_restored, self._is_won = 0, False, False
         self._try(_OWN)
         self._show(self._experiments)
 
     def renew(self) -> None:
         """Start a new game if the player has won the last one. A game that isn't finished continues."""
-        if self.panel in (self._won, self._with_rule):
+        if self._is_won:
             self._begin()
 
     def saved(self) -> str:
         """Return the secret, the finished experiments and the wrong guesses. Return "" if there is nothing to keep."""
         numbers = [str(number) for number, it in enumerate(content().experiments, 1) if it in self._results]
-        is_over = self.panel in (self._won, self._with_rule)
         has_begun = self._is_restored or self._results or self._hints or self._wrong
-        return " ".join([self._secret, *numbers, *sorted(self._wrong)]) if has_begun and not is_over else ""
+        return " ".join([self._secret, *numbers, *sorted(self._wrong)]) if has_begun and not self._is_won else ""
 
     def restore(self, saved: str) -> None:
         """Continue the game that `saved` has returned. Ignore any other text."""
@@ -143,7 +143,7 @@ class Game:
         return moves[len(given) :] if moves and [it for _, it in moves[: len(given)]] == given else None
 
     def _try(self, experiment: Experiment) -> None:
-        preparation = [command for _, command in moves_of(experiment)[: len(experiment.preparation)]]
+        preparation = [command for _, command in moves_of(experiment)[: len(experiment.prepared_moves)]]
         self._experiment, self.run = experiment, SecretRun(self._secret, preparation, experiment)
         self._show(self._running)
 
@@ -156,8 +156,9 @@ class Game:
         guarantee = content().rules[self._secret].protects
         pair = suspects().index(self._secret) // 2 * 2
         one, other = (content().rules[name].title for name in suspects()[pair : pair + 2])
+        symptom = experiment.symptom or content().symptoms[guarantee]
         hints = (
-            tr("**Hint:** Look for the following problem. {symptom}", symptom=content().symptoms[guarantee]),
+            tr("**Hint:** Look for the following problem. {symptom}", symptom=symptom),
             tr("**Hint:** Experiment {number} shows the mistake more clearly. Try it, too.", number=number)
             if any(self._results.values())
             else tr("**Hint:** Try experiment {number}.", number=number),
@@ -169,14 +170,20 @@ class Game:
         self._news, self._hints = hints[position], position + 1
 
     def _guess(self, variant: str) -> None:
-        if variant == self._secret:
-            self.run = self._bad_run or _whole_run(variant, _experiment_for(variant)[1])
-            self.hold()
-            self.welcome = ""
-            self._show(self._won)
-        else:
+        if variant != self._secret:
             self._wrong.add(variant)
             self._news = sentences(tr("**Not yet.**"), self._evidence_against(variant))
+            return
+        experiment = _experiment_for(variant)[1]
+        self.welcome, self._is_won = "", True
+        if experiment in self._results or _OWN in self._results:
+            self.run = self._bad_run or _whole_run(variant, experiment)
+            self.hold()
+            self._show(self._won)
+        else:
+            self.run = _whole_run(variant, experiment)
+            self.run.player.go(0)
+            self._show(self._proof)
 
     def _switch_on(self) -> None:
         experiment = _experiment_for(self._secret)[1]
@@ -253,10 +260,11 @@ class Game:
                 'Your steps now differ from experiment {number}. To go back, use "Undo step".',
                 number=content().experiments.index(self._experiment) + 1,
             )
-        if not is_last(player):
-            buttons = [Button(tr("Next"), partial(step_on, player), "enter"), guess]
+        has_verdict = self.run.broken or left == []
+        if not (has_ended(player) if has_verdict else is_last(player)):
+            buttons = [_next_button(player), guess]
         elif self.run.broken:
-            stop = tr("The experiment stops at the first problem, even if messages are on their way.")
+            stop = tr("The experiment stops at the first problem.")
             if experiment is not _OWN and content().rules[experiment.finds].protects != self.run.broken:
                 stop = tr("This other problem comes first, so the experiment stops without an answer to its question.")
             question = experiment.doubt or tr("Which node made a mistake? You can go back and look.")
@@ -270,8 +278,10 @@ class Game:
         else:
             news = tr("**Nothing went wrong.** {answer}", answer=experiment.answer)
             buttons = [Button(tr("Try another experiment"), self._back_button().then, "enter"), guess]
-        if len(self.run.commands) > len(self._experiment.preparation):
+        if len(self.run.commands) > len(self._experiment.prepared_moves):
             buttons += [self._previous_button(), Button(tr("Undo step"), self._undo, "u")]
+        elif player.beat:
+            buttons.append(self._previous_button())
         buttons += [self._hint_button(), self._back_button()]
         return Panel(
             "running",
@@ -304,39 +314,56 @@ class Game:
         buttons, heading = [self._hint_button(), back], tr("Which rule do the nodes ignore?")
         return Panel("guessing", tr("Name the rule"), text, self._news, buttons, heading=heading, options=options)
 
+    def _proof(self) -> Panel:
+        player, (number, experiment) = self.run.player, _experiment_for(self._secret)
+        text = tr(
+            "You are right. Was it a guess? You haven't finished experiment {number}, which shows this mistake. "
+            "Watch it now.",
+            number=number,
+        )
+        main, news = _next_button(player), ""
+        if has_ended(player):
+            main, text = Button(tr("Next"), partial(self._show, self._won), "enter"), ""
+            news = _explained(self.run.broken)
+        buttons = [main, self._previous_button(), Button(tr("New game"), self._begin, "g"), _LEAVE]
+        look: Literal["bad", "plain"] = "bad" if news else "plain"
+        return Panel(
+            "won", tr("You found it!"), paragraphs(text, experiment.question), news, buttons, player=player, look=look
+        )
+
     def _won(self) -> Panel:
         rule, (number, experiment) = content().rules[self._secret], _experiment_for(self._secret)
-        player, damage = self.run.player, experiment.damage
+        player = self.run.player
         main = Button(tr("Watch experiment {number} with the rule on", number=number), self._switch_on, "enter")
         if not is_last(player):
-            main, damage = Button(tr("Next"), partial(step_on, player), "enter"), ""
+            main = _next_button(player)
         if self.run.commands == [command for _, command in moves_of(experiment)]:
-            picture = sentences(tr("The picture shows experiment {number}.", number=number), damage)
+            picture = tr("The picture shows experiment {number}.", number=number)
         else:
-            picture = sentences(
-                tr("The picture shows the last run in which something went wrong."),
-                tr("Experiment {number} tests this rule directly.", number=number),
-            )
+            picture = tr("The picture shows the last run in which something went wrong.")
         return Panel(
             "won",
             title=tr("You found it!"),
             text=tr("The rule **{title}** was off. It says: {sentence}", title=rule.title, sentence=rule.sentence),
             note=picture,
             news=tr("**Why the rule exists:** {why}", why=rule.why),
-            harm=harm_of(rule.protects),
             buttons=[main, self._previous_button(), Button(tr("New game"), self._begin, "g"), _LEAVE],
             player=player,
         )
 
     def _with_rule(self) -> Panel:
         player, experiment = self.run.player, _experiment_for(self._secret)[1]
-        main, news = Button(tr("Next"), partial(step_on, player), "enter"), ""
-        if is_last(player):
+        main, news = _next_button(player), ""
+        if has_ended(player):
             main = Button(tr("New game"), self._begin, "enter g")
             news = tr("**With the rule on:** {text}", text=experiment.answer)
         buttons, switch = [main, self._previous_button(), _LEAVE], (content().rules[self._secret].sentence, True)
         look: Literal["good", "plain"] = "good" if news else "plain"
         return Panel("won", _numbered(experiment), experiment.question, news, buttons, switch, player=player, look=look)
+
+
+def _next_button(player: Player) -> Button:
+    return Button(tr("Next"), partial(step_on, player), "enter")
 
 
 def _symptom(guarantee: str) -> str:
@@ -347,7 +374,7 @@ def _explained(guarantee: str) -> str:
     """Say in plain words what a broken guarantee means, and what harm follows."""
     if guarantee not in content().symptoms:
         return tr("**{name}** means: {meaning}", name=shown(guarantee), meaning=GUARANTEES[guarantee])
-    promise = tr("With all its rules, Raft prevents this. The guarantee is called {name}.", name=shown(guarantee))
+    promise = tr("With all rules on, Raft guarantees that this problem never happens.")
     return sentences(f"**{content().symptoms[guarantee]}**", content().harms.get(guarantee, ""), promise)
 
 

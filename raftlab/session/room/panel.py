@@ -67,6 +67,11 @@ def is_last(player: Player) -> bool:
     return player.beat == len(player.show.beats) - 1
 
 
+def has_ended(player: Player) -> bool:
+    """Return whether a player shows its last beat, and nothing in the picture moves any more."""
+    return is_last(player) and not (player.moving and player.show.moves(player.beat))
+
+
 def start_at_difference(player: Player, bad: Player) -> None:
     """Show the last picture that a run shares with the `bad` run. If there is none, play the first beat."""
     own, other = (

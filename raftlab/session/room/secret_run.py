@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import islice
 from typing import Final
 
 from msgspec.structs import replace
@@ -18,7 +19,7 @@ from raftlab.scene.story import Beat
 from raftlab.scene.story.found import broken_beat, step_beats
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
-from raftlab.session.room.content import Experiment
+from raftlab.session.room.content import Experiment, Stage
 from raftlab.session.room.reads import unanswered_reads
 
 NODES: Final = ("n1", "n2", "n3")
@@ -30,13 +31,17 @@ _TIMERS: Final = Parameters(
     heartbeat_interval_us=_NEVER_US, election_timeout_min_us=3 * _NEVER_US, election_timeout_max_us=4 * _NEVER_US
 )
 _CLUSTER: Final = Scenario("game", nodes=NODES, parameters=_TIMERS, link=LinkModel(10_000, 0))
+_NO_PREPARATION: Final = Stage(
+    tr("No node is the leader yet."),
+    tr("A term is the number of an election. All nodes start in term 0."),
+)
 
 
 class SecretRun:
     """Simulates the commands on a cluster that has the mistake `variant`. With "", all rules are on.
 
     `player` starts at the last command. `broken` names the first broken guarantee, or is "".
-    If the commands begin with the preparation of an `experiment`, one beat shows the result of this preparation.
+    The commands must begin with the preparation of the `experiment`. Each of its stages gets only one beat.
 
     Raises:
         CommandError: the last command isn't possible.
@@ -53,9 +58,12 @@ class SecretRun:
         self.commands, self.broken = commands, ""
         lane = Lane.begin(replace(_CLUSTER, off=(variant,) if variant else ()))
         timeline, start = lane.timeline, 0
-        about = tr("No node is the leader yet, and each node is in term 0. You start all elections.")
-        beats = [_beat(lane, tr("The 3 nodes wait for you."), about)]
-        for number, command in enumerate(commands, 1):
+        beats, numbered = [], enumerate(commands, 1)
+        for stage in (experiment and experiment.preparation) or [_NO_PREPARATION]:
+            for number, command in islice(numbered, len(stage.moves)):
+                _give(lane, command, number * _TURN_US)
+            beats.append(_beat(lane, stage.sentence, stage.why))
+        for number, command in numbered:
             start = len(timeline)
             _give(lane, command, number * _TURN_US)
             events = enumerate(timeline.events(start), start)
@@ -64,16 +72,17 @@ class SecretRun:
             beats += step_beats(timeline, start, stop) or [_beat(lane, _quiet_words(command), _quiet_reason(command))]
             if not broken:
                 beats += [_beat(lane, *words) for words in dict.fromkeys(unanswered_reads(timeline, start))]
-            if experiment and number == len(experiment.preparation):
-                beats = [_beat(lane, tr("This experiment starts in the middle of a run."), experiment.start)]
             if broken:
                 at, it = broken[0]
                 self.broken = it.invariant
                 beats.append(broken_beat(timeline, at, it))
                 break
+        for beat in beats:  # The reason says what the receivers do, so it must not appear before the messages arrive.
+            beat.facts["reason_waits"] = bool(beat.facts.get("arrivals"))
         self.player = Player(lane, Show(timeline, beats=beats))
         self.player.go(max(0, sum(it.position < start for it in beats) - 1))
-        self.player.next()
+        if start:
+            self.player.next()
 
 
 def _give(lane: Lane, command: AnyCommand, at_us: int) -> None:
@@ -92,7 +101,7 @@ def _beat(lane: Lane, sentence: str, reason: str = "") -> Beat:
 def _quiet_reason(command: AnyCommand) -> str:
     """Return the second line for a command that causes no beat, or ""."""
     if isinstance(command, Heal):  # A heartbeat here would end experiments 5 and 6 before their last move.
-        return tr("In this game, no timer runs. So a leader sends no regular heartbeats.")
+        return tr("In this game, nodes stay silent until you start an election or send a request.")
     return ""
 
 
