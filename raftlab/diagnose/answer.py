@@ -41,6 +41,7 @@ from raftlab.diagnose.ending import (
 from raftlab.diagnose.history import MOMENT, OLD_NEWS, UNNAMED, History
 from raftlab.diagnose.outcome import Outcome, State, outcome_of
 from raftlab.diagnose.playbook import Action, Sentences, System, kinds, system_of
+from raftlab.diagnose.rendering import as_markdown
 from raftlab.diagnose.signs import SECOND, Sign, read_signs
 from raftlab.language import listed, sentences, shown, tr, tr_as, tr_count
 from raftlab.view.clock_words import clock_sentences, span
@@ -218,12 +219,21 @@ def diagnose(
         ending = writer.last_state(findings)
         endangers_data = writer.ending["is_split"] or writer.lacks_old_data() or writer.lacks_old_majority(findings)
         can_test = history.is_etcd and ending.endswith(_WRITES_UNKNOWN) and not endangers_data
-        return Diagnosis(
+        found = Diagnosis(
             False, findings[0].headline, findings, sentences(*remarks, cut), writer.surely_missing(),
             ending=ending, cannot_write=writer.ending["too_few"] or writer.has_alarm(),
             endangers_data=endangers_data, write_test=_WRITE_TEST if can_test else "",
         )  # fmt: skip
-    return writer.without_findings()
+        return replace(found, remarks=sentences(_group_note(found, timeline.header.group), found.remarks))
+    found = writer.without_findings()
+    return replace(found, headline=sentences(found.headline, _group_note(found, timeline.header.group)))
+
+
+def _group_note(diagnosis: Diagnosis, group: str) -> str:
+    """If the answer calls one of several Raft groups "the cluster", return a sentence that says so."""
+    if tr_as("part of a sentence", "the cluster") not in as_markdown(diagnosis).lower():
+        return ""
+    return fill(tr('Here, "the cluster" means only one Raft group: {group}.'), {"group": group})
 
 
 def _with_time_warning(findings: tuple[Finding, ...], writer: _Writer) -> Diagnosis:

@@ -263,6 +263,7 @@ def _read_cluster(parts: Sequence[tuple[Source, Part]], progress: Progress | Non
     _check_one_cluster(names)
     for stream in streams:
         names.separate(stream)
+        names.find_added_id(stream)
     imported = build_trace(join_rotated(without_borrowed_ids(streams, names), reports), names, reports)
     imported.ids = names.unique_ids()
     return imported

@@ -108,6 +108,13 @@ RULES: Final = {
             " leader must step down."
         ),
     ),
+    "Current Leader": RuleTexts(
+        "5.1",
+        tr("A follower accepts entries only from the leader of its current term."),
+        _LOSS,
+        _APPEND_ENTRIES,
+        tr("An old leader can still send requests. If a request's term is lower than the node's term, refuse it."),
+    ),
     "Needless Truncation": RuleTexts(
         "5.3",
         tr("A follower deletes entries only if they conflict with the leader's entries."),

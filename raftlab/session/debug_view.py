@@ -161,18 +161,22 @@ def look(lane: Lane, scan: Scan, workbench: Workbench, down: Sequence[tuple[Even
 
 
 @lru_cache(maxsize=64)
-def line_of(path: str, number: int, stamp: str = "") -> str:
+def line_of(path: str, number: int, stamp: str = "", *, is_from_trace: bool = False) -> str:
     """Return a line of a log file. If raftlab can't read the line, return a sentence that says why.
 
     The line must have the time `stamp`. A line without a time, such as a panic, gets its time from an earlier line.
+    A trace can name any file, such as a private key. So with `is_from_trace`, raftlab must know the file's format.
     """
-    from raftlab.importers.source import Source  # A raftlab trace needs no importer.
+    from raftlab.importers.registry import detect  # A raftlab trace needs no importer.
+    from raftlab.importers.source import Source
 
     try:
         check_readable(path, TraceError)
         source = Source(path)
         if source.binary:
             return tr("This line isn't text.")
+        if is_from_trace and not detect(source.head):
+            return tr("raftlab doesn't know the format of this file. To see its lines, open the file itself.")
         lines = _lines(path, source.size, max(0, number - 1) // _LINES_AT_ONCE)
         if number not in lines:
             return tr("The file has no line {number}. Perhaps the file has changed.", number=number)

@@ -150,3 +150,18 @@ def test_a_leader_that_steps_down_in_the_same_second_is_not_the_last_known_leade
     found = of_lines(tmp_path, [it.replace("SS", "00") for it in lines])
 
     assert found.ending == "raftlab can't tell whether the cluster has a leader at the end."
+
+
+@pytest.mark.parametrize(
+    ("line", "group"),
+    [
+        (BOAT + "has lost quorum", "00001"),
+        (RABBIT + "election called for in term 3", "queue 'q00' in vhost '/'"),
+        (KAFKA + "Did not receive fetch request from the majority of the voters", ""),
+    ],
+)
+def test_the_answer_says_which_group_it_calls_the_cluster(line: str, group: str, tmp_path: Path) -> None:
+    text = as_text(of_lines(tmp_path, [line]), 500)
+
+    assert "the cluster" in text
+    assert (f'"the cluster" means only one Raft group: {group}' in text) is bool(group)

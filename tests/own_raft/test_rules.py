@@ -29,6 +29,7 @@ BUGS = [
     ("Leader Creates Entries", f"{ELECTED}; c term=1 role=candidate vote=c; c log=1 | a"),
     ("Leader Append-Only", f"{STORED}; a log="),
     ("Needless Truncation", f"{STORED}; a commit=1; b commit=1; b log="),
+    ("Current Leader", f"{RIVAL}; b log=2; b log=1"),
     ("Commit Is Final", f"{STORED}; b commit=1; b term=2 vote=none log=2"),
     ("Log Matching", f"{RIVAL}; c log=22; a term=2 role=follower vote=none log=12"),
     ("Log Matching", f"{STORED}; c term=1 log=1 command=y"),

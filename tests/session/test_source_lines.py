@@ -4,11 +4,19 @@ from __future__ import annotations
 
 import os
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
+from raftlab.core.events import ClusterCreated, SourceNoted
+from raftlab.core.origin import Origin
 from raftlab.importers import read
+from raftlab.session import open_traces
 from raftlab.session.debug_view import line_of
+from raftlab.trace import TraceHeader
+from raftlab.trace.codec import VERSION
+from raftlab.trace.writer import TraceWriter
+from raftlab.tui.debug.details import DETAILS
 from tests.importers.wrapping import journald_json, journald_json_bytes
 
 LEADS = "a became leader at term 2"
@@ -56,3 +64,17 @@ def test_a_pipe_is_not_opened(tmp_path: Path) -> None:
 
 def test_a_name_with_a_zero_byte_is_no_file() -> None:
     assert "there is no such file" in line_of("a\0b", 1)
+
+
+@pytest.mark.parametrize(
+    ("text", "is_shown"), [("password=secret", False), (f"2026-03-09 02:14:00.000000 I | raft: {LEADS}", True)]
+)
+def test_a_trace_can_show_only_lines_of_log_files(text: str, is_shown: bool, tmp_path: Path) -> None:
+    (tmp_path / "file").write_text(f"{text}\n")
+    with TraceWriter(tmp_path / "a.trace", TraceHeader(VERSION)) as writer:
+        writer.append(ClusterCreated(0, None, None, None, nodes=("a",)))
+        writer.append(SourceNoted(0, "a", None, None, "a note"), Origin(str(tmp_path / "file"), 1))
+    timeline = open_traces([str(tmp_path / "a.trace")]).timeline
+    view = SimpleNamespace(timeline=timeline, position=1, event=timeline.event(1))
+
+    assert (text in str(DETAILS["line"](view))) is is_shown

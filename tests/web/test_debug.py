@@ -1521,7 +1521,7 @@ def test_a_warning_about_files_keeps_its_level():
     notes = [timeline.event(it).text for it in timeline.postings("SourceNoted")]
 
     assert any(it.startswith("warning: failed to read files") for it in notes)
-    assert "logs a message." not in reader.view.text
+    assert "logs a message" not in reader.view.text
 
 
 def test_the_card_of_a_step_that_starts_an_election_has_the_text_and_the_line_of_this_step():
@@ -1533,3 +1533,13 @@ def test_the_card_of_a_step_that_starts_an_election_has_the_text_and_the_line_of
     assert texts(reader, "sentence")[0] == "n1 asks for votes."
     (row,) = (it.text for it in reader.view.walk() if it.attributes.get("data-centre"))
     assert row.endswith("n1.log.gz:121")
+
+
+def test_the_title_of_a_line_without_a_level_has_its_first_words(tmp_path):
+    write_logs("healthy; 20 a warns server is likely overloaded", tmp_path / "logs")
+    reader = dropped(*sorted((tmp_path / "logs").iterdir()))
+
+    reader.use("All events")
+    reader.use("server is likely overloaded")
+
+    assert texts(reader, "sentence")[0] == "a logs a message: server is likely overloaded."

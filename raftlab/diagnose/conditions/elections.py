@@ -101,13 +101,16 @@ def writer_leads(case: Case) -> bool:
 def term_has_no_leader(case: Case) -> bool:
     """Check that the node's higher term comes from elections that it lost.
 
-    If a node won this term, the higher term is usually only the effect of a normal election.
+    If a node won this term, the higher term is usually only the effect of a normal election. But an election that
+    begins after the leader has stepped down can't be the cause.
     """
     history, sign = case.history, case.first
     leader, new = history.leaders_around(sign)
     tries = sign.values.get("term", 0) - leader.values.get("term", EVER) if leader else 0
     search = history.period("search", case.node, sign.at_us, 3 * SECOND)
     is_won = new and "term" in sign.values and new.values.get("term") == sign.values["term"]
+    election = election_before(history, new) if new else None
+    is_won = is_won and not (election and election.at_us > sign.at_us + MOMENT)
     keeps_losing = leader and search and (tries > 2 or (search.values["tries"] > 2 and not is_won))
     if (is_won or not sign.values.get("answer", True)) and not keeps_losing:
         return False
@@ -136,11 +139,12 @@ def _has_just_reconnected(case: Case, search: Sign) -> bool:
 
 
 def note_earlier_trouble(case: Case) -> bool:
-    """Record that the leader could not reach the node, or that the node was slow before its first election."""
+    """Record that the leader could not reach the node, or that the node restarted or was slow before it asked."""
     history, sign = case.history, case.first
     failed = history.all("unreachable", sign.node, sign.at_us - 10 * SECOND, sign.at_us)
     case.mark("failed", next((it for it in failed if it.peer == case.node), None))
     if asks := case.marks.get("asks"):
+        case.mark("restarted", history.last("started", case.node, asks.at_us - 3 * SECOND, asks.at_us))
         # A request that begins later can be slow only because the node has no leader.
         slow = history.all("slow-requests", case.node, asks.at_us - SECOND, sign.at_us)
         case.mark("slow", next((it for it in slow if it.start_us < min(asks.at_us, it.at_us - SECOND)), None))

@@ -432,11 +432,17 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?only_one}{?no_side_chosen}Choose whose data you keep: the old cluster or {node}'s cluster."
       wipes: true
       reason: "Risk: you lose the changes that only the other cluster has, even if it confirmed them to a client."
-    - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, add the other nodes to it with empty directories."
+    - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, add the other nodes to it with empty directories. Skip the next steps: they are only for the old cluster."
       wipes: true
     - text: "{?only_one}{?no_side_chosen}If you choose the old cluster, stop {node}, and keep a copy of its data. Then start the other nodes with their old data."
       wipes: true
-      reason: "Don't start {node} with its data: the other nodes would stop. Wait until the old cluster has a leader. Remove {node} from this cluster, and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`."
+      reason: "Don't start {node} with its data: the other nodes would stop."
+    - text: "{?only_one}{?no_side_chosen}When the old cluster has a leader, remove {node} from it. Add {node} again."
+      wipes: true
+      command: |-
+        etcdctl member remove {id} &&
+        etcdctl member add {name} --peer-urls={peer_url}
+      reason: "If etcd answers `unhealthy cluster`, wait 10 s and repeat the failed command. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
     - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with this data."
       wipes: true
       reason: "If {node} starts with this data, the other nodes stop. Remove {node} from their cluster, and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
@@ -561,9 +567,15 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: "etcdctl member add {name} --peer-urls={peer_url}"
       reason: Start the node with the settings that this command prints, such as `--initial-cluster`. etcd can refuse the command while a voter is down or has just started.
   peer-url-mismatch:
-    - text: List the nodes with the command below. Copy their names and peer URLs to `--initial-cluster` and `--initial-advertise-peer-urls`.
+    - text: "{?too_few}In {node}'s `--initial-cluster`, replace the address that differs with {stored_url}. Then start {node}."
+      reason: "If this is the address of {node} itself, also use it in `--initial-advertise-peer-urls` and `--listen-peer-urls`. Without a majority, you can't change the stored address."
+    - &copy-urls
+      text: "{?enough}List the nodes with the command below. Copy their names and peer URLs to `--initial-cluster` and `--initial-advertise-peer-urls`."
       command: etcdctl member list -w table
       reason: "A line without a name is a node that was added, but has never started. Such a line can be meant for {node}. Run `etcdctl member add` only if no line is meant for {node}."
+    - <<: *copy-urls
+      text: "{?too_few}List the nodes with the command below. Copy their names and peer URLs to `--initial-cluster` and `--initial-advertise-peer-urls`. Without a majority, the command can fail."
+      is_fallback: true
   already-running:
     - {text: "Find the other process on {node}'s machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process until you know whether it is a working node.}
     - text: "{?address}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."

@@ -935,6 +935,7 @@ returning-node:
     slow_begins: "{node} begins to handle a slow request. The log file shows this request when it ends, at {slow.time}. Perhaps {node} was slow, or it got no messages from the leader."
     gave_up: *gives-up
     new_leader: *leads
+    restarted: "{restarted} restarts."
     failed: "{failed} can't reach {node}."
 cut:
   about: cluster

@@ -1,5 +1,6 @@
 """Find the names of the nodes in all files. A node's key in the trace is its name, or else its id."""
 
+import re
 from itertools import count
 from typing import Final
 
@@ -8,6 +9,9 @@ from raftlab.importers.fact import Stream
 
 DEFAULT_ID: Final = "8e9e05c52164694d"
 """An etcd node has this id if it was started or restored with the default peer URL and token."""
+
+_UNMATCHED: Final = re.compile(r"no match found for existing member \((\w+),")
+_LISTED: Final = re.compile(r"ID:(\w+) RaftAttributes:\{[^{}]*\} Attributes:\{Name:(\S*) ")
 
 
 class Names:
@@ -70,6 +74,22 @@ class Names:
             self.say(new, own[0])
             for fact in stream.facts:
                 fact.node, fact.args = new, tuple(new if it == DEFAULT_ID else it for it in fact.args)
+
+    def find_added_id(self, stream: Stream) -> None:
+        """If a new node can't join because of a wrong peer URL, give its stream the id that `member add` made.
+
+        Such a node never logs its id. But its error lists all nodes, and only the added node has no name yet.
+        """
+        name = next((it.args[0] for it in stream.facts if it.form == "process_started"), "")
+        error = next((it.args[0] for it in stream.facts if it.form == "fatal"), "")
+        listed = dict(_LISTED.findall(error))
+        added = [identifier for identifier, said in listed.items() if not said and identifier not in self._said]
+        is_new = name and not stream.node and name not in (*listed.values(), *self._said.values())
+        if is_new and len(added) == 1 and added == _UNMATCHED.findall(error):
+            stream.node = stream.clock = added[0]
+            self.say(stream.node, name)
+            for fact in stream.facts:
+                fact.node = stream.node
 
     def key(self, identifier: str) -> str:
         """Return the unique name of the node in the trace, or else its id.

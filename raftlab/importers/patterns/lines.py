@@ -153,7 +153,7 @@ class Log:
         counts = Counter(line.group for line in self.lines if line.about_raft and line.group)
         chosen = max(counts, key=lambda group: (counts[group], group), default="")
         reason = stored("not from {chosen}, the group with the most lines", chosen=chosen)
-        self.group = chosen if chosen.isdecimal() else ""  # A group can also be one run of a program.
+        self.group = "" if self.format.new_run else chosen  # A run of a program is no Raft group.
         notable, kept = self.format.other_groups, []
         for line in self.lines:
             if not chosen or line.group in (chosen, ""):

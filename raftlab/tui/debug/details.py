@@ -168,9 +168,10 @@ def line(view: View) -> list[Line]:
     facts.append((tr("time"), full_time(event.at_us, view.timeline.header.unit)))
     if event.rule:
         facts.append((tr("rule"), f"{event.rule} {section(event)}".rstrip()))
+    text = msgspec.json.encode(event).decode()
     if origin is not None:
         facts.append((tr("file"), f"{origin.file}:{origin.line}"))
-    text = msgspec.json.encode(event).decode() if origin is None else line_of(origin.file, origin.line, origin.stamp)
+        text = line_of(origin.file, origin.line, origin.stamp, is_from_trace=view.timeline.is_from_file)
     return [*((Said(f"{padded(name, 5)}  ", "muted"), Said(value)) for name, value in facts), (), (Said(text),)]
 
 

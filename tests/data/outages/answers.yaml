@@ -11,6 +11,9 @@ addrestart-35:
 - n1 ended suddenly. raftlab can't tell why.
 addtypo-35:
 - Somebody added node e0dc0bde8ac6a8f4, but it didn't answer. So leader n1 lost its majority.
+addwrongport-34:
+- "n2 could not join: its `--initial-cluster` didn't list http://127.0.0.1:22019. The cluster had stored this address."
+- Somebody added node n2, but it didn't answer. So leader n1 lost its majority.
 away-35:
 - n1 was cut off from the majority. The other nodes continued with leader n3.
 cid-34:

@@ -179,7 +179,9 @@ class Logs:
                 )
             # If the term has changed, the recording may lack a line in which another leader deleted the entry.
             needs = () if state.term == old.term else (Claim.EVERY_CHANGE,)
-            self._found.add("Needless Truncation", text, has, deletes, needs=needs, index=index)
+            # If another node already had the new entry, another leader has sent it. So the conflict was real.
+            rule = "Current Leader" if new and (index, new.term) in self._stored else "Needless Truncation"
+            self._found.add(rule, text, has, deletes, needs=needs, index=index)
         if index <= old.commit:
             has = Proof(old, "commit", stored("{node} has committed entry {index}.", node=node, index=index))
             self._found.add(

@@ -6,6 +6,7 @@ import re
 from collections.abc import Callable, Sequence
 from functools import partial
 from math import inf
+from textwrap import shorten
 from typing import Final
 
 from msgspec.structs import replace
@@ -219,7 +220,8 @@ class Stepper:
             return _LEVELS[level].format(node=event.node), text
         start = event.text[:10]
         if reads_line and start[:1].isalpha() and start in line_of(origin.file, origin.line):
-            return tr("{node} logs a message.", node=event.node), event.text
+            words = shorten(re.split(r" \(|; ", event.text)[0], 60, placeholder=" …")
+            return tr("{node} logs a message: {words}.", node=event.node, words=words), event.text
         return None
 
     def _with_whole_line(self, cluster: Cluster) -> Cluster:
