@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from itertools import pairwise
-from math import cos, radians, sin
+from math import copysign, cos, radians, sin
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -98,7 +98,7 @@ class Drawing:
             still = before if scene.change <= 0 else between(before, after, scene.change)
         picture = scene.after if scene.change >= 0.5 else scene.before
         flying = [shape for it in scene.flying for shape in self._flight(it, picture)]
-        flying.sort(key=lambda it: not it.key.endswith(" way"))  # Trails go first, so that they cross no label.
+        flying.sort(key=lambda it: " way" not in it.key)  # Trails go first, so that they cross no label.
         return Frame(still, flying)
 
     def painting(self, picture: Picture, later: Picture | None = None) -> Painting:
@@ -148,8 +148,9 @@ class Drawing:
                 found.append(Box(f"beat {place}", 0.55, x, 1033, width, 10, 5, term_colour(term)))
             else:
                 found.append(Box(f"beat {place}", 1, x + 1, 1034, width - 2, 8, 4, "", theme.faint, 2))
-        clock = f"{scene.at_us / 1e6:.3f} s"
-        return [*found, Text("clock", 1, 1848, 1051, clock, 36, theme.muted, "end", mono=True)]
+        if scene.shows_time:
+            found.append(Text("clock", 1, 1848, 1051, f"{scene.at_us / 1e6:.3f} s", 36, theme.muted, "end", mono=True))
+        return found
 
     def _has_room(self, picture: Picture, question: Question) -> bool:
         """Return whether the options fit into the free space at the left of the picture."""
@@ -199,15 +200,19 @@ class Drawing:
     # -- messages -------------------------------------------------------------------------------------------------
 
     def _flight(self, flying: Flying, picture: Picture) -> list[Shape]:
-        """Draw a flying message and the trail behind it."""
+        """Draw a flying message and the trail behind it. A message that stays in the picture gets a whole arrow."""
         flight = flying.flight
         way = self.way(flight, picture)
         if way is None:
             return []
-        points = [value for step in range(25) for value in _point(way, flying.progress * step / 24)]
-        colour = self.way_colour(flight)
-        trail = Path(f"{flight.name} way", 0.85 if flight.back else 0.5, tuple(points), colour, 6)
-        return [trail, *moved(self.flyer(flight), *_point(way, flying.progress))]
+        key, colour = f"{flight.name} way", self.way_colour(flight)  # not for people
+        points = tuple(value for step in range(25) for value in _point(way, flying.progress * step / 24))
+        trail: list[Shape] = [Path(key, 0.85 if flight.back else 0.5, points, colour, 6)]
+        if flight.stays and flight.source != flight.target:
+            (x, y), back = way[6:], 20 if way[4] > way[6] else -20
+            x -= copysign(self.painting(picture).places.fan - 10, back)
+            trail = _arrow_shapes(key, (*way[:6], x + back, y), (x, y), back, colour)
+        return [*trail, *moved(self.flyer(flight), *_point(way, flying.progress))]
 
     def way(self, flight: Flight, picture: Picture) -> tuple[float, ...] | None:
         """Return a message's path as the four points of a Bézier curve, or None if its nodes aren't both visible."""
@@ -318,7 +323,8 @@ class Painting:
         if picture.faint_logs or not any(row.log for row in picture.rows):
             return found
         found.append(Text("columns", 1, places.log_x - 14, places.top - 14, tr("entry"), 34, theme.muted, "end"))
-        for place, index in enumerate(self.columns):
+        last = max(picture.lit, *(row.log[-1].index if row.log else row.snapshot for row in picture.rows))
+        for place, index in enumerate(it for it in self.columns if it <= last):
             x, lit = places.log_x + place * places.column, index == picture.lit
             if lit:  # The highlight has a gap at each partition line, so that it doesn't touch the line's words.
                 cuts = [(self.ys[it - 1] + self.ys[it]) / 2 for it in picture.cuts]
@@ -600,7 +606,8 @@ class Painting:
             return [box, _label(f"{key} text", x + width / 2, y + 12, str(term), 34, ink)]
         found: list[Shape] = [box]
         notch, inset = 0.0, 0 if cell.state == "committed" else 4
-        if not (self.picture.without_terms or self.picture.has_ballots) and height >= _WITH_BAND and cell.text != JOINT:
+        has_room = height >= _WITH_BAND and (cell.text != JOINT or size_to_fit(JOINT, 36, width - 26, mono=True) >= 30)
+        if has_room and not (self.picture.without_terms or self.picture.has_ballots):
             # People take a number without the word "term" for the entry's index.
             words = tr("term {term}", term=term)
             size, shade = size_to_fit(words, 30, width - 16), "#000000" if contrast(ink, "#000000") > 7 else "#FFFFFF"
@@ -911,8 +918,9 @@ class Painting:
         body = (79, y + 31, 82, y + 14, 92, y + 4, 112, y, 132, y + 4, 142, y + 14, 145, y + 31, 79, y + 31)
         key = f"client {client.name}"  # not for people
         colour = theme.bad if client.name in self.picture.marked else theme.muted
+        line = [] if client.has_left else [Path(f"{key} way", 1, way, theme.muted, 4, DOTTED)]
         return [
-            Path(f"{key} way", 1, way, theme.muted, 4, DOTTED),
+            *line,
             Circle(f"{key} head", 1, 112, y - 24, 16.5, "", theme.ink, 5),
             Path(f"{key} body", 1, body, theme.ink, 5),
             Text(f"{key} name", 1, 166, y - 10, client.name, 38, theme.ink, bold=True),

@@ -158,7 +158,7 @@ class Hall:
         above, below = picture.rows[:place], picture.rows[place:]
         sentence = tr("Where should the network be cut?")
         reason = tr("{leader} leads.", leader=leader) if leader else tr("There is no leader.")
-        asked = Scene(sentence, reason, picture, picture, 1, (), scene.terms, scene.beat, scene.at_us)
+        asked = Scene(sentence, reason, picture, picture, 1, (), scene.terms, scene.beat, scene.at_us, shows_time=False)
         frame = self._drawing.frame(asked)
         _, y1 = self._drawing.row_of(picture, above[-1].name)
         _, y2 = self._drawing.row_of(picture, below[0].name)

@@ -35,7 +35,8 @@ def with_details(picture: Picture, cluster: Cluster, timed: Collection[str], fir
     )
     if not any(row.log or row.last for row in rows):  # The room for the logs is free, so the times can go there.
         rows = tuple(replace(it, time_left=_in_ms(cluster, it.name)) if it.timer else it for it in rows)
-    return replace(picture, rows=rows)
+    has_terms = any(row.term for row in rows)  # Before the first election, nobody has explained the number 0.
+    return replace(picture, rows=rows, without_terms=not has_terms)
 
 
 def next_to_time_out(timeline: Timeline, position: int) -> set[str]:
@@ -95,6 +96,18 @@ def with_groups(picture: Picture, groups: Mapping[str, str]) -> Picture:
     return replace(picture, rows=tuple(replace(row, group=groups.get(row.name, "")) for row in picture.rows))
 
 
+def without_covered_groups(act: Act) -> Act:
+    """Return the animation without the voters' labels in the rows that its messages cross, until they have arrived."""
+    ends = {name for it in act.flights for name in (it.source, it.target)}
+    places = [place for place, row in enumerate(act.start.rows) if row.name in ends]
+    if not places:
+        return act
+    crossed = act.start.rows[places[0] : places[-1] + 1]
+    groups = {row.name: row.group for row in act.start.rows if row not in crossed}
+    end = with_groups(act.end, groups) if any(it.stays for it in act.flights) else act.end
+    return replace(act, start=with_groups(act.start, groups), end=end)
+
+
 def with_buyers(picture: Picture, cluster: Cluster, sold: Sequence[Sale], untold: Sequence[Sale]) -> Picture:
     """Return the picture with the `sold` tickets, and with one buyer beside each leader.
 
@@ -133,17 +146,10 @@ def with_answer(picture: Picture, beat: Beat) -> Picture:
     return replace(picture, client=replace(picture.client, words=words))
 
 
-def with_last_buyer(act: Act, leader: str) -> Act:
-    """Return the animation of a leader that steps down. The waiting buyer stays in the picture."""
-    # The message stops at the place of the voter's label.
-    rows = tuple(replace(row, group="") if row.name == leader else row for row in act.end.rows)
-    return with_buyers_of(replace(act, end=replace(act.end, rows=rows)), [leader])
-
-
 def with_buyers_of(act: Act, leaders: Collection[str]) -> Act:
     """Return the animation of `leaders` that crash or step down. Their waiting buyers stay, and must ask again."""
     buyers = (it for it in act.start.waiting if it.node in leaders and it.is_waiting)
-    left = (Client(it.name, tr("must ask again"), it.node) for it in buyers)
+    left = (Client(it.name, tr("must ask again"), it.node, has_left=True) for it in buyers)
     return replace(act, end=replace(act.end, waiting=(*act.end.waiting, *left)))
 
 

@@ -24,9 +24,10 @@ from raftlab.scene.lecture_details import (
     with_buyers_of,
     with_details,
     with_groups,
-    with_last_buyer,
     with_named_nodes,
+    without_covered_groups,
 )
+from raftlab.scene.log_details import with_check
 from raftlab.scene.picture import Picture, Stage
 from raftlab.scene.reach import reached
 from raftlab.scene.story import recite, tell
@@ -251,12 +252,14 @@ class Show:
         if number not in self._acts:
             act = self._whole_act(number)
             if self.is_lecture and self.beats[number].kind == "down.term":
-                act = with_last_buyer(act, self.beats[number].facts["node"])
+                act = with_buyers_of(act, [self.beats[number].facts["node"]])
             if self.is_lecture and self._follows_action and self.beats[number].kind == "fault":
                 act = with_buyers_of(act, [row.name for row in act.end.rows if row.status == "crashed"])
             if self.is_lecture and not self._follows_action and self.beats[number].kind == "entry.send":
                 # A slow message that vanishes would look like a lost message.
                 act = replace(act, flights=tuple(replace(it, stays=it.is_late) for it in act.flights))
+            if self._groups:
+                act = without_covered_groups(act)
             if self.hidden:
                 act = Act(act.start.without(self.hidden), act.end.without(self.hidden), act.flights)
             if self._hides_terms:
@@ -287,6 +290,8 @@ class Show:
             act = Act(
                 self._detailed(act.start, number, number), self._detailed(act.end, number, number + 1), act.flights
             )
+            if self.beats[number].kind == "message":
+                act = with_check(act, self.beats[number], self.timeline)
         if self._detail is not None:
             act = self._detail(act, self.beats[number], self.timeline)
             if number and self.beats[number].is_about("entry.yes", "stays", *_COMMITS):
@@ -489,7 +494,8 @@ class Show:
             if is_counting or self.lead_in(number) or beat.facts.get("reason_waits"):
                 sentence, reason = self.lead_in(number) or sentence, beat.facts.get("whose", "")
         if beat.kind == "elect.win" and at_ms < 0.7 * self.stepping_ms(number) and self.shown_before(number).bars:
-            sentence, reason = self.beats[number - 1].caption, ""  # The bar doesn't show the last votes yet.
+            # The bar doesn't show the last votes yet. After a key, the old caption would seem to be about this beat.
+            sentence, reason = "" if by_key else self.beats[number - 1].caption, ""
         if question is not None:
             if is_revealed is None:
                 is_revealed = at_ms > self.result_ms(number) + ANSWER_MS
@@ -503,7 +509,7 @@ class Show:
         terms = (1,) * len(self.terms) if self._hides_terms else self.terms
         return Scene(
             sentence, reason, *pictures, change, flying + self.waiting, terms, number,
-            self.clock_us(number) - self._first_us, question, lit, bool(is_revealed),
+            self.clock_us(number) - self._first_us, question, lit, bool(is_revealed), shows_time=not self.is_lecture,
         )  # fmt: skip
 
 

@@ -23,6 +23,7 @@ from raftlab.scene.story.after_action import (
     name_own_entry,
     nothing_missing,
     safe_ending,
+    waits_for_new_entry,
 )
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.gaps import explain_gaps, name_skipped_elections
@@ -165,6 +166,13 @@ class Player:
         if "members" in self.show.hidden:  # Hidden membership changes could hide an action's result.
             return False
         return self.show.moment(self.beat) is not None and self.lane.can_fork
+
+    @property
+    def offers_safe_ending(self) -> bool:
+        """Return whether a scenario's prepared step shows an older term's entry that a new entry would commit."""
+        if self.show.is_lecture or self.has_acted or not self.can_act:
+            return False
+        return self.show.beats[self.beat].kind == "entry.old" and waits_for_new_entry(self.state())
 
     def _result_ms(self) -> int:
         return self.show.result_ms(self.beat, by_key=self._by_key)
@@ -323,7 +331,8 @@ class Player:
         """
         timeline, position = self._moment()
         lane = type(self.lane)(timeline, title=self.lane.title)
-        lane.position, lane.scripted = position, False  # The scenario's script could hide the command's effect.
+        # The scenario's script could hide the command's effect. But the safe ending must survive the script's faults.
+        lane.position, lane.scripted = position, isinstance(command, Propose) and self.offers_safe_ending
         at_us = timeline.time_of(position)
         if command is None:
             lane.fork()

@@ -50,6 +50,7 @@ _LAST_KEYS: Final = (
 """The help lists these keys in the last picture."""
 _WATCHING_KEYS: Final = (("PageDown", tr("go on")), *_LAST_KEYS)
 """The help lists these keys in all other pictures."""
+_SAFE_ENDING: Final = ("w", tr("show the safe ending: the leader adds a new entry"))
 _FREE_SEATS: Final = "zvutsrqpnmkjhgfedcba"
 """The teacher buys these seats with the key `w`. The lecture's own buyers want the seats w, x and y."""
 _NODE_FIRST: Final = tr("Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.")
@@ -528,15 +529,6 @@ class Presenter:
             return replace(scene, reason=tr("Press w: the leader will commit a new entry, and all entries before it."))
         return scene
 
-    def _safe_ending_keys(self) -> tuple[Key, ...]:
-        """If a scenario's prepared step shows that an older term's entry isn't committed, offer the key `w`."""
-        player = self.player
-        if player.show.is_lecture or player.has_acted or not player.can_act:
-            return ()
-        if player.show.beats[player.beat].kind == "entry.old" and waits_for_new_entry(player.state()):
-            return (("w", tr("show the safe ending: the leader adds a new entry")),)
-        return ()
-
     def view(self) -> View:
         """Return what the screen shows now."""
         if self._black:
@@ -580,4 +572,5 @@ class Presenter:
             heading = "" if self.part.lecture else self.part.title  # A title slide has shown the title.
             return View(scene, heading=heading, keys=keys, message=self._message)
         is_rule = bool(self.part.rule) and scene.sentence == self.part.rule
-        return View(scene, keys=self._safe_ending_keys(), message=self._message, is_rule=is_rule)
+        keys = (_SAFE_ENDING,) if self.player.offers_safe_ending else ()
+        return View(scene, keys=keys, message=self._message, is_rule=is_rule)

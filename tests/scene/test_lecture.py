@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from raftlab.content import data_path
 from raftlab.core.events import ClientAsked
 from raftlab.scene.acts import Act
-from raftlab.scene.colours import DARK, term_colour
+from raftlab.scene.colours import DARK, TERMS, term_colour
 from raftlab.scene.drawing import Drawing
 from raftlab.scene.lecture_details import with_answer, with_buyers_of
 from raftlab.scene.scene import Show
@@ -44,7 +44,8 @@ def test_the_entries_of_two_owners_are_marked(number: int, nodes: list[str]) -> 
 def test_a_refusal_stays_in_the_picture(number: int) -> None:
     show = scene(number)
     assert nodes_with("refusal", show, steps(show, "elect.no")[-1]) == ["n2", "n3"]
-    assert nodes_with("refusal", show, steps(show, "message")[-1]) == ["n2", "n3"]
+    last_vote = max(step for step in steps(show, "message") if step < steps(show, "elect.win")[-1])
+    assert nodes_with("refusal", show, last_vote) == ["n2", "n3"]
 
 
 def test_a_reader_waits_while_each_leader_counts_its_followers() -> None:
@@ -150,7 +151,7 @@ def test_bob_does_not_come_back_while_his_entry_is_deleted() -> None:
 
 
 def test_a_timer_is_bright_only_if_it_really_runs_out_next() -> None:
-    drawn = [Drawing(DARK).painting(scene(2).act(step).end).shapes() for step in (1, 5, 7)]
+    drawn = [Drawing(DARK).painting(scene(2).act(step).end).shapes() for step in (1, 6, 8)]
     bright = [[it.key for it in shapes if it.key.endswith("timer") and it.line == DARK.ink] for shapes in drawn]
     assert bright == [["n3 timer"], [], ["n1 timer", "n5 timer"]]
 
@@ -264,7 +265,7 @@ def test_nothing_is_pale_under_the_rule_of_a_scene(number: int) -> None:
 
 
 def test_no_message_crosses_the_line_that_the_author_has_drawn() -> None:
-    cut_off, connected = scene(12).act(3), scene(12).act(5)
+    cut_off, connected = scene(12).act(4), scene(12).act(7)
 
     assert (cut_off.end.cuts, cut_off.flights) == ((1,), ())
     assert [(it.source, it.target) for it in connected.flights] == [("n1", "n3")]
@@ -305,7 +306,7 @@ def test_no_caption_announces_a_sale_while_its_messages_still_fly(number: int) -
 
 
 def test_the_caption_before_a_commit_names_the_command() -> None:
-    assert scene(4).lead_in(1) == "n1 waits until a majority has confirmed `x=Ann`."
+    assert scene(4).lead_in(2) == "n1 waits until a majority has confirmed `x=Ann`."
     assert not [it for it in map(scene(5).lead_in, range(len(scene(5).beats))) if it.endswith("`Eva`.")]
 
 
@@ -333,7 +334,7 @@ def test_the_label_of_a_real_log_never_disappears() -> None:
 def test_the_entry_with_both_lists_has_large_letters() -> None:
     shapes = Drawing(DARK).painting(scene(11).act(9).end).shapes()
 
-    assert min(it.size for it in shapes if isinstance(it, Text) and it.key.startswith("n1 entry 3")) >= 32
+    assert min(it.size for it in shapes if isinstance(it, Text) and it.key.startswith("n1 entry 3 2 text")) >= 32
 
 
 def test_the_hall_hears_why_ann_leaves_and_later_sees_her_ticket() -> None:
@@ -375,7 +376,7 @@ def test_a_repaired_network_has_no_bar() -> None:
 
 
 def test_an_entry_keeps_its_look_beside_two_partition_lines() -> None:
-    (picture,) = [it for step in range(len(scene(8).beats)) if len((it := scene(8).act(step).end).cuts) == 2]
+    *_, picture = [it for step in range(len(scene(8).beats)) if len((it := scene(8).act(step).end).cuts) == 2]
     assert [it.text for it in Drawing(DARK).painting(picture).shapes() if it.key == "n1 entry 1 1 term"] == ["term 1"]
 
 
@@ -490,7 +491,7 @@ def test_a_reader_takes_the_place_of_no_buyer() -> None:
     assert {it.name for end in ends for it in (end.client, *end.waiting) if it} == {"Dan"}
 
 
-@pytest.mark.parametrize(("number", "step"), [(3, 5), (4, 2), (11, 11)])
+@pytest.mark.parametrize(("number", "step"), [(3, 5), (4, 3), (11, 11)])
 def test_a_node_that_the_author_names_is_not_pale(number: int, step: int) -> None:
     assert "n4 and n5" in scene(number).beats[step - 1].reason
     assert not {"n4", "n5"} & {row.name for row in scene(number).act(step - 1).end.rows if row.is_dim}
@@ -512,3 +513,53 @@ def test_the_highlighted_column_never_covers_an_entry_that_fades_out() -> None:
         frame = Drawing(DARK).frame(scene(11).scene(step, at_ms))
         keys = [it.key for it in (*frame.still, *frame.moving) if it.key.startswith(("lit", "n3 entry 2"))]
         assert keys == sorted(keys, key=lambda key: not key.startswith("lit"))
+
+
+def frame_at_end(show: Show, step: int) -> dict[str, Shape]:
+    frame = Drawing(DARK).frame(show.scene(step, show.result_ms(step)))
+    return {it.key: it for it in (*frame.still, *frame.moving)}
+
+
+@pytest.mark.parametrize("number", [6, 8, 9])
+def test_a_key_removes_the_caption_of_the_step_before(number: int) -> None:
+    show = scene(number)
+    for step, before in enumerate(show.beats[:-1], 1):
+        assert show.scene(step, 0, by_key=True).sentence != before.caption
+
+
+def test_only_the_arrow_of_the_higher_term_leads_to_a_leader_that_steps_down() -> None:
+    shapes = frame_at_end(scene(6), *steps(scene(6), "down.term"))
+    tip, tag = shapes["term n4 n1 way head"].points[:2], shapes["term n4 n1"]
+
+    assert tag.x + tag.width < tip[0] - 20 < shapes["n1 disc"].x - shapes["n1 disc"].radius
+    assert tip[1] == shapes["n1 disc"].y
+    assert "client Bob way" not in shapes
+
+
+def test_the_entry_with_both_lists_shows_its_term() -> None:
+    assert drawn(scene(11), 0)["n3 entry 2 1 term"].text == "term 1"
+
+
+@pytest.mark.parametrize("number", [10, 11])
+def test_no_message_covers_a_voters_label(number: int) -> None:
+    show, drawing = scene(number), Drawing(DARK)
+    for step in range(len(show.beats)):
+        for at_ms in range(0, show.result_ms(step) + 100, 100):
+            frame = drawing.nodes(show.scene(step, at_ms))
+            labels = [it for it in frame.still if it.key.endswith(" group") and it.opacity > 0]
+            assert not any(overlap(it, label) for it in frame.moving if isinstance(it, Box) for label in labels)
+
+
+def test_the_hall_sees_how_a_leader_goes_back_in_its_log_before_a_follower_deletes_an_entry() -> None:
+    (step,) = steps(scene(9), "log.drop")
+    checks = [scene(9).act(it).end.check for it in (step - 2, step - 1)]
+    assert [it and it.words for it in checks] == ["entry 2 from term 3? No", "entry 1 from term 1? No"]
+
+
+def test_the_first_pictures_have_no_number_that_nobody_has_explained() -> None:
+    assert [key for key in frame_at_end(scene(1), 0) if key.startswith(("column ", "clock"))] == ["column 1"]
+    assert nodes_with("term", scene(2), 0) == []
+
+
+def test_a_caption_says_that_the_colours_of_terms_repeat() -> None:
+    assert any(f"After {len(TERMS)} terms, the colours repeat." in beat.reason for beat in scene(2).beats)

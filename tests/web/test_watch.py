@@ -269,7 +269,7 @@ def test_the_number_12_opens_the_real_database_which_shows_its_partition():
         reader.send({"key": key})
     assert "scene=12" in reader.now["address"]
     assert "no connection" in str(Reader("#/present/lecture?scene=12&step=3").now)
-    assert "no connection" not in str(Reader("#/present/lecture?scene=12&step=6").now)
+    assert "no connection" not in str(Reader("#/present/lecture?scene=12&step=8").now)
 
 
 def test_the_hall_says_that_a_rule_is_off_without_its_internal_name():
@@ -294,7 +294,7 @@ def test_the_link_of_the_hall_keeps_a_rule_turned_off():
 
 
 def test_the_link_of_the_hall_keeps_the_answer_to_a_question():
-    hall = Reader("#/present/lecture?scene=8&step=10")
+    hall = Reader("#/present/lecture?scene=8&step=12")
     press(hall, "pagedown pagedown pagedown")
 
     assert "The right answer is B." in follow(hall.now["address"]).view.text

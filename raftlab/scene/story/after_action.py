@@ -62,7 +62,8 @@ def end_of_story(timeline: Timeline, action: int) -> int | None:
 def safe_ending(timeline: Timeline, beats: list[Beat], action: int) -> list[Beat]:
     """Return the beats up to the commit that an older term's entry has waited for at the position `action`.
 
-    The last beat names this entry. Without such a commit, return no beats.
+    The commit's beat names this entry. Without such a commit, return no beats.
+    If nodes later refuse a candidate because of its log, the beats go on until then.
     """
     cluster = timeline.state(action)
     leader = cluster.leader()
@@ -77,6 +78,10 @@ def safe_ending(timeline: Timeline, beats: list[Beat], action: int) -> list[Beat
             beat.sentence = tr("{node} commits {what}. This also commits {older}.").format(**names)
             text = tr("A majority has an entry of {node}'s own term. Now no leader can replace {older}.")
             beat.reason = text.format(**names)
+            for end, later in enumerate(beats[count:], count + 1):
+                if later.facts.get("refusal") == "log":
+                    later.reason = sentences(later.reason, tr("{older} stays safe.", older=entry_name(older)))
+                    return beats[:end]
             return beats[:count]
     return []
 
