@@ -45,6 +45,10 @@ examples:
   Leader Completeness, Log Matching: A crash deletes a vote. Then a term gets two leaders. A follower stores one leader's entry 1, and then the other leader's entry 2.
   Log Matching, State Machine Safety: The leader commits the shared entry. Then each node applies its own earlier entries.
   Log Matching, Leader Completeness: The follower with the wrong earlier entry wins the next election.
+  Log Matching, Linearizable Read: A follower applies its own old entry instead of a committed command. Then it answers a read without this command's value.
+  State Machine Safety, Linearizable Read: A follower applies its own old entry instead of a committed command. Then it answers a read without this command's value.
+  commit-old-term-by-counting, Linearizable Read: A node has applied the entry that gets replaced. So it never applies the new command at this index, and answers a read without this command's value.
+  stand-without-raising-term, Leader Completeness: Two leaders store different entries with the same index and term. One leader commits its entry. The other leader restarts, and wins again without this entry. (All this happens in term 0.)
 
 # With one of the `rules` off, no run breaks the `guarantees`. Each claim needs an argument: a search has limits.
 # Snapshots and membership changes can make a claim false. The room's searches for these rules have neither.
@@ -55,6 +59,9 @@ safe:
   - rules: [vote-without-comparing, truncate-without-conflict, commit-past-message, acknowledge-past-message, commit-old-term-by-counting]
     guarantees: [Log Matching]
     why: Here a follower stores an entry only if the entry before it is the same as the leader's. So two logs that share an entry also share all earlier entries.
+  - rules: [commit-past-message]
+    guarantees: [Leader Completeness]
+    why: The rules for votes and logs are still on. So a new leader has each entry that an earlier leader has committed. Only an entry that a follower commits by mistake can get lost.
   - rules: [read-at-once]
     guarantees: [Election Safety, Leader Completeness, Log Matching, State Machine Safety]
     why: This rule only decides when a leader answers a read. The rules for votes and logs are still on.
@@ -89,7 +96,7 @@ rules:
     title: Count each voter once
     sentence: A candidate counts the voters, not their messages.
     protects: Election Safety
-    also_breaks: [Log Matching, State Machine Safety]
+    also_breaks: [Log Matching, State Machine Safety, Leader Completeness, Linearizable Read]
     why: The network can deliver a message twice. If a candidate counts both copies, it can win without a majority. Then another candidate can win, too.
     with_rule: The copies of the votes don't count. Each candidate has only 2 of 4 votes, so term 1 gets no leader.
     remarks:
@@ -98,7 +105,7 @@ rules:
     title: Start a new term
     sentence: A node raises its term when it starts an election.
     protects: Election Safety
-    also_breaks: [Log Matching, State Machine Safety, Linearizable Read]
+    also_breaks: [Log Matching, State Machine Safety, Linearizable Read, Leader Completeness]
     why: A candidate votes for itself. In its old term, this could be its second vote. In a new term, it has not voted yet.
     with_rule: n1 wins term 1, and n2 wins term 2. Two leaders are safe if their terms differ.
     on_limits: [terms=2]
@@ -120,7 +127,7 @@ rules:
     title: Check the entry before
     sentence: A follower stores an entry only if the previous entry matches.
     protects: Log Matching
-    also_breaks: [Leader Completeness]
+    also_breaks: [Leader Completeness, Linearizable Read]
     why: A follower can have an old leader's entries. So each message names the previous entry and its term. If that entry doesn't match, the follower refuses. Then the leader also sends the previous entry.
     with_rule: n1 refuses `x=3` at first, because its entry 1 differs. Then n3 sends both entries, and the two logs are the same.
   truncate-without-conflict:
@@ -136,12 +143,14 @@ rules:
     title: Commit only checked entries
     sentence: A follower commits only as far as its log matches the leader's log.
     protects: State Machine Safety
+    also_breaks: [Linearizable Read]
     why: The leader sends only the index of its last committed entry. A follower can have a different entry at this index. So the follower must compare the logs first.
     with_rule: The heartbeat doesn't show that n1 has the same entry 1 as n2. So n1 doesn't commit its own `x=1`, and applies nothing wrong.
   acknowledge-past-message:
     title: Confirm only checked entries
     sentence: A follower confirms entries only up to the end of the leader's message.
     protects: Leader Completeness
+    also_breaks: [Linearizable Read]
     why: Later entries in the follower's log can differ from the leader's entries. If the follower confirms them, the leader counts copies that don't exist. Then the leader commits without a majority.
     with_rule: n1 doesn't confirm an entry that it never got from n2. So n2 counts only one copy of `x=2`, and doesn't commit it.
     remarks:
@@ -151,8 +160,12 @@ rules:
     title: Count only in your own term
     sentence: A leader commits an older term's entry only together with an entry of its own term.
     protects: Leader Completeness
+    also_breaks: [Linearizable Read]
     why: Here, n1 and n3 had `x=1` from term 1. But n2's last entry was from term 2, so n3 still voted for n2. With the rule, n1 doesn't commit `x=1` yet. It first needs an entry of term 3 on a majority. With such an entry, n3 would refuse to vote for n2. Then `x=1` would be safe. (In many real systems, a new leader creates an empty entry for this purpose. Here it doesn't.)
     mistake: n1 commits `x=1` from term 1, although no node has an entry of term 3.
+    asides:
+      0: This run is like Figure 8 of the Raft paper, with 3 nodes and no crashes. n1 acts as the paper's S1, and n2 as S5.
+      11: In the paper, S5 stores its entry earlier, before S1 leads again. This order changes nothing, because no other node stores `x=2` before term 4.
     goes_on: But n2 doesn't have the committed `x=1`. Watch what happens to this entry.
     with_rule: n2 still replaces `x=1`. But this time, n1 has not committed or applied `x=1`. Raft protects only committed entries, so no guarantee is broken. A client that gets no confirmation can send its command again.
     remarks:
@@ -171,7 +184,7 @@ rules:
     title: Commit before a membership change
     sentence: A new leader commits an entry of its term before it adds or removes a voter.
     protects: Leader Completeness
-    also_breaks: [Election Safety, Log Matching]
+    also_breaks: [Election Safety, Log Matching, Linearizable Read]
     why: Here, n2 misses n1's change, and makes another change. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list. With the rule, n2 must first commit an entry of term 2. Then no leader can commit n1's change.
     with_rule: n1 and n2 have committed no entry, so each of them refuses to change the voters. The list still has 4 voters, so n1 needs 3 votes. Here only n3 gets n1's request. So even when n3's vote arrives, n1 has only 2 votes.
     on_limits: [commands=1, depth=6]
@@ -180,7 +193,7 @@ rules:
     title: Ask before a read
     sentence: A leader answers a read only if a majority still follows it.
     protects: Linearizable Read
-    why: A leader that is cut off can miss a new leader's data. So a leader first asks a majority whether it still leads. Any majority includes a node that voted for the new leader, and would say no.
+    why: A leader that is cut off can miss a new leader's data. So a leader first asks a majority whether it still leads. At least one of these nodes has voted for the new leader. This node says no.
     with_rule: n1 asks the other nodes before it answers. It learns about term 2, and steps down. So the client gets no old value.
     remarks:
       8: "n1 first sends heartbeats. n2 and n3 refuse them: they are in term 2."

@@ -31,7 +31,7 @@ DATA = {
     r"|boards\.[\w-]+\.(table\.(say|why|rows(\.\w+)?)|plot\.(source|bars:|bars\.[^.:]+)|recording\.beats\..+)",
     #
     # Scenarios and lessons
-    "lessons/break-raft.yaml": r"words|(symptoms|harms|examples)\..+|.+\.(purposes|remarks)\..+|"
+    "lessons/break-raft.yaml": r"words|(symptoms|harms|examples)\..+|.+\.(purposes|remarks|asides)\..+|"
     r".+\.(title|sentence|why|with_rule|mistake|goes_on|on_note|about|question|hint|answer|symptom|doubt)",
     "lessons/scenarios/*.yaml": r"title|topic|teaches|beats\.(say|why|ask|options|because)",
     "lessons/lecture/scenarios/*.yaml": r"title|teaches",

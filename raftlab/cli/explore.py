@@ -16,9 +16,12 @@ from raftlab.cli.help import examples
 from raftlab.cli.options import Number, dask_option, format_option, off_option, trace_option
 from raftlab.cli.output import beside_trace, print_json, say
 from raftlab.files import check_writable, is_stream, refuse_input, refuse_other_kind, whole_file
-from raftlab.language import sentences, tr
+from raftlab.language import listed, sentences, tr, tr_count
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from raftlab.core.events import Event
     from raftlab.explore import AllRuns, Result
 
 
@@ -189,6 +192,26 @@ def _print_document(result: Result, trace: str | None) -> None:
         say(*result.sentences, err=True)  # These sentences say what the search doesn't prove.
 
 
+def _about_cluster(created: Event) -> Iterator[str]:
+    """Yield a line about the nodes at the start of a run, unless they are at most 3 voters."""
+    from raftlab.core.events import ClusterCreated
+
+    assert isinstance(created, ClusterCreated)
+    if created.learners:
+        voters = [it for it in created.nodes if it not in created.learners]
+        yield sentences(
+            tr_count(
+                "{nodes} starts as a learner: it gets entries, but it isn't a voter.",
+                "{nodes} start as learners: they get entries, but they aren't voters.",
+                len(created.learners),
+                nodes=listed(created.learners),
+            ),
+            tr("The list of voters is: {voters}.", voters=", ".join(voters)),
+        )
+    elif len(created.nodes) > 3:
+        yield tr("The cluster has {count} nodes.", count=len(created.nodes))
+
+
 def _print_text(result: Result, trace: str | None) -> None:
     say(result.sentences[0])
     if result.timeline is not None:
@@ -197,9 +220,8 @@ def _print_text(result: Result, trace: str | None) -> None:
         beats = [
             (tr("{sentence}.", sentence=it.sentence.rstrip(".。")), it.reason) for it in tell(result.timeline).beats
         ]
-        nodes = len(result.timeline.state(0).nodes)
-        size = [(tr("The cluster has {count} nodes.", count=nodes), "")] if nodes > 3 else []
-        say("", *(f"  {sentences(*beat)}" for beat in size + beats), "")
+        lines = [*_about_cluster(result.timeline.event(0)), *(sentences(*beat) for beat in beats)]
+        say("", *(f"  {line}" for line in lines), "")
     from raftlab.explore.result import ABOUT_STATES
 
     say(*result.sentences[1:])

@@ -22,3 +22,5 @@ class Origin(Struct, frozen=True, gc=False):
 
 FOUND_RUN = "shortest run"  # not for people
 """The scenario name of a run that `raftlab explore` has found. Such a run follows fixed steps and is not random."""
+RANDOM_RUN = "random run"  # not for people
+"""The scenario name of a run with random faults that `raftlab explore` has found."""

@@ -178,19 +178,15 @@ class AllRuns(SearchedRuns):
                     tr("Several nodes now lead, in different terms. This is safe: Raft allows one leader in each term.")
                 )
             return timeline, sentences
-        texts = [it.text for it in broken if it.invariant == name]
-        is_confirmed = texts or any(it.invariant == "State Machine Safety" for it in broken)
-        assert is_confirmed, f"the checker doesn't confirm that the run breaks {name}"
         # After two nodes have applied different entries, the checker leaves out some other checks.
-        # For the two guarantees below, the checker's text is vague. The story names the entry and the nodes.
-        if not texts or name in ("Leader Completeness", "State Machine Safety"):
-            return timeline, [tr("A run breaks {name}.", name=shown(name)), shortest]
-        if name == "Linearizable Read":  # The checker's text has revision numbers, which the user doesn't see.
+        is_confirmed = any(it.invariant in (name, "State Machine Safety") for it in broken)
+        assert is_confirmed, f"the checker doesn't confirm that the run breaks {name}"
+        if name == "Linearizable Read":
             return timeline, [
                 tr("A run breaks {name}: a node answers a read with old data.", name=shown(name)),
                 shortest,
             ]
-        return timeline, [tr("A run breaks {name}: {text}.", name=shown(name), text=shown(texts[0])), shortest]
+        return timeline, [tr("A run breaks {name}.", name=shown(name)), shortest]  # The story's end says how.
 
     def not_found(self) -> Iterator[str]:
         """Yield sentences for a search that has found nothing. They say what this proves, and what it doesn't prove."""

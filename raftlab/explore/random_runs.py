@@ -16,6 +16,7 @@ from raftlab.core.commands import AnyCommand, ChangeMembers, Crash, Partition, S
 from raftlab.core.events import InvariantBroken
 from raftlab.core.invariants import Checker
 from raftlab.core.model import LinkModel, Parameters, Scheduled, Workload
+from raftlab.core.origin import RANDOM_RUN
 from raftlab.core.rulebook import RULES
 from raftlab.core.scenario import Scenario
 from raftlab.explore.replay import empty_timeline
@@ -51,12 +52,9 @@ class Setting(Struct, frozen=True):
 
 
 _THREE, _FOUR = ("n1", "n2", "n3"), ("n1", "n2", "n3", "n4")
-_PLAIN: Final = Scenario(  # not for people
-    "random run", nodes=_THREE, workloads=(Workload(50_000, start_us=3_000_000),), end_us=4_490_000
-)
+_PLAIN: Final = Scenario(RANDOM_RUN, nodes=_THREE, workloads=(Workload(50_000, start_us=3_000_000),), end_us=4_490_000)
 _LED: Final = replace(_PLAIN, script=(Scheduled(0, SetTimer("n1", 20_000)),))
 _CRASHES: Final = tuple(Crash(name) for name in _THREE)
-_JOINT: Final = tr('"old+new" is the first entry of a membership change. It lists the old and the new voters.')
 
 
 def _cuts(names: tuple[str, ...]) -> tuple[SetLink, ...]:
@@ -89,17 +87,16 @@ SETTINGS: Final = {
     "listen-to-anybody": Setting(
         replace(_LED, nodes=_FOUR, parameters=Parameters(vote_heeds_leader=True)),
         (*_CRASHES, *(ChangeMembers(voters) for voters in combinations(_FOUR, 3))),
-        (_JOINT, tr("These runs use 4 nodes and the setting `vote-heeds-leader: true`.")),
+        (tr("These runs use 4 nodes and the setting `vote-heeds-leader: true`."),),
     ),
     "learner-refuses-vote": Setting(
         replace(_LED, learners=("n3",), parameters=Parameters(catch_up_rounds=0)),
         (Crash("n1"), *_cuts(_THREE), ChangeMembers(_THREE)),
         (
             tr(
-                "In these runs, n3 starts as a learner: it has no vote. With `catch-up-rounds: 0`, n3 can become a "
-                "voter before it has the leader's log."
+                "In these runs, n3 starts as a learner. With `catch-up-rounds: 0`, it can become a voter before it "
+                "has the leader's log."
             ),
-            _JOINT,
         ),
     ),
     "lease-without-drift": Setting(
@@ -108,7 +105,7 @@ SETTINGS: Final = {
             parameters=Parameters(read_mode="lease", clock_drift_ppm=500_000),
             link=LinkModel(2_000, 0),
             workloads=(
-                Workload(40_000, start_us=400_000),
+                Workload(280_000, start_us=400_000),
                 Workload(40_000, "x", 410_000, "bob", "linearizable", node="n1"),
             ),
             end_us=1_500_000,
@@ -167,16 +164,17 @@ class RandomRuns:
                 *self._about_settings(),
             ]
             return Result(False, False, None, None, self.progress(), limits, tuple(sentences))
-        timeline, text = self.play(found)
-        sentences = [tr("A run breaks {name}. {text}.", name=shown(name), text=shown(text))]
-        if name == "Linearizable Read":  # The checker's text has revision numbers, which the user doesn't see.
-            sentences = [tr("A run breaks {name}: a node answers a read with old data.", name=shown(name))]
-        for variant in [it for rule in RULES for it in rule.variants if it.id in self.off]:
-            sentences.append(tr("`{variant}` means: {sentence}", variant=variant.id, sentence=variant.sentence))
+        timeline, _ = self.play(found)
         if name == LIVENESS:
-            sentences.append(
-                tr("With all rules on, the cluster confirms at least 90% of the last commands in the same run.")
-            )
+            sentences = [
+                tr("A run breaks Liveness. In its last part, a client sends 30 commands: `x=1` to `x=30`."),
+                tr("With all rules on, the cluster confirms at least 90% of the last commands in the same run."),
+            ]
+        else:
+            sentences = [tr("A run breaks {name}: a node answers a read with old data.", name=shown(name))]
+        if len(self.off) > 1:  # The story explains a single variant itself.
+            for variant in [it for rule in RULES for it in rule.variants if it.id in self.off]:
+                sentences.append(tr("`{variant}` means: {sentence}", variant=variant.id, sentence=variant.sentence))
         sentences += self._about_settings()
         sentences.append(
             tr(

@@ -32,8 +32,8 @@ def breaks(variant: str, result: Result | None = None) -> Result:
     for number in range(len(show.beats)):
         show.act(number)
     assert "broken" in [beat.kind for beat in show.beats], variant
+    assert any(" should " in beat.sentence for beat in show.beats if beat.kind == "found.mistake"), variant
     if not needs_clocks(variant):
-        assert "found.mistake" in [beat.kind for beat in show.beats], variant
         assert show.beats[-1].sentence == f"This run breaks the guarantee “{result.property}”.", variant
     return result
 

@@ -81,17 +81,17 @@ def test_only_the_broken_rule_in_its_full_limits_breaks_a_guarantee(variant: str
         ("commit-old-term-by-counting", "Leader Completeness", "The entry is from term 1, but n1 leads term 3."),
         ("count-vote-twice", "Election Safety", "n1 gets another copy of n2's vote."),
         ("append-compacted-again", "Log Matching", "n3 gets a late message from n1."),
-        ("count-vote-twice", "Election Safety", "Here n1 makes a mistake, because a rule is off."),
-        ("stand-without-raising-term", "Election Safety", "Here n1 makes a mistake, because a rule is off."),
+        ("count-vote-twice", "Election Safety", "Here n1 makes a mistake. It should wait for more votes."),
+        ("stand-without-raising-term", "Election Safety", "Here n1 makes a mistake. It should raise its term."),
         ("append-compacted-again", "Log Matching", "is `x=1` on n3, but `x=2` on n1."),
         ("count-vote-twice", "Election Safety", "But a majority needs 3 of 4 votes."),
         ("read-before-own-commit", "Linearizable Read", "n3 lacks entry 1"),
-        ("lease-without-drift", "Linearizable Read", "with old data: `x=8`."),
+        ("lease-without-drift", "Linearizable Read", "with old data: `x=2`."),
         ("lease-without-drift", "Linearizable Read", "n1's lease lasts too long, but n1 trusts it"),
         (
             "commit-past-message",
             "State Machine Safety",
-            "Here n1 makes a mistake, because a rule is off.",
+            "Here n1 makes a mistake. It should not commit entry 1.",
         ),
         ("commit-on-rejection", "State Machine Safety", "their logs differ at entry 1. n1 applies `x=1`."),
         ("quorum-of-the-union", "Leader Completeness", "Its list of voters is: n1, n2, n3 (old) and n1 (new)."),
@@ -135,7 +135,7 @@ def test_a_wrong_membership_change_is_marked_before_its_commit() -> None:
 
     assert (
         "stores a new list of voters"
-        in sentences[sentences.index("Here n1 makes a mistake, because a rule is off.") - 1]
+        in sentences[sentences.index("Here n1 makes a mistake. It should refuse this change.") - 1]
     )
 
 
@@ -144,7 +144,10 @@ def test_a_wrong_match_index_is_marked_before_its_commit() -> None:
     assert timeline is not None
     sentences = [beat.sentence for beat in tell(timeline).beats]
 
-    assert sentences[sentences.index("Here n2 makes a mistake, because a rule is off.") + 1] == "n2 commits `x=2`."
+    assert (
+        sentences[sentences.index("Here n2 makes a mistake. It should not count this answer.") + 1]
+        == "n2 commits `x=2`."
+    )
 
 
 @pytest.mark.parametrize("words", ["n4 says no: it still hears from a leader.", "starts no election", "0 of 30"])
@@ -171,7 +174,7 @@ def test_a_wrong_win_is_marked_before_the_empty_entry() -> None:
     sentences = [beat.sentence for beat in tell(timeline).beats]
 
     assert (
-        sentences[sentences.index("Here n2 makes a mistake, because a rule is off.") - 1]
+        sentences[sentences.index("Here n2 makes a mistake. It should wait for more votes.") - 1]
         == "n2 becomes the leader of term 2."
     )
 
@@ -184,7 +187,7 @@ def test_a_wrong_commit_is_marked_before_the_next_list_of_voters() -> None:
     assert [beat.sentence for beat in tell(timeline).beats[2:6]] == [
         "n1 starts to change the list of voters to: n1, n2, n3, n4, n5.",
         "n1 commits entry 1.",
-        "Here n1 makes a mistake, because a rule is off.",
+        "Here n1 makes a mistake. It should not commit entry 1.",
         "n1 stores a new list of voters: n1, n2, n3, n4, n5.",
     ]
 
@@ -194,7 +197,7 @@ def test_only_a_candidate_that_has_voted_for_another_node_is_said_to_vote_twice(
     assert timeline is not None
 
     assert [beat.sentence for beat in tell(timeline).beats if beat.kind == "found.mistake"] == [
-        "Here n1 makes a mistake, because a rule is off.",
+        "Here n1 makes a mistake. It should raise its term.",
         "Here n2 votes twice in term 0: for n1, and now for itself.",
     ]
 
@@ -215,13 +218,11 @@ def test_a_story_names_the_first_voters_and_each_removed_voter() -> None:
     assert [it[:16] for it in reasons if "This removes" in it] == ["This removes n4.", "This removes n3."]
 
 
-def test_a_vote_on_its_way_is_not_mistaken_for_a_lost_message() -> None:
+def test_a_story_does_not_wait_for_a_vote_that_its_next_beat_counts() -> None:
     timeline = breaks("several-at-once").timeline
     assert timeline is not None
 
-    assert (
-        tell(timeline).beats[0].reason == "n2 votes for n1. n2's vote hasn't arrived yet. n1's message to n3 is lost."
-    )
+    assert tell(timeline).beats[0].reason == "n2 votes for n1. n1's message to n3 is lost."
 
 
 def test_a_variant_about_time_is_not_blamed_in_a_search() -> None:
@@ -317,9 +318,7 @@ def test_a_shortest_run_names_its_limits(variant: str) -> None:
         ("no-pre-vote", "`vote-heeds-leader: false`"),
         ("no-check-quorum", "`check-quorum: true`"),
         ("listen-to-anybody", "`vote-heeds-leader: true`"),
-        ("listen-to-anybody", '"old+new" is'),
         ("learner-refuses-vote", "n3 starts as a learner"),
-        ("learner-refuses-vote", '"old+new" is'),
         ("lease-without-drift", "`clock-drift: 50%`"),
     ],
 )
@@ -336,6 +335,32 @@ def test_the_story_of_a_random_run_names_the_wrong_rule(variant: str, rule: str)
     assert found is not None
 
     assert any(beat.reason.startswith(f"A rule is off, so this happens: {rule}") for beat in tell(found).beats)
+
+
+@pytest.mark.parametrize("variant", SETTINGS)
+def test_a_random_run_marks_its_mistake_and_says_each_thing_once(variant: str) -> None:
+    result = finished(explore((variant,)))
+    assert result.timeline is not None
+    beats = tell(result.timeline).beats
+
+    text = " ".join([*result.sentences, *(f"{it.sentence} {it.reason}" for it in beats)])
+
+    (mistake,) = [it for it in beats if it.kind == "found.mistake"]
+    assert text.count(mistake.reason.partition(": ")[2]) == 1
+    assert text.count(beats[-2].sentence) == 1
+    assert text.count(" of 30 commands") <= 1
+
+
+def test_the_story_of_an_old_answer_shows_both_values_first() -> None:
+    timeline = breaks("lease-without-drift").timeline
+    assert timeline is not None
+
+    *earlier, answer, _, end = tell(timeline).beats
+
+    assert [it.sentence[:14] for it in earlier if "confirms it" in it.sentence] == ["n1 sends `x=2`", "n2 sends `x=3`"]
+    assert answer.sentence.endswith("`x=2`.")
+    assert "`x=3`" in answer.reason
+    assert (end.sentence, end.reason) == ("This run breaks Linearizable Read.", "")
 
 
 def test_a_slow_clock_breaks_the_true_rules_only_with_the_default_drift() -> None:
@@ -406,7 +431,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
 @pytest.mark.parametrize(
     ("arguments", "code", "text"),
     [
-        ("--off vote-twice", 1, "Here n2 makes a mistake, because a rule is off."),
+        ("--off vote-twice", 1, "Here n2 makes a mistake. It should refuse to vote."),
         ("--off acknowledge-past-message", 1, "n1 confirms entry 1, although n2's log is empty."),
         ("--off acknowledge-past-message", 1, "But n2 believes that the entry is also on n1."),
         ("--off read-before-own-commit", 1, "n3 lacks entry 1, but accepts n2 as the leader."),
@@ -431,7 +456,13 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ),
         ("--limit step=message --limit terms=1 --limit depth=3", 0, "only one message at a time"),
         ("--off stand-without-raising-term --property state-machine-safety --limit commands=2", 1, "different command"),
-        ("--off timeout-below-round-trip", 1, "`timeout-below-round-trip` means: "),
+        ("--off no-check-quorum --off no-pre-vote", 1, "`no-pre-vote` means: "),
+        ("--off learner-refuses-vote", 1, "it isn't a voter. The list of voters is: n1, n2.\n  n1 becomes"),
+        ("--off learner-refuses-vote", 1, '"old+new" also lists the old voters: n1 and n2.'),
+        ("--off listen-to-anybody", 1, '"old+new" also lists the old voters: n1, n2, n3 and n4.'),
+        ("--off truncate-without-conflict", 1, "late message from n1. This message has only `x=1`. n2 deletes"),
+        ("--off no-sessions", 1, "n1 commits entry 1 and entry 2."),
+        ("--off no-sessions --limit nodes=1", 1, "Here n1 makes a mistake. It should skip the second copy."),
         ("--off timeout-below-round-trip", 1, "the votes will arrive after the election has ended."),
         ("--off timeout-below-round-trip", 1, "83 terms in a row had no winner. Term 84 begins."),
         ("--reach n1.term==5 --limit terms=1", 0, "The limit `terms=1` allows no higher term than 1."),
@@ -455,10 +486,10 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         (
             "--off commit-old-term-by-counting --property state-machine-safety",
             1,
-            "Here n1 makes a mistake, because a rule is off.",
+            "Here n1 makes a mistake. It should not commit entry 1.",
         ),
         ("--off vote-twice --property at-most-once --limit commands=2 --limit retries=1 --limit depth=5", 0, "No run"),
-        ("--off change-before-own-commit", 1, "Here n1 makes a mistake, because a rule is off."),
+        ("--off change-before-own-commit", 1, "Here n1 makes a mistake. It should refuse this change."),
         ("--off vote-twice --property log-matching --limit commands=2", 1, "A run breaks Log Matching"),
         ("--off vote-twice --property log-matching --limit commands=2", 1, "is `x=2` on n3, but `x=1` on n1."),
         ("--off commit-old-term-by-counting --limit terms=2", 0, "terms=4"),
@@ -466,7 +497,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--off append-compacted-again --limit commands=1 --limit nodes=2 --limit depth=30", 0, "than all leaders"),
         ("--off commit-past-message", 1, "But n2 has already applied `x=2` (term 2) at this index."),
         ("--off change-before-own-commit", 1, "lacks the list of voters “n1, n2, n4”. n2 committed it as entry 1"),
-        ("--off acknowledge-past-message", 1, "and stores it. No message with this entry has reached another node."),
+        ("--off acknowledge-past-message", 1, "the older term 2. No message with this entry has reached another node."),
         ("--off vote-without-comparing --property linearizable-read --limit reads=1", 1, "that `x=1` was done."),
         ("--off vote-twice --property linearizable-read --limit reads=1", 0, "this check can miss an old answer."),
         (

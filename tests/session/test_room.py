@@ -18,6 +18,7 @@ from raftlab.tui.home import HomeScreen
 from raftlab.tui.room import RoomScreen
 from raftlab.web.stage import _row_in_words
 from tests.explore.companions import finished
+from tests.session.test_room_predictions import RUNS
 from tests.tui.screens import SMALL, WIDE, showing, words_on
 from tests.web.reader import Reader
 
@@ -320,7 +321,8 @@ def at_the_end(variant: str, guess: str) -> Room:
         ("read-at-once", "3", "can't happen"),
         ("read-at-once", "6", "doesn't always stay correct"),
         ("forget-vote-at-restart", "2", "can happen, too"),
-        ("stand-without-raising-term", "2", "raftlab doesn't know"),
+        ("stand-without-raising-term", "2", "All this happens in term 0"),
+        ("commit-past-message", "2", "can't happen"),
         ("commit-past-message", "3", "can't happen"),
     ],
 )
@@ -338,7 +340,7 @@ def test_the_end_of_a_run_repeats_the_prediction_and_judges_it(variant: str, gue
                                      pytest.param("count-vote-twice", marks=pytest.mark.soak)])  # fmt: skip
 def test_a_search_finds_each_other_problem_that_the_room_credits(variant: str) -> None:
     assert content().rules[variant].also_breaks
-    for guarantee in content().rules[variant].also_breaks:
+    for guarantee in [it for it in content().rules[variant].also_breaks if (variant, it) not in RUNS]:
         limits = default_limits((variant,))
         limits = limits.changed([f"commands={max(2, limits.commands)}", f"reads={int('Read' in guarantee)}"])
         if guarantee == "Leader Completeness":
@@ -532,16 +534,28 @@ def test_figure_8_explains_the_heartbeat_the_mistake_and_the_last_vote() -> None
     story = " ".join(f"{beat.sentence} {beat.reason}" for beat in player.show.beats)
 
     assert "The heartbeat asks: do you have my entry 1? n3 refuses n1's message" in story
-    assert "n1 makes a mistake, because a rule is off. n1 commits `x=1` from term 1" in story
+    assert "n1 makes a mistake. It should not commit entry 1. n1 commits `x=1` from term 1" in story
     assert "term 4. n3 votes for n2. n2's last entry has a higher term than n3's." in story
     assert story.count("last entry has a higher term") == 1
     assert "Entry 1 is on n1 and n3. The entry is from term 1, but n1 leads term 3." in story
-    assert "n3 deletes `x=1`." in story
+    assert "n2's message makes n3 delete `x=1`. n3 stores `x=2` as entry 1." in story
+    assert "gets a message" not in story
     assert player.show.beats[-1].reason == "n2 leads term 4, but lacks `x=1`. n1 committed it as entry 1 in term 3."
-    assert "n1 deletes `x=1`." in player.show.beats[-2].reason
+    assert player.show.beats[-2].sentence == "n2's message makes n1 delete `x=1`."
     press(room, "enter")
     assert "n1 and n3 had `x=1` from term 1" in room.panel().news
     assert player.show.timeline.state(player.show.beats[-1].position).nodes["n2"].log.last_term == 2
+
+
+def test_figure_8_says_where_its_order_differs_from_the_paper() -> None:
+    room = at_the_end("figure-8", "2")
+    player = room.panel().player
+    assert player is not None
+
+    player.go(next(at for at, it in enumerate(story_of(room)) if it.startswith("n2 gets `x=2`")))
+
+    assert "n2 still leads the older term 2." in player.show.beats[player.beat].reason
+    assert "In the paper, S5 stores its entry earlier" in room.panel().note
 
 
 def test_the_reason_for_the_rule_of_2015_names_the_lists_of_its_run() -> None:
@@ -736,7 +750,8 @@ def test_each_other_problem_that_can_happen_has_an_example() -> None:
         & content().symptoms.keys() - {rule.protects, "Liveness"}
     }
     own = {"change-before-own-commit, Election Safety", "change-before-own-commit, Log Matching"}
-    own |= {"lead-on-in-higher-term, Leader Completeness"}
+    own |= {"lead-on-in-higher-term, Leader Completeness", "stand-without-raising-term, Leader Completeness"}
+    own |= {"commit-old-term-by-counting, Linearizable Read"}
 
     assert pairs == content().examples.keys() - own
 
@@ -754,7 +769,7 @@ WITH_THE_RULE = {
     "stand-without-raising-term": "n2 becomes the leader of term 2",
     "lead-on-in-higher-term": "n1 steps down",
     "vote-without-comparing": "n3 refuses to vote: n2's log is behind",
-    "append-without-comparing": "n1 deletes `x=1`. n1 stores `x=2` as entry 1. n1 stores `x=3`",
+    "append-without-comparing": "n1 delete `x=1`. n1 stores `x=2` as entry 1. n1 stores `x=3`",
     "truncate-without-conflict": "late message from n1. The message has only",
     "commit-past-message": "names no previous entry. n1 steps down.",
     "acknowledge-past-message": "without entries. n1 steps down. n2's log is empty",
@@ -955,7 +970,7 @@ def test_a_candidate_that_follows_a_leader_is_said_to_get_its_votes_too_late() -
 def test_a_candidate_beside_a_leader_is_described_as_a_candidate() -> None:
     player = at_the_end("no-pre-vote", "1").panel().player
     assert player is not None
-    shown = player.show.act(6).end
+    shown = player.show.act(7).end
 
     words = [next(_row_in_words(row, shown)) for row in shown.rows]
 
@@ -970,7 +985,7 @@ def test_a_refusal_that_never_reaches_the_asking_node_is_not_told() -> None:
 
 
 def test_a_saving_that_leaves_out_an_entry_says_why() -> None:
-    assert "this saving began before" in " ".join(story_of(at_the_end("acknowledge-before-fsync", "1")))
+    assert "after the saving began" in " ".join(story_of(at_the_end("acknowledge-before-fsync", "1")))
 
 
 @pytest.mark.parametrize(("secret", "keys"), [("read-at-once", "u"), ("vote-twice", "n 1 enter")])

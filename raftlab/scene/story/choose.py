@@ -11,7 +11,7 @@ from msgspec import Struct
 from raftlab.core import events as e
 from raftlab.core.commands import SetTimer
 from raftlab.core.log import UNKNOWN
-from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
+from raftlab.core.origin import LIVE_ETCD, OWN_RAFT, RANDOM_RUN
 from raftlab.language import LANGUAGE, sentences, shown, tr, tr_count
 from raftlab.scene.evidence import first_proven
 from raftlab.scene.reach import config_of, longer_logs, loses_all, members, reached, runs, sides, weakest
@@ -21,6 +21,7 @@ from raftlab.scene.story.entries import Entries
 from raftlab.scene.story.faults import Faults
 from raftlab.scene.story.found import found_beats, is_found
 from raftlab.scene.story.lines import WRITTEN, add_lines, follow
+from raftlab.scene.story.mistakes import add_timing_mistake
 from raftlab.scene.story.others import Clients, Members, Others
 from raftlab.scene.story.walk import Commits, Walk
 from raftlab.scene.story.words import ABOUT, ONE_ENTRY, SEVERAL, TEXTS, list_or_count, tight
@@ -135,7 +136,10 @@ def tell(
         return Story(_explain_terms(_written(_whole_elections(found, beats), cluster), timeline), walk.commits)
     if is_complete:
         beats = _whole_elections(found, [it for it in found if it in beats or it.kind == "entry.more"])
-    return Story(_written(beats, cluster), walk.commits)
+    beats = _written(beats, cluster)
+    if timeline.header.scenario == RANDOM_RUN and len(cluster.off) == 1 and not start and damage_in(timeline, end):
+        add_timing_mistake(beats, *cluster.off)
+    return Story(beats, walk.commits)
 
 
 def _first_sentence_and_rest(text: str) -> list[str]:
@@ -159,14 +163,12 @@ def _damage_facts(timeline: Timeline, found: list[Beat], damage: int, end: int) 
     """Return the facts of the last beat of a run that breaks a guarantee. They say what has happened."""
     broken = timeline.event(damage)
     assert isinstance(broken, e.InvariantBroken)
-    told = (it.facts["text"] for it in found if it.kind == "broken" and it.position == damage)
-    what = next(told, tr("{sentence}.", sentence=shown(broken.text)))
+    told = next((it for it in found if it.kind == "broken" and it.position == damage), None)
     verdict = tr("This run breaks {invariant}.", invariant=shown(broken.invariant))
-    if broken.invariant == "Liveness":  # The beat before this one already has the numbers.
+    if told and (broken.invariant == "Liveness" or timeline.time_of(end) == broken.at_us):
+        told.weight = WRITTEN - 1  # This beat says what has happened, so the story must keep it.
         return {"text": verdict, "because": ""}
-    if timeline.time_of(end) == broken.at_us:
-        first, *rest = _first_sentence_and_rest(what)
-        return {"text": first, "because": sentences(*rest, verdict)}
+    what = told.facts["text"] if told else tr("{sentence}.", sentence=shown(broken.text))
     return {"text": verdict, "because": tr("This happened earlier: {sentence}", sentence=what)}
 
 
@@ -419,6 +421,8 @@ def _lift_causes(found: list[Beat]) -> None:
             asked = [it for it in earlier if it.kind == "read.ask" and it.facts["key"] == beat.facts["key"]]
             # The client may have asked another node, which has forwarded the read.
             causes.append([it for it in asked if it.facts["node"] == node] or asked)
+        if beat.kind == "broken":  # For example, an old answer makes sense only after the commit that it misses.
+            causes.append([it for it in earlier if it.kind == "entry.can" and node not in (None, it.facts["node"])])
         if beat.kind == "conf.yes":
             # If a beat says that the confirmations aren't enough, a later beat must show the missing ones.
             later = (it for it in found if it.kind == beat.kind and it.position > beat.position)

@@ -3,24 +3,24 @@
 from __future__ import annotations
 
 from itertools import pairwise
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
-from raftlab.core.errors import RaftlabError
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, UNKNOWN, UP, Config
 from raftlab.core.origin import FOUND_RUN
-from raftlab.core.rulebook import RULES
 from raftlab.core.rulebook.rule import GUARANTEES
 from raftlab.core.widths import cells
 from raftlab.language import sentences, shown, tr, tr_as, tr_count
 from raftlab.scene.story.beat import Beat
+from raftlab.scene.story.mistakes import add_mistakes
+from raftlab.scene.story.node_step import NodeStep
 from raftlab.scene.story.words import entry_name, list_or_count, tight
 from raftlab.view.message_words import is_heartbeat
 from raftlab.view.quorum import majority, voters_of
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
+    from collections.abc import Iterable, Iterator
 
     from raftlab.core.log import Entry, Log
     from raftlab.core.model import Node
@@ -30,7 +30,6 @@ LONGEST_REASON: Final = 85
 _LATE_US: Final = 15_000
 """In a run from a search, a normal message needs about 10 ms."""
 _REQUESTS: Final = (m.RequestVote, m.AppendEntries, m.InstallSnapshot)
-Kind = TypeVar("Kind", bound=e.Event)
 
 
 def is_found(timeline: Timeline, stop: int) -> bool:
@@ -49,7 +48,7 @@ def found_beats(timeline: Timeline, stop: int) -> list[Beat]:
     beats = _told(steps, has_details=is_reach)
     findings = [broken for step in steps for broken in step.all(e.InvariantBroken)]
     if findings or is_reach:
-        _add_mistakes(steps, beats)
+        add_mistakes(steps, beats)
     # One step can break several invariants. The story ends with the invariant that the search has reported.
     for broken in ([it for it in findings if it.invariant == timeline.header.found] or findings)[-1:]:
         beats.append(broken_beat(timeline, stop - 1, broken))
@@ -69,6 +68,8 @@ def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) ->
     reason = tr("{sentence}.", sentence=shown(broken.text))
     if broken.invariant == "Linearizable Read":
         reason = _old_answer(timeline, position)
+    elif broken.invariant == "At Most Once":  # The checker's text names the client, but the story doesn't.
+        reason = tr("The client has repeated one request, and {name} applies it twice.", name=broken.node)
     elif broken.invariant == "Leader Completeness":  # A lost command is easier to understand than other entries.
         found = sorted(_lacking_entries(timeline, position), key=lambda it: it[0].kind != "normal")
     elif broken.invariant == "Log Matching" and broken.node:
@@ -218,7 +219,9 @@ def _told(steps: list[NodeStep], *, is_on_time: bool = False, has_details: bool 
         notes = list(dict.fromkeys(beat.facts["notes"]))
         if beat.facts.get("misses_leader"):  # Otherwise the reader wonders why the old leader doesn't step down.
             notes.append(missing[0])
-        for note in [it for it in (*missing, *_votes_on_their_way(beat, steps)) if it not in notes]:
+        # In a found run, the next beats show what a vote does. So only a vote that comes after them needs a note.
+        votes = _votes_on_their_way(beat, steps, beat.at_us if is_on_time else beats[-1].at_us)
+        for note in [it for it in (*missing, *votes) if it not in notes]:
             if not notes or cells(tight(sentences(*notes, note))) <= LONGEST_REASON:
                 notes.append(note)
         # Lost messages come last. Otherwise "The votes haven't arrived yet" seems to be about a lost message.
@@ -226,48 +229,13 @@ def _told(steps: list[NodeStep], *, is_on_time: bool = False, has_details: bool 
     return beats
 
 
-def _votes_on_their_way(beat: Beat, steps: list[NodeStep]) -> Iterator[str]:
-    """Yield a sentence if all votes of a beat are still in the network. It explains why the bar doesn't count them."""
+def _votes_on_their_way(beat: Beat, steps: list[NodeStep], at_us: int) -> Iterator[str]:
+    """Yield a sentence if all votes of a beat are in the network at `at_us`. It explains why the bar lacks them."""
     voters = [it for it in steps if it.start in beat.facts["arrivals"] and it.all(e.VoteGranted)]
     votes = [it for step in voters for it in step.all(e.MessageSent) if isinstance(it.message, m.RequestVoteReply)]
-    if voters and sum(it.fate == "deliver" and (it.due_us or 0) > beat.at_us for it in votes) == len(voters):
+    if voters and sum(it.fate == "deliver" and (it.due_us or 0) > at_us for it in votes) == len(voters):
         one = tr("{name}'s vote hasn't arrived yet.", name=voters[0].name)
         yield one if len(voters) == 1 else tr("The votes haven't arrived yet.")
-
-
-class NodeStep:
-    """The events of one step of a node. `before` and `after` are the node's states before and after the step."""
-
-    def __init__(self, timeline: Timeline, start: int, stop: int) -> None:
-        self.timeline, self.start, self.last = timeline, start, stop - 1
-        self.events = timeline.events(start, stop)
-        self.at_us = self.events[0].at_us
-        self.name = next((event.node for event in self.events if event.node), "")
-        self.before = timeline.state(start - 1).nodes[self.name]
-        self.after = timeline.state(self.last).nodes[self.name]
-
-    def all(self, kind: type[Kind]) -> list[Kind]:
-        """Return the events of one kind."""
-        return [event for event in self.events if isinstance(event, kind)]
-
-    def leads_on(self) -> bool:
-        """Return whether a leader takes a higher term and stays the leader. Only a broken rule allows this."""
-        return self.before.role is self.after.role is LEADER and self.after.current_term > self.before.current_term
-
-    def loses_messages_to(self) -> list[str]:
-        """Return the nodes that get none of their messages from this step. Ignore a new leader's first messages."""
-        sent = [] if self.all(e.BecameLeader) else self.all(e.MessageSent)
-        return sorted({it.to for it in sent} - {it.to for it in sent if it.fate == "deliver"})
-
-    def new_entries(self) -> list[Entry]:
-        """Return the entries that the node stores."""
-        several = [entry for event in self.all(e.EntriesAppended) for entry in event.entries]
-        return several + [event.entry for event in self.all(e.EntryAppended)]
-
-    def beat(self, sentence: str, *notes: str, kind: str = "found", **facts: Any) -> Beat:
-        """Return a beat about this step. Later, `_told` builds its reason from the `notes`."""
-        facts = {"node": self.name, "start": self.start, "arrivals": [], "notes": list(notes), **facts}
-        return Beat(kind, self.last, self.at_us, facts, 99, tight(sentence))
 
 
 def _tell(step: NodeStep, beats: list[Beat], *, is_on_time: bool, has_details: bool) -> None:
@@ -277,6 +245,8 @@ def _tell(step: NodeStep, beats: list[Beat], *, is_on_time: bool, has_details: b
         words = _own_step(step, has_timers=not is_on_time)
         if words:
             sends, leaders = range(step.start, step.last + 1), step.timeline.state(step.start).leaders()
+            if step.all(e.ClientAsked) and not is_on_time:
+                words = (words[0], *_old_leader(step.before, leaders), *words[1:])
             misses_leader = any(it.name in step.loses_messages_to() for it in leaders)
             beats.append(step.beat(*words, missing=list(_missing(step)), sends=sends, misses_leader=misses_leader))
     else:
@@ -289,8 +259,20 @@ def _tell(step: NodeStep, beats: list[Beat], *, is_on_time: bool, has_details: b
             beats[-1].facts["notes"] += notes
         elif notes or is_copy or (isinstance(first.message, _REQUESTS) and not is_on_time):
             is_late = not is_on_time and step.at_us - step.timeline.event(cause).at_us > _LATE_US
-            beats.append(step.beat(_arrival(first, is_copy=is_copy, is_late=is_late), *notes, arrivals=[step.start]))
+            sentence = _arrival(step, first, is_copy=is_copy, is_late=is_late)
+            if is_late and isinstance(first.message, m.AppendEntries) and first.message.entries:
+                notes.insert(0, tr("This message has only {entries}.", entries=_named(first.message.entries)))
+            elif not (is_copy or is_late):  # The sentence already names the deleted entries.
+                told = tr("{name} deletes {entries}.", name=step.name, entries=_deleted(step))
+                notes = [it for it in notes if it != told]
+            beats.append(step.beat(sentence, *notes, arrivals=[step.start]))
     beats += _results(step)
+
+
+def _old_leader(node: Node, leaders: Iterable[Node]) -> Iterator[str]:
+    """Yield a sentence if a node leads an older term than another node. It explains why the node serves a client."""
+    if node.role is LEADER and any(it.current_term > node.current_term for it in leaders):
+        yield tr("{name} still leads the older term {term}.", name=node.name, term=node.current_term)
 
 
 def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
@@ -365,7 +347,7 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
     for done in step.all(e.FsyncDone):
         saved = node.log.between(step.before.durable_index + 1, done.up_to)
         later = node.log.between(node.durable_index + 1, node.log.last_index)
-        not_saved = tr("The disk still lacks {entries}, because this saving began before {name} changed its log.")
+        not_saved = tr("{name} stored {entries} after the saving began. So the disk still lacks {entries}.")
         return (
             tr("{name} saves {entries} on its disk.", name=name, entries=_named(saved))
             if saved
@@ -443,7 +425,8 @@ def _missing(step: NodeStep) -> Iterator[str]:
             yield tr("{name} sends nothing to {peer}: it still waits for an answer.", name=step.name, peer=peer)
 
 
-def _arrival(event: e.MessageReceived, *, is_copy: bool, is_late: bool) -> str:
+def _arrival(step: NodeStep, event: e.MessageReceived, *, is_copy: bool, is_late: bool) -> str:
+    """Return the sentence for a message that has a beat of its own. Name what is special about the message."""
     name, sender, message = event.node, event.sender, event.message
     if is_copy and isinstance(message, m.RequestVoteReply) and message.granted:
         return tr("{name} gets another copy of {sender}'s vote.", name=name, sender=sender)
@@ -451,9 +434,21 @@ def _arrival(event: e.MessageReceived, *, is_copy: bool, is_late: bool) -> str:
         return tr("{name} gets another copy of an old message from {sender}.", name=name, sender=sender)
     if is_late:
         return tr("{name} gets a late message from {sender}.", name=name, sender=sender)
+    if entries := _deleted(step):
+        return tr("{sender}'s message makes {name} delete {entries}.", sender=sender, name=name, entries=entries)
+    if message and is_heartbeat(message) and any(it.reason == "log" for it in step.all(e.AppendRefused)):
+        return tr("{sender}'s heartbeat shows that {name}'s log is different.", sender=sender, name=name)
+    if isinstance(message, m.RequestVote):
+        return tr("{name} gets a vote request from {sender}.", name=name, sender=sender)
     if isinstance(message, (*_REQUESTS, m.ReadIndex)):
         return tr("{name} gets a message from {sender}.", name=name, sender=sender)
     return tr("{name} gets an answer from {sender}.", name=name, sender=sender)
+
+
+def _deleted(step: NodeStep) -> str:
+    """Return the names of the entries that the node deletes, or "" if it deletes nothing."""
+    log = step.before.log
+    return next((_named(log.between(it.from_index, log.last_index)) for it in step.all(e.LogTruncated)), "")
 
 
 def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
@@ -518,17 +513,14 @@ def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
             log = step.timeline.state(step.start).nodes[it.peer].log
             if it.match_index > log.snapshot_index and log.term_at(it.match_index) != new.log.term_at(it.match_index):
                 yield tr(
-                    "{name} now wrongly believes that the follower's log matches its own up to entry {match_index}.",
+                    "{name} now wrongly believes that {peer}'s log matches its own up to entry {match_index}.",
+                    peer=it.peer,
                     name=name,
                     match_index=it.match_index,
                 )
         return
-    for deleted in step.all(e.LogTruncated):
-        yield tr(
-            "{name} deletes {entries}.",
-            name=name,
-            entries=_named(old.log.between(deleted.from_index, old.log.last_index)),
-        )
+    if deleted := _deleted(step):
+        yield tr("{name} deletes {entries}.", name=name, entries=deleted)
     for entry in step.new_entries():
         what = entry_name(entry)
         yield (
@@ -749,90 +741,6 @@ def _commit_sentence(step: NodeStep, entries: Iterable[Entry]) -> str:
     return tr("{name} commits {entries}.", name=step.name, entries=_named(new or entries))
 
 
-def _add_mistakes(steps: list[NodeStep], beats: list[Beat]) -> None:
-    """Add a "makes a mistake" beat for each broken rule, at a step in which correct Raft would act differently."""
-    off = steps[0].timeline.header.modified if steps else ()
-    for variant in [it for rule in RULES for it in rule.variants if it.id in off]:
-        for step, correct in _wrong_steps(steps, off, variant.id).items():
-            own = [it for it in beats if it.facts["start"] <= step.start <= it.position]
-            # Show the mistake before the beats that follow from it.
-            place = next((beats.index(it) + 1 for it in own if _is_wrong(it, step, correct)), len(beats))
-            beat, facts = (own or [step.beat("")])[0], {"node": step.name, "start": step.start}
-            reason = tr("This is the mistake: {sentence}", sentence=variant.sentence)
-            beats.insert(place, Beat("found.mistake", beat.position, beat.at_us, facts, 99, _mistake(step), reason))
-
-
-def _is_wrong(beat: Beat, step: NodeStep, correct: list[e.Event]) -> bool:
-    """Return whether a beat shows a win, or a match index, commit or change that the `correct` events don't have."""
-    right = {it.match_index for it in correct if isinstance(it, e.ProgressChanged)}
-    right |= {0, *(it.match_index for it in step.before.progress.values())}
-    if any(it.match_index not in right for it in step.all(e.ProgressChanged)):
-        return True
-    kinds = set(map(type, correct))
-    is_wrong_commit = "is_commit" in beat.facts and e.CommitAdvanced not in kinds
-    return beat.kind == "elect.win" or is_wrong_commit or e.ConfigRefused in kinds
-
-
-def _mistake(step: NodeStep) -> str:
-    """Return the sentence for a step with a mistake. A candidate's own vote has no other sentence, so name it here."""
-    name, term, other = step.name, step.before.current_term, step.before.voted_for
-    if step.all(e.BecameCandidate) and step.after.current_term == term and other not in (None, name):
-        text = tr("Here {name} votes twice in term {term}: for {other}, and now for itself.")
-        return text.format(name=name, term=term, other=other)
-    return tr("Here {name} makes a mistake, because a rule is off.", name=name)
-
-
-def _wrong_steps(steps: list[NodeStep], off: tuple[str, ...], variant: str) -> dict[NodeStep, list[e.Event]]:
-    """Find the important steps in which a variant makes its mistake. Map each step to the events of correct Raft."""
-    others = tuple(it for it in off if it != variant)
-    correct: dict[NodeStep, list[e.Event]] = {}
-    for step in steps:
-        real, again, with_rule = _outcome(step.after, step.events), _played(step, off), _played(step, others)
-        # A replay proves a mistake only if it can repeat the real step, and this one rule changes the outcome.
-        if again and with_rule and _outcome(*again) == real != _outcome(*with_rule):
-            correct[step] = with_rule[1]
-    wrong = list(correct)
-    restarts = {it.name: it.start for it in steps if it.all(e.NodeRestarted)}
-    # A shortest run has no needless restart. So the important mistake is probably on the node that restarts.
-    last = ([it for it in wrong if it.start <= restarts.get(it.name, 0)] or wrong)[-1:]
-    return {it: correct[it] for it in wrong if it in last or _matters(it, correct[it])}
-
-
-def _outcome(node: Node, events: Sequence[e.Event]) -> tuple[object, ...]:
-    """Return what a step achieves. Leave out timers, sessions and heartbeats: a difference there is no mistake yet."""
-    # The rule `send_heartbeat` can also send entries again.
-    sends = [it for it in events if isinstance(it, e.MessageSent) and it.rule != "send_heartbeat"]
-    sent = [(it.to, it.message) for it in sends if not is_heartbeat(it.message)]
-    answers = [it.value for it in events if isinstance(it, e.ReadAnswered)]
-    matches = {peer: it.match_index for peer, it in node.progress.items()}
-    election = (node.status, node.role, node.current_term, node.voted_for, node.config)
-    return election, node.log, node.commit_index, node.machine.items(), matches, sent, answers
-
-
-def _matters(step: NodeStep, correct: list[e.Event]) -> bool:
-    """Return whether a mistake causes a wrong term, vote, leader, commit or change. Others can be harmless."""
-    if step.all(e.BecameCandidate) and step.after.current_term == step.before.current_term:
-        return True
-    kinds = set(map(type, correct))
-    return e.ConfigRefused in kinds or any(
-        step.all(it) and it not in kinds for it in (e.VoteGranted, e.BecameLeader, e.CommitAdvanced)
-    )
-
-
-def _played(step: NodeStep, off: tuple[str, ...]) -> tuple[Node, list[e.Event]] | None:
-    """Replay a step with the rules in `off` turned off. Return the node and its events, or None if the replay fails."""
-    from raftlab.engine import Rules  # We import this late, because other stories don't need the engine.
-    from raftlab.sim import Simulation
-
-    events: list[e.Event] = []
-    before = step.timeline.state(step.start - 1)
-    try:
-        simulation = Simulation.resume(before, events.append, done=step.events[:1], rules=Rules(off))
-    except (AssertionError, IndexError, KeyError, RaftlabError):
-        return None  # Even correct rules can fail if the state is already broken, or comes from a damaged file.
-    return simulation.cluster.nodes[step.name], events
-
-
 def _voters(config: Config) -> str:
     """Return the names of the voters as one text. For a joint configuration, name both lists."""
     new = ", ".join(config.voters)
@@ -841,4 +749,7 @@ def _voters(config: Config) -> str:
 
 def _named(entries: Iterable[Entry]) -> str:
     """Return the names of some entries as one text, such as "`x=1` and entry 2"."""
-    return list_or_count([entry_name(entry) for entry in dict.fromkeys(entries)] or [tr_as("entries", "nothing")], 99)
+    names = {entry: entry_name(entry) for entry in entries}
+    if len(set(names.values())) < len(names):  # A client has repeated its command.
+        names = {entry: tr("entry {index}", index=entry.index) for entry in names}
+    return list_or_count(list(names.values()) or [tr_as("entries", "nothing")], 99)

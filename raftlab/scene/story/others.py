@@ -61,10 +61,12 @@ class Members:
             old = config.outgoing
             # In etcd, this entry is already committed, and that needed only a majority of the old voters.
             kind = "conf.both" if walk.cluster.parameters.config_on == "apply" else "conf.joint"
-            walk.note(
+            beat = walk.note(
                 kind, node=event.node, n=len(old), need=majority(len(old)), n2=n, need2=need, old=old,
                 new=config.voters, index=event.index, list=list_or_count(config.voters, 5),
             )  # fmt: skip
+            if walk.cluster.off:  # The usual reason names the majorities, and a broken rule can make them false.
+                beat.reason = tr('The entry "old+new" also lists the old voters: {old}.', old=list_or_count(old, 5))
             self._joint, self._counted = (event.index, config) if kind == "conf.joint" else None, []
         else:
             before = voters_of(walk.before.config) or self._voters

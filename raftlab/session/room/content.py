@@ -18,6 +18,7 @@ class Switch(Struct, frozen=True):
     the last election, and this text says why.
     `with_rule` says what the rule does in the same run. `remarks` replaces the reasons of some
     beats in the run with the rule on, because a story can't tell what a node doesn't do. Beats count from 0.
+    `asides` has a text below some beats of the bad run, for example to compare this run with the Raft paper.
     The user can repeat the search with the rule on. `on_limits` changes the limits of this second search, for example
     to allow one more command. `on_note` explains this change to the user.
     `also_breaks` lists more guarantees that can break without the rule. The variant's own scenario doesn't break them.
@@ -31,6 +32,7 @@ class Switch(Struct, frozen=True):
     mistake: str = ""
     goes_on: str = ""
     remarks: dict[int, str] = {}
+    asides: dict[int, str] = {}
     also_breaks: tuple[str, ...] = ()
     on_limits: tuple[str, ...] = ()
     on_note: str = ""
@@ -123,7 +125,8 @@ def content() -> Content:
     for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"], *found["safe"], *stages):
         item |= {key: tr(item[key]) for key in texts if key in item}
     for item in found["rules"].values():
-        item["remarks"] = {beat: tr(text) for beat, text in item.get("remarks", {}).items()}
+        for key in ("remarks", "asides"):
+            item[key] = {beat: tr(text) for beat, text in item.get(key, {}).items()}
     for item in found["experiments"]:
         item["purposes"] = {move: tr(text) for move, text in item.get("purposes", {}).items()}
     found["words"] = [tr(text) for text in found["words"]]

@@ -11,7 +11,6 @@ from raftlab.explore.result import ABOUT_STATES
 from raftlab.explore.two_runs import two_runs, without_mistake
 from raftlab.language import sentences, shown, tr
 from raftlab.scene.scene import Show
-from raftlab.session.experiment import VARIANTS
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.session.room.content import content, harm_of
@@ -149,6 +148,7 @@ class Trial:
             # The verdict and the reason for the rule don't fit together in a small terminal.
             text, main = self._judged(text), Button(tr("Next"), self._toggle_why, "enter")
         else:
+            text = paragraphs(self._rule.asides.get(player.beat, ""), text)
             self._shows_why = False  # On the site, the reader can click an earlier picture.
         if self._shows_why:
             text = ""
@@ -189,17 +189,14 @@ class Trial:
             name = tr("Liveness means that the cluster keeps working.")
         if self._broken == self._guess:
             return sentences(prediction, tr("**You were right.**"), name)
-        # The lists below don't have every possible effect. So a prediction that isn't listed can still be right.
-        verdict = tr("**raftlab doesn't know whether that can happen, too.** It has tried only some runs.")
-        if self._guess == "Liveness":  # not for people
+        examples, guess = content().examples, self._guess
+        if guess == "Liveness":  # not for people
             verdict = tr("**No, the data doesn't always stay correct.** Without this rule, clients can get wrong data.")
-        elif self._guess in (*VARIANTS[self._variant].breaks, *self._rule.also_breaks):
-            examples, guess = content().examples, self._guess
+        elif safe := next((it for it in content().safe if self._variant in it.rules and guess in it.guarantees), None):
+            verdict = sentences(tr("**That can't happen here.**"), safe.why)
+        else:  # A test checks that each other prediction can come true.
             example = examples.get(f"{self._variant}, {guess}") or examples[f"{self._rule.protects}, {guess}"]
             verdict = tr("**That can happen, too.** An example: {example}", example=example)
-        for it in content().safe:
-            if self._variant in it.rules and self._guess in it.guarantees:
-                verdict = sentences(tr("**That can't happen here.**"), it.why)
         symptom = content().symptoms.get(self._broken, "")
         return paragraphs(
             sentences(prediction, verdict), sentences(tr("**This run shows a different problem.**"), symptom, name)

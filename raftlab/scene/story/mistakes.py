@@ -1,0 +1,183 @@
+"""Mark the moment at which a missing rule matters, and say what a correct node does at this moment."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from raftlab.core import events as e
+from raftlab.core.errors import RaftlabError
+from raftlab.core.messages import AppendEntriesReply
+from raftlab.core.model import FOLLOWER, UP
+from raftlab.core.rulebook import RULES
+from raftlab.language import sentences, tr
+from raftlab.scene.story.beat import Beat
+from raftlab.view.message_words import is_heartbeat
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from raftlab.core.model import Node
+    from raftlab.scene.story.node_step import NodeStep
+
+Played = tuple["Node", list[e.Event]]
+"""A replayed step gives the node's new state and the events of the step."""
+
+_VARIANTS: Final = {variant.id: variant for rule in RULES for variant in rule.variants}
+_ABOUT_TIMING: Final = {
+    "same-timeout": ("elect.split", tr("Its timeout should be random.")),
+    "timeout-below-round-trip": ("elect.split", tr("Its timeout should be longer.")),
+    "no-pre-vote": ("elect.start", tr("It should use PreVote first.")),
+    "no-check-quorum": ("entry.wait", tr("It should have stepped down.")),
+    "listen-to-anybody": ("down.term", tr("It should ignore vote requests.")),
+    "learner-refuses-vote": ("elect.no", tr("It should vote anyway.")),
+    "lease-without-drift": ("broken", tr("Its lease should have ended.")),
+}
+"""In the random run for each of these variants, the first beat of this kind shows the mistake."""
+
+
+def add_timing_mistake(beats: list[Beat], variant: str) -> None:
+    """Add a "makes a mistake" beat to the story of a random run that a search has found for one variant."""
+    kind, correction = _ABOUT_TIMING.get(variant, ("", ""))
+    for beat in [it for it in beats if it.kind == kind][:1]:
+        name = beat.facts["nodes"][0] if kind == "elect.no" else beat.facts["node"]
+        mistake = _beat(beat, name, _corrected(name, correction), variant)
+        for it in beats:
+            it.reason = "" if it.reason == mistake.reason else it.reason
+        beats.insert(beats.index(beat) + 1, mistake)
+
+
+def _beat(cause: Beat, name: str, sentence: str, variant: str) -> Beat:
+    reason = tr("A rule is off, so this happens: {sentence}", sentence=_VARIANTS[variant].sentence)
+    return Beat("found.mistake", cause.position, cause.at_us, {"node": name}, 99, sentence, reason)
+
+
+def _corrected(name: str, correction: str) -> str:
+    return sentences(tr("Here {name} makes a mistake.", name=name), correction)
+
+
+def add_mistakes(steps: list[NodeStep], beats: list[Beat]) -> None:
+    """Add a "makes a mistake" beat for each broken rule, at a step in which correct Raft would act differently."""
+    off = steps[0].timeline.header.modified if steps else ()
+    for variant in [it for it in _VARIANTS if it in off]:
+        for step, (right, correct) in _wrong_steps(steps, off, variant).items():
+            own = [it for it in beats if it.facts["start"] <= step.start <= it.position]
+            # Show the mistake before the beats that follow from it.
+            place = next((beats.index(it) + 1 for it in own if _is_wrong(it, step, correct)), len(beats))
+            mistake = _beat((own or [step.beat("")])[0], step.name, _mistake(step, right, correct), variant)
+            mistake.facts["start"] = step.start
+            beats.insert(place, mistake)
+
+
+def _is_wrong(beat: Beat, step: NodeStep, correct: list[e.Event]) -> bool:
+    """Return whether a beat shows a win, or a match index, commit or change that the `correct` events don't have."""
+    right = {it.match_index for it in correct if isinstance(it, e.ProgressChanged)}
+    right |= {0, *(it.match_index for it in step.before.progress.values())}
+    if any(it.match_index not in right for it in step.all(e.ProgressChanged)):
+        return True
+    kinds = set(map(type, correct))
+    is_wrong_commit = "is_commit" in beat.facts and e.CommitAdvanced not in kinds
+    return beat.kind == "elect.win" or is_wrong_commit or e.ConfigRefused in kinds
+
+
+def _mistake(step: NodeStep, right: Node, correct: list[e.Event]) -> str:
+    """Return the sentence for a step with a mistake. A candidate's own vote has no other sentence, so name it here."""
+    name, term, other = step.name, step.before.current_term, step.before.voted_for
+    if step.all(e.BecameCandidate) and step.after.current_term == term and other not in (None, name):
+        text = tr("Here {name} votes twice in term {term}: for {other}, and now for itself.")
+        return text.format(name=name, term=term, other=other)
+    return _corrected(name, _correction(step, right, correct))
+
+
+def _correction(step: NodeStep, right: Node, correct: list[e.Event]) -> str:
+    """Return a sentence for the first difference between a step and its `correct` events.
+
+    `right` is the node after these events. Causes come before their effects in the list of differences.
+    Return "" if the list lacks the difference.
+    """
+    node, real, wanted = step.after, set(map(type, step.events)), set(map(type, correct))
+    extra, missing = real - wanted, wanted - real
+    counts_more = any(it.match_index > right.progress.get(peer, it).match_index for peer, it in node.progress.items())
+    differences = (
+        (node.status is UP and right.status is not UP, tr("It should refuse to start.")),
+        (right.current_term > node.current_term, tr("It should raise its term.")),
+        (e.BecameFollower in missing and node.role is not FOLLOWER, tr("It should become a follower.")),
+        (e.NodeRestarted in real and right.voted_for != node.voted_for, tr("It should remember its vote.")),
+        (e.VoteGranted in extra, tr("It should refuse to vote.")),
+        (e.VoteGranted in missing, tr("It should vote anyway.")),
+        (e.BecameLeader in extra, tr("It should wait for more votes.")),
+        (e.MessageHeld in missing, tr("It should wait for its disk.")),
+        (e.ConfigRefused in missing, tr("It should refuse this change.")),
+        (e.AppendRefused in missing, tr("It should refuse this message.")),
+        (e.LogTruncated in extra, tr("It should delete nothing.")),
+        (counts_more, tr("It should not count this answer.")),
+        (node.log == right.log and node.config != right.config, tr("It should use its newest list.")),
+        (node.commit_index > right.commit_index, tr("It should not commit entry {index}.", index=node.commit_index)),
+        (bool(extra & {e.EntryAppended, e.EntriesAppended}), tr("It should store nothing.")),
+        (e.ReadAnswered in extra, tr("It should not answer yet.")),
+        (_confirmed(step.events) > _confirmed(correct), tr("It should confirm fewer entries.")),
+        (_applies_twice(step), tr("It should skip the second copy.")),
+    )
+    return next((words for differs, words in differences if differs), "")
+
+
+def _applies_twice(step: NodeStep) -> bool:
+    return any(it.invariant == "At Most Once" for it in step.all(e.InvariantBroken))
+
+
+def _confirmed(events: Sequence[e.Event]) -> int:
+    """Return the last index that a follower confirms in these events, or 0."""
+    sent = [it.message for it in events if isinstance(it, e.MessageSent)]
+    return max((it.match_index for it in sent if isinstance(it, AppendEntriesReply) and it.success), default=0)
+
+
+def _wrong_steps(steps: list[NodeStep], off: tuple[str, ...], variant: str) -> dict[NodeStep, Played]:
+    """Find the important steps in which a variant makes its mistake. Map each step to what correct Raft does."""
+    if variant == "no-sessions":  # A replay can't show this mistake, because the nodes have stored no sessions.
+        return {it: (it.after, it.events) for it in steps if _applies_twice(it)}
+    others = tuple(it for it in off if it != variant)
+    correct: dict[NodeStep, Played] = {}
+    for step in steps:
+        real, again, with_rule = _outcome(step.after, step.events), _played(step, off), _played(step, others)
+        # A replay proves a mistake only if it can repeat the real step, and this one rule changes the outcome.
+        if again and with_rule and _outcome(*again) == real != _outcome(*with_rule):
+            correct[step] = with_rule
+    wrong = list(correct)
+    restarts = {it.name: it.start for it in steps if it.all(e.NodeRestarted)}
+    # A shortest run has no needless restart. So the important mistake is probably on the node that restarts.
+    last = ([it for it in wrong if it.start <= restarts.get(it.name, 0)] or wrong)[-1:]
+    return {it: correct[it] for it in wrong if it in last or _matters(it, correct[it][1])}
+
+
+def _outcome(node: Node, events: Sequence[e.Event]) -> tuple[object, ...]:
+    """Return what a step achieves. Leave out timers, sessions and heartbeats: a difference there is no mistake yet."""
+    # The rule `send_heartbeat` can also send entries again.
+    sends = [it for it in events if isinstance(it, e.MessageSent) and it.rule != "send_heartbeat"]
+    sent = [(it.to, it.message) for it in sends if not is_heartbeat(it.message)]
+    answers = [it.value for it in events if isinstance(it, e.ReadAnswered)]
+    matches = {peer: it.match_index for peer, it in node.progress.items()}
+    election = (node.status, node.role, node.current_term, node.voted_for, node.config)
+    return election, node.log, node.commit_index, node.machine.items(), matches, sent, answers
+
+
+def _matters(step: NodeStep, correct: list[e.Event]) -> bool:
+    """Return whether a mistake causes a wrong term, vote, leader, commit or change. Others can be harmless."""
+    if step.all(e.BecameCandidate) and step.after.current_term == step.before.current_term:
+        return True
+    kinds = set(map(type, correct))
+    return e.ConfigRefused in kinds or any(
+        step.all(it) and it not in kinds for it in (e.VoteGranted, e.BecameLeader, e.CommitAdvanced)
+    )
+
+
+def _played(step: NodeStep, off: tuple[str, ...]) -> Played | None:
+    """Replay a step with the rules in `off` turned off. Return the node and its events, or None if the replay fails."""
+    from raftlab.engine import Rules  # We import this late, because other stories don't need the engine.
+    from raftlab.sim import Simulation
+
+    events: list[e.Event] = []
+    before = step.timeline.state(step.start - 1)
+    try:
+        simulation = Simulation.resume(before, events.append, done=step.events[:1], rules=Rules(off))
+    except (AssertionError, IndexError, KeyError, RaftlabError):
+        return None  # Even correct rules can fail if the state is already broken, or comes from a damaged file.
+    return simulation.cluster.nodes[step.name], events
