@@ -48,7 +48,7 @@ examples:
   Log Matching, Linearizable Read: A follower applies its own old entry instead of a committed command. Then it answers a read without this command's value.
   State Machine Safety, Linearizable Read: A follower applies its own old entry instead of a committed command. Then it answers a read without this command's value.
   commit-old-term-by-counting, Linearizable Read: A node has applied the entry that gets replaced. So it never applies the new command at this index, and answers a read without this command's value.
-  stand-without-raising-term, Leader Completeness: Two leaders store different entries with the same index and term. One leader commits its entry. The other leader restarts, and wins again without this entry. (All this happens in term 0.)
+  stand-without-raising-term, Leader Completeness: Two leaders of term 0 store different entries. One leader commits its entry. The other restarts, and wins term 0 again.
 
 # With one of the `rules` off, no run breaks the `guarantees`. Each claim needs an argument: a search has limits.
 # Snapshots and membership changes can make a claim false. The room's searches for these rules have neither.

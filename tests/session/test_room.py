@@ -321,7 +321,7 @@ def at_the_end(variant: str, guess: str) -> Room:
         ("read-at-once", "3", "can't happen"),
         ("read-at-once", "6", "doesn't always stay correct"),
         ("forget-vote-at-restart", "2", "can happen, too"),
-        ("stand-without-raising-term", "2", "All this happens in term 0"),
+        ("stand-without-raising-term", "2", "wins term 0 again"),
         ("commit-past-message", "2", "can't happen"),
         ("commit-past-message", "3", "can't happen"),
     ],
