@@ -105,7 +105,7 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
         ("emptyrepair-35", "Do this first: If n2 still runs, stop it at once."),
         ("forcenew-35", "Skip the next steps: they are only for the old cluster.\n  5. If you choose the old cluster"),
         ("forcenew-35", "6. Then: When the old cluster has a leader, remove n3"),
-        ("addwrongport-34", "Do this first: In n2's `--initial-cluster`, replace the address"),
+        ("addwrongport-34", "Do this first: Correct the address in n2's `--initial-cluster`"),
         ("forcenew-35", "Risk: you lose the changes that only the other cluster has"),
         ("forcenew-35", "stop n3, and keep a copy"),
         ("emptymajority-35", "even if no client uses this node"),
