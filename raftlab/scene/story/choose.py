@@ -163,12 +163,14 @@ def _damage_facts(timeline: Timeline, found: list[Beat], damage: int, end: int) 
     """Return the facts of the last beat of a run that breaks a guarantee. They say what has happened."""
     broken = timeline.event(damage)
     assert isinstance(broken, e.InvariantBroken)
-    told = next((it for it in found if it.kind == "broken" and it.position == damage), None)
+    told = (it.facts["text"] for it in found if it.kind == "broken" and it.position == damage)
+    what = next(told, tr("{sentence}.", sentence=shown(broken.text)))
     verdict = tr("This run breaks {invariant}.", invariant=shown(broken.invariant))
-    if told and (broken.invariant == "Liveness" or timeline.time_of(end) == broken.at_us):
-        told.weight = WRITTEN - 1  # This beat says what has happened, so the story must keep it.
+    if broken.invariant == "Liveness" or timeline.header.scenario == RANDOM_RUN:  # An earlier beat has the details.
         return {"text": verdict, "because": ""}
-    what = told.facts["text"] if told else tr("{sentence}.", sentence=shown(broken.text))
+    if timeline.time_of(end) == broken.at_us:
+        first, *rest = _first_sentence_and_rest(what)
+        return {"text": first, "because": sentences(*rest, verdict)}
     return {"text": verdict, "because": tr("This happened earlier: {sentence}", sentence=what)}
 
 
