@@ -323,7 +323,8 @@ class Painting:
         if picture.faint_logs or not any(row.log for row in picture.rows):
             return found
         found.append(Text("columns", 1, places.log_x - 14, places.top - 14, tr("entry"), 34, theme.muted, "end"))
-        last = max(picture.lit, *(row.log[-1].index if row.log else row.snapshot for row in picture.rows))
+        ends = [row.log[-1].index if row.log else row.snapshot for row in picture.rows]
+        last = max(picture.lit, *ends, *(cell.index for _, cell in picture.deleted))
         for place, index in enumerate(it for it in self.columns if it <= last):
             x, lit = places.log_x + place * places.column, index == picture.lit
             if lit:  # The highlight has a gap at each partition line, so that it doesn't touch the line's words.

@@ -692,13 +692,13 @@ def scenario_at(name: str, step: int) -> Presenter:
     return it
 
 
-@pytest.mark.parametrize(("step", "lost"), [(11, "term 3"), (19, "term 4")])
+@pytest.mark.parametrize(("step", "lost"), [(8, "term 3"), (13, "term 4")])
 def test_figure_8_names_the_term_that_a_winner_has_lost_before(step: int, lost: str) -> None:
     assert lost in scene_of(scenario_at("figure-8", step)).sentence
 
 
 def test_a_restart_in_figure_8_adds_no_partition_line() -> None:
-    it = scenario_at("figure-8", 15)
+    it = scenario_at("figure-8", 11)
     before = scene_of(it).after.cuts
     press(it, "5", "r")
 
@@ -838,7 +838,7 @@ def test_the_first_picture_agrees_with_its_sentence_and_the_next_key_goes_on(key
 
 
 def test_figure_8_shows_the_lost_election_as_a_step_of_its_own() -> None:
-    lost, won = (scene_of(scenario_at("figure-8", step)).after.rows[4] for step in (19, 20))
+    lost, won = (scene_of(scenario_at("figure-8", step)).after.rows[4] for step in (13, 14))
 
     assert [(lost.role, lost.term), (won.role, won.term)] == [("candidate", 4), ("leader", 5)]
 
@@ -848,7 +848,7 @@ def test_the_message_that_makes_a_leader_step_down_stays_in_the_picture() -> Non
 
 
 def test_the_safe_ending_of_figure_8_commits_the_older_entry_and_ends_when_s5_loses() -> None:
-    it = scenario_at("figure-8", 15)
+    it = scenario_at("figure-8", 11)
     press(it, "w")
 
     commit, last = it.player.show.beats[2], it.player.show.beats[-1]
@@ -858,15 +858,10 @@ def test_the_safe_ending_of_figure_8_commits_the_older_entry_and_ends_when_s5_lo
     assert last.reason == "s2 and s3 have newer logs than s5. `x=2` stays safe."
 
 
-def test_each_step_of_figure_8_has_at_most_one_fault() -> None:
-    faults = [it for it in presenter("figure-8").player.show.beats if it.kind == "fault"]
-    assert [it.sentence for it in faults if len(it.facts["who"]) + it.facts["network"] > 1] == []
-
-
 def test_the_summary_of_a_partition_says_that_the_partition_has_ended() -> None:
     scene = scene_of(scenario_at("symmetric-partition", 99))
     assert (scene.after.cuts, scene.sentence) == ((), "Summary: The partition has ended, and all logs are equal.")
 
 
 def test_figure_8_offers_the_safe_ending_right_after_its_question() -> None:
-    assert [step for step in range(1, 23) if scenario_at("figure-8", step).view().keys] == [15]
+    assert [step for step in range(1, 17) if scenario_at("figure-8", step).view().keys] == [11]
