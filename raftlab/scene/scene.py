@@ -181,10 +181,7 @@ class Show:
             # The story can skip elections. Then nothing has explained the candidate's ring.
             rows = () if beat.is_about("elect.") else self.act(number).end.rows
             if candidate := next((row.name for row in rows if row.role == "candidate"), ""):
-                ring = tr(
-                    "At the same time, {node} tries to become the leader. A ring marks such a candidate.",
-                    node=candidate,
-                )
+                ring = tr("{node} has a ring but no crown: it tries to become the leader.", node=candidate)
                 beat.reason = beat.reason if ring in beat.reason else sentences(beat.reason, ring)
 
     def explain_filled_copies(self) -> None:

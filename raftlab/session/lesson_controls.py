@@ -45,6 +45,7 @@ class LessonControls:
         self.play, self.show = play, LessonShow(play)
         self.typed, self.said, self.choice = "", "", -1
         self._on_step, self._on_end = on_step, on_end
+        self._rest()
 
     # -- what to show ---------------------------------------------------------------------------------------------
 
@@ -252,8 +253,13 @@ class LessonControls:
 
     def _begin_step(self) -> None:
         self.typed, self.said, self.choice = "", "", -1
-        self.show.rest()
+        self._rest()
         self._on_step()
+
+    def _rest(self) -> None:
+        """Show a still picture. A step's text describes its start, so say if the picture shows its end instead."""
+        has_ended = self.play.verdict is not None and self.play.step.goal is not None
+        self.show.rest(tr("The picture shows the end of this step.") if has_ended else "")
 
     # -- answering and acting -------------------------------------------------------------------------------------
 

@@ -171,11 +171,11 @@ class LessonShow:
 
     # -- what the learner does ------------------------------------------------------------------------------------
 
-    def rest(self) -> None:
-        """Stop the animation, and show the step's clusters as they are now."""
+    def rest(self, reason: str = "") -> None:
+        """Stop the animation, and show the step's clusters as they are now. `reason` is the caption's second line."""
         self.paused = self.stands_still = self._is_ahead = False
         self._queue, self._now = [], None
-        self.players = [self._still(lane) for lane in self.play.session.lanes]
+        self.players = [self._still(lane, reason) for lane in self.play.session.lanes]
         self._from = [lane.position for lane in self.play.session.lanes]
         self._since_us = self.play.session.now_us
         self._tell_board(-1)

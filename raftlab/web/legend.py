@@ -12,6 +12,7 @@ from raftlab.scene.colours import Theme
 from raftlab.scene.drawing import Frame, Painting
 from raftlab.scene.picture import Bar, Cell, Picture, Row
 from raftlab.scene.places import Places
+from raftlab.tutor.lesson import Lesson
 from raftlab.web.elements import Element, tag
 from raftlab.web.page import Browser
 from raftlab.web.prose import inline
@@ -23,33 +24,17 @@ _PLACES: Final = Places(
 """This layout has room for two entries or one bar. The node in front of the entries is not visible."""
 _FIRST: Final = Cell(1, 1, "x=1", "committed")
 _SECOND: Final = Cell(2, 1, "y=2", "committed", starts_term=False)
+_Signs = dict[str, tuple[Row | Cell | Bar, ...]]
 
 
-def legend(browser: Browser, *, without_terms: bool = False) -> Element:
+def legend(browser: Browser, lesson: Lesson) -> Element:
     """Return a button and the legend that it opens. The browser opens and closes the legend without calling Python."""
-    signs: dict[str, tuple[Row | Cell | Bar, ...]] = {
-        tr(
-            "A **circle** is a node. A leader has a crown. Some clusters have a dashed circle without a crown: "
-            "a node that doesn't vote."
-        ): (
-            Row("n1", "leader", term=1),
-            Row("n2", term=1, is_learner=True),
-        ),
+    signs: _Signs = {
+        tr("A **circle** is a node. A leader has a crown."): (Row("n1", "leader", term=1), Row("n2", term=1)),
         tr("A **grey crown** marks an old leader. Another node has won a later election."): (Row("n1", "old", term=1),),
-        tr(
-            "The **colour and small number of a node** show its term. Each election starts a higher term."
-            " After term 6, the colours repeat."
-        ): (
-            Row("n1", term=1),
-            Row("n2", term=2),
-        ),
         tr("The **boxes** beside a node are the entries of its log. The number above an entry is its index."): (
             _FIRST,
             _SECOND,
-        ),
-        tr("An entry shows the **term** in which a leader created it. Its colour shows this term, too."): (
-            _FIRST,
-            Cell(2, 2, "y=2", "committed"),
         ),
         tr(
             "A **filled** entry is committed in the cluster. A follower learns about the commit later, and "
@@ -57,10 +42,6 @@ def legend(browser: Browser, *, without_terms: bool = False) -> Element:
         ): (_FIRST, replace(_SECOND, state="waiting")),
         tr("A node with a **ring** but no crown is a candidate. It asks the other nodes for their votes."): (
             Row("n2", "candidate", term=2),
-        ),
-        tr("An **arc** around a node is its election timer. A shorter arc has less time left."): (
-            Row("n1", term=1, timer=0.8),
-            Row("n2", term=1, timer=0.3, runs_out_next=True),
         ),
         tr(
             "A **pale** node isn't important at this moment. A crashed node has a red cross. "
@@ -70,26 +51,52 @@ def legend(browser: Browser, *, without_terms: bool = False) -> Element:
             Row("n2", status="crashed", term=1),
         ),
         tr(
-            "The **bar** has one slot for each voter. A filled slot is a vote, a confirmation, or a node "
-            "that the leader reaches. When the filled slots reach the line, they are a majority."
+            "The **bar** counts votes, confirmations, or the nodes that the leader reaches. "
+            "When the filled slots reach the line, they are a majority."
         ): (Bar("n1", ("n1", "n2", "n3"), ("n1", "n2")),),
-        tr("In some clusters, a new leader first adds an **empty entry** without a command. It has the sign **–**."): (
-            replace(_FIRST, text="–"),
-        ),
     }
+    if not lesson.hides_terms:
+        signs |= _signs_of_elections()
+    if not lesson.has_simple_commits:
+        signs |= _rare_signs()
     title = tag("h2", tr("How to read the picture of a Raft cluster"))
     close = tag("button.button", tr("Close"), popovertarget="legend")
     area = (0, 0, _PLACES.width, 180)
     rows = (
-        tag("div", picture(partial(_sign, browser.theme, parts, without_terms), area, ""), tag("p", inline(words)))
+        tag("div", picture(partial(_sign, browser.theme, parts, lesson.hides_terms), area, ""), tag("p", inline(words)))
         for words, parts in signs.items()
-        if not (without_terms and tr("term") in words)
     )
     return tag(
         "div",
         tag("button", tr("Legend"), popovertarget="legend", data_keys="?"),
         tag("aside", tag("section", title, close), rows, id="legend", popover="auto"),
     )
+
+
+def _signs_of_elections() -> _Signs:
+    return {
+        tr(
+            "The **colour and small number of a node** show its term. Each election starts a higher term."
+            " After term 6, the colours repeat."
+        ): (Row("n1", term=1), Row("n2", term=2)),
+        tr("An entry shows the **term** in which a leader created it. Its colour shows this term, too."): (
+            _FIRST,
+            Cell(2, 2, "y=2", "committed"),
+        ),
+        tr("An **arc** around a node is its election timer. A shorter arc has less time left."): (
+            Row("n1", term=1, timer=0.8),
+            Row("n2", term=1, timer=0.3, runs_out_next=True),
+        ),
+    }
+
+
+def _rare_signs() -> _Signs:
+    return {
+        tr("A **dashed circle** without a crown is a node that doesn't vote."): (Row("n2", term=1, is_learner=True),),
+        tr("In some clusters, a new leader first adds an **empty entry** without a command. It has the sign **–**."): (
+            replace(_FIRST, text="–"),
+        ),
+    }
 
 
 @cache

@@ -655,7 +655,7 @@ def test_figure_8_says_why_the_old_leader_still_leads_and_why_it_steps_down() ->
         (["--reach", "n1 crashes"], "A condition can't use events"),
         (["--reach", "n1.role=='candidate'", "--limit", "elections=won"], "try `elections=any`"),
         (["--limit", "step=message terms=1 depth=2"], "In each run, n1 starts the first election."),
-        (["--off", "lease-without-drift", "--off", "same-timeout"], "Its timeout ended first"),
+        (["--off", "lease-without-drift", "--off", "same-timeout"], "Its timer ran out first"),
         (["--off", "same-timeout"], "In total, raftlab has simulated"),
     ],
 )

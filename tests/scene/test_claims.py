@@ -171,7 +171,7 @@ CLAIMS: dict[str, Callable[..., object]] = {
     r"(n\d) writes `(.*)` to its disk": lambda m, who, text: any(
         it.text == text and it.index > m.node.durable_index for it in m.node.log
     ),
-    r"timer has run out|timeout ended first": lambda m: m.events("TimerFired", node=m.node.name),
+    r"timer has run out|timer ran out first": lambda m: m.events("TimerFired", node=m.node.name),
     r"No majority has answered": lambda m: (
         not m.is_majority(
             {

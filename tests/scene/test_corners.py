@@ -83,7 +83,7 @@ APART = "partition: [[n1, n2], [n3]]"
         ),
         (
             4, "", "100 crash: n1|100 crash: n4|110 timer: {node: n2, after: 1ms}|110 timer: {node: n3, after: 1ms}|"
-            "150 restart: n4", "n3 asks", "ended first",
+            "150 restart: n4", "n3 asks", "ran out first",
         ),
         (2, "check-quorum: true", "100 link: {from: n2, to: n1, latency: 400ms}", "n1 steps down", "votes again"),
         (
@@ -107,7 +107,7 @@ APART = "partition: [[n1, n2], [n3]]"
         (
             4, "", "100 crash: n1|100 crash: n4|110 timer: {node: n2, after: 1ms}|110 timer: {node: n3, after: 1ms}|"
             "150 restart: n4|150 set: {pre-vote: true}|160 link: {from: n2, to: n4, cut: true}|"
-            "200 timer: {node: n2, after: 1ms}|250 timer: {node: n3, after: 1ms}", "n3 becomes", "ended first",
+            "200 timer: {node: n2, after: 1ms}|250 timer: {node: n3, after: 1ms}", "n3 becomes", "ran out first",
         ),
         (
             3, "", "100 crash: n3|110 propose: x=1|200 restart: n3|200 link: {from: n1, to: n3, cut: true}|"

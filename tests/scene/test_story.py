@@ -58,7 +58,7 @@ def test_a_split_vote_has_no_winner_until_the_next_term() -> None:
         "elect.two", "elect.pair", "elect.split", "elect.start", "elect.start", "elect.votes", "elect.win", "stays",
     ]  # fmt: skip
     assert [beat.reason.partition(". ")[0] for beat in beats[3:5]] == [
-        "Its random timeout ended first, so it starts term 2",
+        "Its random timer ran out first, so it starts term 2",
         "Its election timer has run out",
     ]
 
@@ -383,7 +383,7 @@ def test_a_leader_whose_disk_hangs_does_not_count_itself() -> None:
         (
             "joint-votes",
             "n2 has votes from only 1 of 3 old voters.",
-            "It needs votes from 2 old voters. After a timeout, it can ask again in a new term.",
+            "It needs votes from 2 old voters. Later, it can ask again in a new term.",
         ),
         (
             "late-candidate-term-1",

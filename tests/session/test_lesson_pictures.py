@@ -151,7 +151,7 @@ def test_a_cut_into_equal_halves_names_both_sides() -> None:
     [
         ("elections", 1, {"n1": 3}),
         ("elections", 2, {"n1": 3, "n5": 2}),
-        ("elections", 7, {"n3": 1}),
+        ("elections", 8, {"n3": 1}),
         ("split-votes", 2, {"n1": 1, "n2": 1, "n3": 1}),
         ("split-votes", 4, {"n1": 1, "n2": 1, "n3": 1}),
         ("split-votes", 6, {"n1": 2, "n4": 2}),
@@ -234,7 +234,7 @@ def test_only_a_heartbeat_has_the_label_heartbeat(message: m.Message, label: str
 
 
 def test_the_caption_names_the_old_leader_too() -> None:
-    assert at("elections", 6).players[0].scene().sentence == "n2 leads term 2. n1 is the old leader of term 1."
+    assert at("elections", 7).players[0].scene().sentence == "n2 leads term 2. n1 is the old leader of term 1."
 
 
 def last_scenes(name: str, step: int) -> list[Scene]:
@@ -445,7 +445,7 @@ def test_before_lesson_4_the_ring_of_a_skipped_election_is_explained() -> None:
         scene = show.players[0].scene()
 
         assert "candidate" in [row.role for row in scene.after.rows]
-        assert "A ring marks such a candidate." in scene.reason
+        assert "has a ring but no crown: it tries to become the leader." in scene.reason
 
 
 def test_both_halves_end_with_the_refusal() -> None:
@@ -485,7 +485,7 @@ def test_the_right_options_of_the_first_lesson_have_different_places() -> None:
     assert sorted(it.options.index(it.answer) for it in steps if it.answer) == [0, 1, 2]
 
 
-@pytest.mark.parametrize(("name", "step"), [("elections", 8), ("split-votes", 3)])
+@pytest.mark.parametrize(("name", "step"), [("elections", 9), ("split-votes", 3)])
 def test_a_candidate_has_no_arc_so_the_caption_and_a_line_explain_its_timer(name: str, step: int) -> None:
     scene = at(name, step).scene_with_timers(0)
     shapes = {it.key: it for it in Drawing(DARK).nodes(scene).still}
@@ -505,7 +505,7 @@ def test_before_lesson_4_a_new_leader_comes_with_a_word_about_the_old_leader() -
 
 
 def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
-    assert "n3's timer ran out" in last_scenes("elections", 9)[0].reason
+    assert "n3's timer ran out" in last_scenes("elections", 10)[0].reason
 
 
 @pytest.mark.parametrize(
@@ -524,3 +524,30 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
 )
 def test_a_lesson_tells_a_fact_before_it_relies_on_it(lesson: str, fact: str, before: str) -> None:
     assert fact in data_path("lessons", lesson, "text.en.md").read_text(encoding="utf-8").partition(before)[0]
+
+
+def test_lesson_4_shows_a_partition_from_the_cut_to_the_replaced_entry() -> None:
+    kinds = []
+    for step in (6, 7):
+        show = at("elections", step)
+        show.solve()
+        kinds += [it.kind for it in show.players[0].show.beats]
+
+    assert kinds == [
+        "fault",
+        "entry.wait",
+        "elect.start",
+        "elect.win",
+        "entry.commit",
+        "fault",
+        "down.term",
+        "log.drop",
+    ]
+
+
+@pytest.mark.parametrize("step", [1, 2])
+def test_a_comparison_of_two_clusters_shows_each_commit_in_one_beat(step: int) -> None:
+    show = at("odd-node-sizing", step)
+    show.solve()
+
+    assert all(sum(it.is_about("entry.") for it in player.show.beats) == 1 for player in show.players)

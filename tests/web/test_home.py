@@ -136,3 +136,20 @@ def test_all_frames_of_a_step_share_their_pictures():
 
 def test_the_caption_says_that_confirmations_are_sent_while_the_bar_lacks_them():
     assert "n3 and n5 send their confirmations of x=4." in sentences(Reader(""), 8)
+
+
+def test_the_warning_stays_as_long_as_no_majority_runs():
+    reader = Reader("")
+    for name in ("n1", "n2", "n4"):
+        assert "No majority" not in reader.view.text
+        reader.use(f"Crash {name}")
+        sentences(reader, 3)
+
+    for _ in range(40):
+        reader.send({"tick": 1000})
+        assert "No majority" in reader.view.text
+
+    reader.use("Restart n1")
+    sentences(reader, 3)
+
+    assert "No majority" not in reader.view.text

@@ -226,7 +226,7 @@ def test_a_task_at_rest_counts_for_the_leader_that_its_sentence_names():
 def test_every_step_of_a_finished_lesson_is_open():
     record = LessonRecord(at="summary", done=True)
     learner = Learner("elections", storage={"progress elections": write_records({"elections": record}).decode()})
-    learner.choose("Step 8")
+    learner.choose("Step 9")
     assert learner.play.step.id == "exam-refused"
 
 
@@ -475,3 +475,31 @@ def test_a_reload_keeps_a_right_answer_as_the_learners_own(step, keys, title):
     learner.press("b")
 
     assert title in learner.view.text
+
+
+@pytest.mark.parametrize("step", [2, 3, 4], ids=["watch", "predict", "act"])
+def test_after_going_back_the_caption_says_that_the_picture_shows_the_end(step):
+    learner, note = Learner("why-logs"), "The picture shows the end of this step."
+    for _ in range(step):
+        learner.solve()
+        learner.press("enter")
+    assert note not in learner.view.text
+
+    learner.press("b")
+    assert note in learner.view.text
+
+    learner.send({"open": learner.now["address"]})
+    assert note in learner.view.text
+
+    learner.press("t")
+    assert note not in learner.view.text
+
+
+@pytest.mark.parametrize(
+    ("name", "signs"),
+    [("why-logs", []), ("elections", ["arc"]), ("reads", ["arc", "dashed circle", "empty entry"])],
+)
+def test_the_legend_of_an_early_lesson_leaves_out_the_signs_of_later_lessons(name, signs):
+    legend = next(it for it in Learner(name).view.walk() if it.attributes.get("id") == "legend")
+
+    assert [it for it in ("arc", "dashed circle", "empty entry") if it in legend.text] == signs

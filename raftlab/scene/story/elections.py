@@ -328,9 +328,9 @@ class Elections:
                 is_first = split and election.term == split + 1 and election is terms[election.term][0]
                 if is_first and election.cause != _BY_HAND:
                     election.cause = (
-                        tr("Its random timeout ended first, so it starts term {term}.", term=election.term)
+                        tr("Its random timer ran out first, so it starts term {term}.", term=election.term)
                         if self._is_random(terms[split][0], election)
-                        else tr("Its timeout ended first, so it starts term {term}.", term=election.term)
+                        else tr("Its timer ran out first, so it starts term {term}.", term=election.term)
                     )
                     if (failed := _failed_terms(terms, split)) > 2:  # The story tells only the first failures.
                         text = tr("{count} terms in a row had no winner. Term {term} begins.")
@@ -435,7 +435,7 @@ class Elections:
             else ""
         )
         if len({weakest(it.config, it.yes) for it in group}) == 1:
-            wait = tr("After a timeout, the candidates can ask again in a new term.")
+            wait = tr("Later, the candidates can ask again in a new term.")
             if self._is_random(first):
                 wait = tr("Each node waits a random time. The node that finishes first starts a new election.")
             yes, n, title = weakest(first.config, first.yes)
@@ -486,7 +486,7 @@ class Elections:
             return  # The candidate has enough votes, but perhaps its own vote isn't on disk yet.
         yes, n, group = weakest(election.config, election.yes)
         text, needs = (it.format(node=election.node, yes=yes, n=n, need=majority(n)) for it in _LOST[group])
-        then = tr("After a timeout, it can ask again in a new term.")
+        then = tr("Later, it can ask again in a new term.")
         if self._is_open(election):
             then = tr("Requests or answers are still on their way.")
         because = sentences(needs if n > 1 else "", then)

@@ -65,8 +65,10 @@ class Home(Page):
         words = caption(scene)
         # A screen reader reads the caption only after a click. Otherwise it would interrupt the reader all the time.
         words.attributes["aria-live"] = "polite" if self._has_clicked and not self._alone else "off"
-        all_run = all(row.status == "up" for row in scene.after.rows)
-        hint = tr("Click a node to crash it.") if all_run else tr("Click a crashed node to restart it.")
+        down = sum(row.status != "up" for row in scene.after.rows)
+        hint = tr("Click a crashed node to restart it.") if down else tr("Click a node to crash it.")
+        if 2 * down >= len(scene.after.rows):  # A caption says this, too, but the next caption replaces it.
+            hint = tr("No majority runs. Click a crashed node to restart it.")
         pause = button(tr("Pause") if self._is_playing else tr("Play"), self._play_or_pause)
         stage = self._stage.view(self._scene, node=partial(self._click, self._player.state()))
         hero = tag(
@@ -82,7 +84,7 @@ class Home(Page):
             ),
             tag(
                 "section",
-                tag("div.row", tag("b.arrow" if all_run else "b", hint), pause),
+                tag("div.row", tag("b" if down else "b.arrow", hint), pause),
                 stage,
                 words,
                 aria_label=hint,

@@ -161,7 +161,7 @@ class LessonPage(Page):
         hall = tag("a", tr("Present"), href=f"#/present/lesson/{play.lesson.name}?scene={play.index + 1}")
         links = tag(
             "nav.muted",
-            legend(self._browser, without_terms=play.lesson.hides_terms),
+            legend(self._browser, play.lesson),
             not self._browser.is_phone and hall,
             tag("a", tr("All lessons"), href="#/learn"),
         )
