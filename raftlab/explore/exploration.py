@@ -304,6 +304,8 @@ class AllRuns(SearchedRuns):
             return
         if not any(node.commit_index for node in nodes):
             yield tr("In these runs, no entry is committed.")
+            if not limits.commands:
+                yield tr("No client sends a command. Add `--limit commands=2`.")
         yield from self._needed_clients()
         used = {fact.limit for past in self.model.pasts.key for fact in past if type(fact) is Used}
         for name in ("commands", "retries", "reads", "restarts", "torn", "snapshots", "changes"):

@@ -477,6 +477,12 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--property linearizable-read --limit terms=5 --max-seconds 1", 0, "no client reads"),
         ("--off no-pre-vote", 1, "n1 and n2 will send their votes, but the network will lose them."),
         ("--off listen-to-anybody", 1, "n1 deletes `x=13`. No leader has committed it."),
+        ("--off vote-twice --property log-matching", 0, "No client sends a command. Add `--limit commands=2`."),
+        (
+            '--off vote-twice --limit commands=2 --reach (n1.log_has("x=1"))and(n3.log_has("x=2"))and(n3.last_index<2)',
+            0,
+            "The run also breaks “Election Safety”.",
+        ),
         ("--off start-from-torn-disk", 1, "n1 crashes. The crash damages its disk."),
         ("--off quorum-of-the-union", 1, "Entry 1 has both lists"),
         ("--off lease-without-drift", 1, "`clock-drift: 50%`"),

@@ -774,7 +774,7 @@ WITH_THE_RULE = {
     "commit-past-message": "names no previous entry. n1 steps down.",
     "acknowledge-past-message": "without entries. n1 steps down. n2's log is empty",
     "commit-old-term-by-counting": "n1 sends `x=1`. n3 stores `x=1`. But",
-    "acknowledge-before-fsync": "n2 saves `x=1` on its disk. Now n2 can confirm",
+    "acknowledge-before-fsync": "n2 finishes saving `x=1` on its disk. Now n2 can confirm",
     "change-before-own-commit": "n2 refuses to change the voters",
     "read-at-once": "asks n1 for `x`. n1 first sends heartbeats",
     "no-pre-vote": "It stays in term 1",
@@ -985,7 +985,7 @@ def test_a_refusal_that_never_reaches_the_asking_node_is_not_told() -> None:
 
 
 def test_a_saving_that_leaves_out_an_entry_says_why() -> None:
-    assert "after the saving began" in " ".join(story_of(at_the_end("acknowledge-before-fsync", "1")))
+    assert "began before it stored" in " ".join(story_of(at_the_end("acknowledge-before-fsync", "1")))
 
 
 @pytest.mark.parametrize(("secret", "keys"), [("read-at-once", "u"), ("vote-twice", "n 1 enter")])

@@ -5,6 +5,8 @@ from __future__ import annotations
 from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
+from msgspec.structs import replace
+
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER, UNKNOWN, UP, Config
@@ -51,7 +53,10 @@ def found_beats(timeline: Timeline, stop: int) -> list[Beat]:
         add_mistakes(steps, beats)
     # One step can break several invariants. The story ends with the invariant that the search has reported.
     for broken in ([it for it in findings if it.invariant == timeline.header.found] or findings)[-1:]:
-        beats.append(broken_beat(timeline, stop - 1, broken))
+        last = broken_beat(timeline, stop - 1, broken)
+        others = {it.invariant for it in findings if is_reach} - {broken.invariant}
+        notes = [tr("The run also breaks “{name}”.", name=shown(it)) for it in GUARANTEES if it in others]
+        beats.append(replace(last, reason=sentences(last.reason, *notes)))
     return sorted(beats, key=lambda beat: beat.position)
 
 
@@ -347,11 +352,11 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
     for done in step.all(e.FsyncDone):
         saved = node.log.between(step.before.durable_index + 1, done.up_to)
         later = node.log.between(node.durable_index + 1, node.log.last_index)
-        not_saved = tr("{name} stored {entries} after the saving began. So the disk still lacks {entries}.")
+        not_saved = tr("Saving takes time, and {name} began before it stored {entries}. So the disk lacks {entries}.")
         return (
-            tr("{name} saves {entries} on its disk.", name=name, entries=_named(saved))
+            tr("{name} finishes saving {entries} on its disk.", name=name, entries=_named(saved))
             if saved
-            else tr("{name} saves its term and vote on its disk.", name=name),
+            else tr("{name} finishes saving its term and vote.", name=name),
             *([not_saved.format(name=name, entries=_named(later))] if later else []),
         )
     return tuple(_sent(step)) if isinstance(step.events[0], e.TimerFired) else ()
