@@ -193,7 +193,7 @@ rules:
     title: Ask before a read
     sentence: A leader answers a read only if a majority still follows it.
     protects: Linearizable Read
-    why: A leader that is cut off can miss a new leader's data. So a leader first asks a majority whether it still leads. At least one of these nodes has voted for the new leader. This node says no.
+    why: "An old leader can have old data. So a leader first needs a majority's \"yes\". An old leader can't get it: a majority has chosen the new leader, and two majorities share a node."
     with_rule: n1 asks the other nodes before it answers. It learns about term 2, and steps down. So the client gets no old value.
     remarks:
       8: "n1 first sends heartbeats. n2 and n3 refuse them: they are in term 2."
@@ -227,6 +227,7 @@ famous:
     about: As at Cloudflare, leaders keep changing. But this fault differs, and 2 rules are off.
 
 # The game. A move is a word of `MOVES` in session/room/game.py, and a node. `finds` is a rule that can be off.
+# A `write` can also name its command. Otherwise the commands are x=1, x=2 and so on.
 experiments:
   - title: A node that missed an entry
     question: n3 misses the command `x=1`. Can n3 still become the leader?
@@ -236,7 +237,8 @@ experiments:
       cut n3: The next step cuts off n3, so that n3 misses the command.
       write n1: The leader stores a command as an **entry** in its **log**, a numbered list. Then it copies the entry to the other nodes.
       cut n1: A majority has `x=1`, so n1 **commits** it. Now it must never get lost. The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
-      elect n3: With all rules on, n3 loses this election.
+      elect n3: With all rules on, n2 refuses to vote for n3. So n3 loses this election.
+    predict: n3 will now start an election. With all rules on, does n2 vote for n3?
     answer: n3's log is behind, because it lacks `x=1`. So n2 refuses to vote for n3. If n3 became the leader, the committed `x=1` could get lost.
     finds: vote-without-comparing
     hint: Look at the logs of n2 and n3. Should n2 vote for n3?
@@ -247,7 +249,8 @@ experiments:
       cut n3: The next step cuts off n3, so that n3 misses n1's election.
       elect n1: n1 becomes a **candidate**, and votes for itself. To win, it needs the votes of a **majority**, 2 of 3 nodes.
       cut n1: The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
-      elect n3: n3 is still in term 0, so its election is in term 1, too. With all rules on, n3 loses.
+      elect n3: With all rules on, n2 refuses to vote for n3. So n3 loses this election.
+    predict: n3 is still in term 0, so its election will be in term 1, too. With all rules on, does n2 vote for n3?
     answer: n2 has already voted in term 1, so only n1 wins. With a second vote from n2, term 1 would have two leaders.
     finds: vote-twice
     hint: No node restarts. Which candidates get a vote from n2?
@@ -261,7 +264,9 @@ experiments:
     purposes:
       crash n2: The next step crashes n2, so that n2 keeps only what is on its disk.
       cut n1: The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
-      elect n3: n3 is still in term 0, so its election is in term 1, too. With all rules on, n3 loses.
+      elect n3: With all rules on, n2 still knows its vote. So n3 loses this election.
+    predict: n3 is still in term 0, so its election will be in term 1, too. With all rules on, does n2 still know its vote for n1?
+    is_yes: true
     answer: n2 still knows its vote for n1, so n3 loses. If n2 forgot this vote, term 1 would have two leaders.
     finds: forget-vote-at-restart
     doubt: Two rules can cause this problem. Experiment 2 tells them apart.
@@ -277,7 +282,8 @@ experiments:
       cut n1: The next step cuts off n1, so that n1 misses the next election.
       elect n2: n2 and n3 are a majority, so they can elect a new leader without n1.
       write n2: The next step changes `x`. n1 won't notice this, and still believes that it leads.
-      read n1: With all rules on, the client doesn't get the old value `x=1`.
+      read n1: With all rules on, the client gets no answer from n1.
+    predict: A client will now ask n1 for `x`. With all rules on, does n1 answer?
     answer: n1 sends heartbeats (messages without entries) to check that it still leads. No node replies, so the client gets no answer. That is better than the old value of `x`.
     finds: read-at-once
     hint: n1 reaches no other node. Should n1 answer the client?
@@ -291,7 +297,9 @@ experiments:
       cut n1: The next step cuts off n1, so that n1 misses the next election.
       elect n2: n2 and n3 are a majority, so they can elect a new leader without n1.
       heal all: n1 still believes that it leads. Raft allows two leaders if their terms differ. The next step lets n2 reach n1.
-      write n2: The next step makes n2 send a message to n1. With all rules on, only n2 leads after that.
+      write n2: With all rules on, n1 becomes a follower. Then only n2 leads.
+    predict: n2 will now send a message to n1. With all rules on, does n1 become a follower?
+    is_yes: true
     answer: n1 sees the higher term 2, and steps down. Now n1 is a follower. If n1 took term 2 but stayed the leader, this term would have two leaders.
     finds: lead-on-in-higher-term
     hint: n1 has won only term 1. Should n1 be a leader in term 2?
@@ -300,23 +308,29 @@ experiments:
     # Only a leader that won with entry 1 in its log sends entry 2 alone. So the preparation needs a third election.
     # The old leader is n3, so that n2 gets each message before the run can stop at n3's mistake.
     # Without the crash, "Step down" would decide this election: with that rule off, n2 stays the leader.
+    # Each command sets another key. Otherwise the last command would hide the difference in the data.
     preparation:
       - sentence: "The plan: n3 gets a wrong entry 1. Then a leader sends only entry 2."
-        why: The next 3 pictures prepare this.
+        why: The next 4 pictures prepare this.
       - moves: [elect n3, cut n3, write n3]
         sentence: n3 wins term 1, is cut off, and stores `x=1` as entry 1.
         why: No other node gets this entry.
-      - moves: [elect n2, write n2]
-        sentence: n2 wins term 2, and commits `x=2` as entry 1.
+      - moves: [elect n2, write n2 y=2]
+        sentence: n2 wins term 2, and commits `y=2` as entry 1.
         why: n3 misses this. Now its entry 1 is wrong.
-      - moves: [crash n2, restart n2, elect n1]
-        sentence: n2 crashes and restarts, and n1 wins term 3.
-        why: A new leader assumes that all nodes have its log. So it sends only new entries at first.
-    moves: [heal all, write n1]
+      - moves: [crash n2]
+        sentence: We crash n2, because the plan needs a third leader.
+        why: n2 would send entry 1 again, and so repair n3's log.
+      - moves: [restart n2, elect n1]
+        sentence: After n2's restart, n1 wins term 3.
+        why: A new leader assumes that all nodes have its log. So n1 won't send entry 1 at first.
+    moves: [heal all, write n1 z=3]
     purposes:
       heal all: The next step lets n1 reach n3.
-      write n1: The next step makes n1 send entry 2. With all rules on, n3 ends with the same log as n1.
+      write n1 z=3: With all rules on, n3 refuses this message. In the end, n3 has the same log as n1.
+    predict: n1 will now send only entry 2. With all rules on, does n3 accept this message?
     answer: n1's message says that entry 1 is from term 2. n3's entry 1 is from term 1, so n3 refuses entry 2. Then n1 sends both entries. n3 can delete `x=1`, because it was never committed.
     finds: append-without-comparing
-    symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it.
+    symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. This problem needs a leader that already had its entry 1 when it won. Any other leader also sends entry 1, and so repairs the log.
+    harm: "These logs give different data: only n3 sets `x`, and n3 misses the committed `y=2`."
     hint: Compare entry 1 on n3 and on n1. Should n3 accept entry 2?

@@ -140,7 +140,7 @@ class Drawing:
         terms, beat = (*earlier, *scene.terms), len(earlier) + scene.beat
         theme, found, count = self.theme, list[Shape](), len(terms)
         width = (1920 - 144 - 262 - 8 * (count - 1)) / count
-        for place, term in enumerate(terms):
+        for place, term in enumerate(terms if count > 1 else ()):  # A single mark would look like a full progress bar.
             x = 72 + place * (width + 8)
             if place == beat:
                 found.append(Box(f"beat {place}", 1, x, 1029, width, 18, 9, term_colour(term)))

@@ -404,13 +404,14 @@ class Show:
         return max(self.stepping_ms(number), AFTER_A_KEY_MS if by_key else max(LEAST_READING_MS, WORD_MS * words))
 
     def lead_in(self, number: int) -> str:
-        """Return the sentence to show while a commit's messages are on their way. For other beats, return "".
+        """Return the sentence to show while a commit's messages are on their way.
 
         Without this sentence, people would read "n1 commits" beside a bar that shows no majority yet.
+        For other beats, return their fact "lead_in", or "".
         """
         beat = self.beats[number]
         if not beat.is_about(*_COMMITS) or beat.question or not self.act(number).flights:
-            return ""
+            return str(beat.facts.get("lead_in", ""))
         leader, index = self.timeline.state(beat.position).nodes[beat.facts["node"]], beat.facts["index"]
         entry = leader.log.entry(index)
         if entry and entry.term != leader.current_term and not self._hides_terms:

@@ -123,9 +123,11 @@ class RoomScreen(Acting):
         is_wide = width >= _WIDE
         if is_wide and not (panel.player or panel.options or panel.page):  # The right side would be empty.
             panel = replace(panel, text="", news="", page=paragraphs(panel.text, panel.news))
-        words = _words(panel, is_wide=is_wide)
+        words, most = _words(panel, is_wide=is_wide), height - 2 - (LEAST[1] if panel.player else 9)
+        if not is_wide and self._words.height_of(words, width) + 1 > most:  # The legend is no reason to scroll.
+            words = _words(panel, is_wide=False, has_legend=False)
         self.query_one("#room").set_class(is_wide, "beside").set_class(bool(panel.player), "playing")
-        needed = min(self._words.height_of(words, width) + 1, height - 2 - (LEAST[1] if panel.player else 9))
+        needed = min(self._words.height_of(words, width) + 1, most)
         self._words.styles.height = "1fr" if is_wide else max(7 if panel.player else 0, needed)
         self._words.show_lines(words)
         width, height = (min(width - 48, 92), height - 3) if is_wide else (width - 4, height - 2 - needed)
@@ -168,7 +170,9 @@ class RoomScreen(Acting):
             self._rows[len(lines)] = place
             lines.append((mark, label, Said(f"{it.badge} ", ink, style & REVERSE)))
             if it.note and (room > 1 or place == cursor):
-                lines.append((Said(" " * min(6, width - cell_len(it.note))), *prose(it.note, "muted")[0]))
+                lines.append(
+                    (Said(" " * min(6, width - cell_len(it.note.replace("`", "")))), *prose(it.note, "muted")[0])
+                )
             if place == cursor:
                 self._list.top = max(0, min(max(self._list.top, len(lines) + 1 - height), len(lines) - 4))
         return lines
@@ -266,7 +270,7 @@ def _has_entries(player: Player | None) -> bool:
     return any(node.log.last_index for it in clusters for node in it.nodes.values())
 
 
-def _words(panel: Panel, *, is_wide: bool) -> list[Line]:
+def _words(panel: Panel, *, is_wide: bool, has_legend: bool = True) -> list[Line]:
     """Return the lines with the texts and the buttons. A narrow window gets no empty lines."""
     lines: list[Line] = [(Said(panel.title, "ink", BOLD),), ()] if is_wide else []
     if panel.switch:
@@ -278,15 +282,16 @@ def _words(panel: Panel, *, is_wide: bool) -> list[Line]:
     others: list[Line] = []
     for it in panel.buttons:
         key = _KEYS.get(it.key, it.key.split()[0]).ljust(6 if is_wide else 0)
-        if "enter" in it.key:
+        if "enter" in it.key or it.look == "answer":
             lines += [(Said(f" {key} {it.label.replace('`', '')}", "ink", BOLD | REVERSE),), ()]
         else:
             others.append((Said(f" {key} ", "ink", BOLD), Said(f"{it.label}  ", "muted")))
     about_terms = tr("Each entry shows its term first, and then its command.")
-    legend = prose(about_terms, "muted") * _has_entries(panel.player)
+    legend = prose(about_terms, "muted") * (has_legend and _has_entries(panel.player))
     if is_wide:
         keys = prose(tr("You can also change the cluster. The bottom line shows the keys."), "muted") * panel.can_act
         return lines + others + [line for it in (*legend, *keys) for line in ((), it)]
-    if panel.can_act and not any("enter" in it.key for it in panel.buttons):  # The last line has too little room.
+    if panel.can_act and not any("enter" in it.key or it.look == "answer" for it in panel.buttons):
+        # The last line has too little room for these keys.
         legend = prose(tr("There are more keys, such as `p` to write and `m` to read."), "muted") + legend
     return [line for line in (*lines, tuple(said for it in others for said in it), *prose(panel.harm), *legend) if line]

@@ -29,6 +29,11 @@ def press(room: Room, *keys: str) -> None:
         room.take(next(it for it in (*panel.options, *panel.buttons) if key in it.key.split()))
 
 
+def go_on(room: Room) -> None:
+    """Press the main button. If the game asks for a prediction, answer yes."""
+    press(room, "1" if room.panel().buttons[0].look == "answer" else "enter")
+
+
 def game_with(secret: str) -> Room:
     room = Room("game")
     room.game = Game([secret])
@@ -93,7 +98,7 @@ def test_the_experiments_show_the_secret_but_never_name_it(secret: str) -> None:
     for number, experiment in enumerate(experiments, 1):
         press(room, str(number))
         while not room.panel().news:
-            press(room, "enter")
+            go_on(room)
             seen = f"{room.game.run.player.scene()} {room.panel().text} {room.panel().note} {room.panel().news}"
             assert not any(it in seen for it in (secret, VARIANTS[secret].sentence, "broken rule", "(revision"))
         if experiment is own:
@@ -150,7 +155,7 @@ def after_experiment(secret: str, key: str) -> Room:
     room = game_with(secret)
     press(room, key)
     while not room.panel().news:
-        press(room, "enter")
+        go_on(room)
     return room
 
 
@@ -167,7 +172,7 @@ def test_a_hint_skips_what_the_player_has_found(key: str, hint: str) -> None:
     ("secret", "key", "values"),
     [
         ("read-at-once", "4", "`x=1` is old. Before this read, n2 told a client that `x=2` was done"),
-        ("append-without-comparing", "6", "`x=1` on n3 and `x=2` on n1"),
+        ("append-without-comparing", "6", "`x=1` on n3 and `y=2` on n1"),
     ],
 )
 def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, key: str, values: str) -> None:
@@ -423,13 +428,13 @@ async def test_experiment_6_explains_its_moves_its_end_and_the_damage_in_a_small
     room = game_with("append-without-comparing")
     async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
         await pilot.press("6")
-        while "send entry 2" not in room.panel().note:
-            press(room, "enter")
+        while "send only entry 2" not in room.panel().text:
+            go_on(room)
         app.screen.update_views()
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("send entry 2", "esc Experiments"))
+        assert all(it in words_on(app) for it in ("send only entry 2", "2 No", "esc Experiments"))
         while not room.panel().news:
-            press(room, "enter")
+            go_on(room)
         app.screen.update_views()
         await pilot.pause()
         assert all(it in words_on(app) for it in ("first problem", "esc Experiments"))
@@ -630,16 +635,18 @@ def test_an_experiment_says_the_purpose_of_a_move_before_the_move(number: int) -
     while not (panel := room.panel()).news:
         if panel.note:
             seen[(experiment.prepared_moves + experiment.moves)[len(room.game.run.commands)]] = panel.note
-        press(room, "enter")
+        go_on(room)
 
-    assert seen == experiment.purposes
+    verdict, last = "**You are right.**" if experiment.is_yes else "**That's not right.**", experiment.moves[-1]
+    assert seen == experiment.purposes | {last: f"{verdict} {experiment.purposes[last]}"}
     assert all(it in seen for it in experiment.moves if it.startswith(("cut", "crash", "heal")))
 
 
 @pytest.mark.parametrize("secret", suspects())
 async def test_a_small_terminal_shows_the_whole_harm_and_then_why_the_rule_exists(secret: str) -> None:
-    room = after_experiment(secret, str([it.finds for it in content().experiments].index(secret) + 1))
-    harm = content().harms[room.game.run.broken]
+    number = [it.finds for it in content().experiments].index(secret)
+    room = after_experiment(secret, str(number + 1))
+    harm = content().experiments[number].harm.replace("`", "") or content().harms[room.game.run.broken]
     async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
         for keys, text in (([], harm), (["n", str(suspects().index(secret) + 1)], content().rules[secret].why)):
             await pilot.press(*keys)
@@ -710,13 +717,15 @@ def test_the_first_pictures_of_experiment_6_show_one_term_each(secret: str) -> N
     room = game_with(secret)
     press(room, "6")
     player = room.game.run.player
-    assert (player.beat, player.show.terms) == (0, (0, 1, 2, 3))
-    for beat, name in zip(player.show.beats[1:], ("n3", "n2", "n1"), strict=True):
+    assert (player.beat, player.show.terms) == (0, (0, 1, 2, 2, 3))
+    _, first, second, crash, third = player.show.beats
+    assert player.show.timeline.state(crash.position).nodes["n2"].status.value == "crashed"
+    for beat, name in ((first, "n3"), (second, "n2"), (third, "n1")):
         node = player.show.timeline.state(beat.position).nodes[name]
         assert node.role.value == "leader"
         assert f"{name} wins term {node.current_term}" in beat.sentence
 
-    assert [it.log.entry(1).text for it in room.game.cluster().nodes.values()] == ["x=2", "x=2", "x=1"]
+    assert [it.log.entry(1).text for it in room.game.cluster().nodes.values()] == ["y=2", "y=2", "x=1"]
     leader = room.game.cluster().nodes["n1"]
     assert (leader.role.value, leader.current_term, leader.log.entry(1).term) == ("leader", 3, 2)
     assert "Undo step" not in [it.label for it in room.panel().buttons]
@@ -725,9 +734,9 @@ def test_the_first_pictures_of_experiment_6_show_one_term_each(secret: str) -> N
 def test_experiment_6_names_the_different_entry_and_commits_only_the_new_entry() -> None:
     beats = after_experiment("vote-twice", "6").game.run.player.show.beats
 
-    assert len(beats) == 8
-    assert "their logs differ at entry 1" in beats[5].reason
-    assert beats[6].sentence == "n1 commits `x=3`."
+    assert len(beats) == 9
+    assert "their logs differ at entry 1" in beats[6].reason
+    assert beats[7].sentence == "n1 commits `z=3`."
 
 
 @pytest.mark.parametrize(("secret", "look"), [("vote-twice", "bad"), ("read-at-once", "good")])
@@ -1052,3 +1061,91 @@ def test_the_first_hint_for_different_logs_names_the_entries() -> None:
     room = game_with("append-without-comparing")
     press(room, "h")
     assert "a wrong entry 1" in room.panel().news
+
+
+def test_a_hint_says_why_two_elections_do_not_show_the_missing_check() -> None:
+    moves = "elect n3, cut n3, write n3, elect n2, write n2, heal all, write n2"
+    room = game_with("append-without-comparing")
+    press(room, "7")
+    for number, (word, node) in enumerate(map(str.split, moves.split(", "))):
+        room.game.give(MOVES[word][1](node, f"x={number}"))
+
+    press(room, "h")
+
+    assert not room.game.run.broken
+    assert len({tuple(it.log.between(1, 2)) for it in room.game.cluster().nodes.values()}) == 1
+    assert "already had its entry 1 when it won" in room.panel().news
+
+
+def test_experiment_6_says_how_the_data_differs() -> None:
+    room = after_experiment("append-without-comparing", "6")
+
+    logs = [[it.text for it in node.log.between(1, 2)] for node in room.game.cluster().nodes.values()]
+
+    assert logs == [["y=2", "z=3"], ["y=2", "z=3"], ["x=1", "z=3"]]
+    assert "`y=2`" in room.panel().news
+    assert "`y=2`" not in after_experiment("lead-on-in-higher-term", "6").panel().news
+
+
+def test_the_game_has_no_pale_nodes() -> None:
+    show = SecretRun("vote-twice", [SetTimer("n3", 0)]).player.show
+
+    acts = [show.act(number) for number in range(len(show.beats))]
+
+    assert not any(row.is_dim for it in acts for row in (*it.start.rows, *it.end.rows))
+
+
+@pytest.mark.parametrize("key", "123")
+def test_the_headline_tells_a_lost_election_after_the_messages_have_arrived(key: str) -> None:
+    room = after_experiment("read-at-once", key)
+    press(room, "u", "enter")
+    player = room.game.run.player
+    assert "win" not in player.scene().sentence
+
+    player.finish()
+
+    assert player.scene().sentence.endswith("but doesn't win.")
+
+
+def test_the_site_shows_no_bar_for_only_one_picture() -> None:
+    reader = Reader("#/break/game")
+    counts = []
+    for label in ("Two candidates", "Cut off only"):
+        reader.use(label)
+        counts += [len(it.children) for it in reader.view.walk() if it.attributes.get("class") == "beat-marks"]
+
+    assert counts == [0, 2]
+
+
+@pytest.mark.parametrize(("number", "right"), list(enumerate("221212", 1)))
+@pytest.mark.parametrize("key", "12")
+def test_the_player_predicts_the_last_move_of_an_experiment(number: int, right: str, key: str) -> None:
+    room, experiment = game_with("vote-twice"), content().experiments[number - 1]
+    press(room, "1")  # A prediction counts for only one experiment.
+    for name in ("1", str(number)):
+        press(room, "escape", name)
+        while room.panel().buttons[0].key == "enter":
+            press(room, "enter")
+        assert "**Predict:**" in room.panel().text
+        assert not room.panel().note
+        press(room, key)
+
+    assert ("You are right" in room.panel().note) == (key == right)
+    assert room.panel().buttons[0].label == moves_of(experiment)[-1][0]
+
+
+async def test_a_small_terminal_indents_the_questions_of_all_experiments_equally() -> None:
+    async with showing(lambda: RoomScreen(Room("game")), SMALL) as (app, pilot):
+        for experiment in content().experiments:
+            await pilot.pause()
+            assert f"\n{' ' * 8}{experiment.question.replace('`', '')}" in words_on(app)
+            await pilot.press("down")
+
+
+@pytest.mark.parametrize("secret", suspects())
+async def test_a_small_terminal_needs_no_scrolling_after_a_win(secret: str) -> None:
+    room = after_experiment(secret, str([it.finds for it in content().experiments].index(secret) + 1))
+    press(room, "n", str(suspects().index(secret) + 1))
+    async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
+        await pilot.pause()
+        assert "↓" not in words_on(app)

@@ -58,10 +58,11 @@ def suspects() -> list[str]:
 def moves_of(experiment: Experiment) -> list[tuple[str, AnyCommand]]:
     """Return the button's label and the command for each move of an experiment, with its preparation."""
     moves, writes = [], 0
-    for word, node in map(str.split, experiment.prepared_moves + experiment.moves):
+    for word, node, *own_text in map(str.split, experiment.prepared_moves + experiment.moves):
         writes += word == "write"
         label, command = MOVES[word]
-        moves.append((label.format(node=node, text=f"x={writes}"), command(node, f"x={writes}")))
+        text = own_text[0] if own_text else f"x={writes}"
+        moves.append((label.format(node=node, text=text), command(node, text)))
     return moves
 
 
@@ -145,7 +146,12 @@ class Game:
     def _try(self, experiment: Experiment) -> None:
         preparation = [command for _, command in moves_of(experiment)[: len(experiment.prepared_moves)]]
         self._experiment, self.run = experiment, SecretRun(self._secret, preparation, experiment)
+        self._verdict = ""  # This text says whether the player's prediction was right.
         self._show(self._running)
+
+    def _predict(self, *, is_yes: bool) -> None:
+        is_right = is_yes == self._experiment.is_yes
+        self._verdict, self._news = tr("**You are right.**") if is_right else tr("**That's not right.**"), ""
 
     def _undo(self) -> None:
         self.run = SecretRun(self._secret, self.run.commands[:-1], self._experiment)
@@ -268,10 +274,16 @@ class Game:
             if experiment is not _OWN and content().rules[experiment.finds].protects != self.run.broken:
                 stop = tr("This other problem comes first, so the experiment stops without an answer to its question.")
             question = experiment.doubt or tr("Which node made a mistake? You can go back and look.")
-            news = paragraphs(_explained(self.run.broken), "" if self._news else sentences(stop, question))
+            news = paragraphs(_explained(self.run.broken, experiment), "" if self._news else sentences(stop, question))
             buttons = [Button(guess.label, guess.then, "enter n")]
+        elif left and len(left) == 1 and not self._verdict:
+            text = tr("**Predict:** {question}", question=experiment.predict)
+            yes, no = (partial(self._predict, is_yes=it) for it in (True, False))
+            buttons = [Button(tr("Yes"), yes, "1", look="answer"), Button(tr("No"), no, "2", look="answer"), guess]
         elif left:
             about = experiment.purposes.get(experiment.moves[-len(left)], about)
+            if len(left) == 1:
+                about = sentences(self._verdict, about)
             buttons = [Button(left[0][0], partial(self.give, left[0][1]), "enter"), guess]
         elif left is None:
             buttons = [guess]
@@ -324,7 +336,7 @@ class Game:
         main, news = _next_button(player), ""
         if has_ended(player):
             main, text = Button(tr("Next"), partial(self._show, self._won), "enter"), ""
-            news = _explained(self.run.broken)
+            news = _explained(self.run.broken, experiment)
         buttons = [main, self._previous_button(), Button(tr("New game"), self._begin, "g"), _LEAVE]
         look: Literal["bad", "plain"] = "bad" if news else "plain"
         return Panel(
@@ -370,12 +382,15 @@ def _symptom(guarantee: str) -> str:
     return content().symptoms.get(guarantee, shown(guarantee))
 
 
-def _explained(guarantee: str) -> str:
+def _explained(guarantee: str, experiment: Experiment) -> str:
     """Say in plain words what a broken guarantee means, and what harm follows."""
     if guarantee not in content().symptoms:
         return tr("**{name}** means: {meaning}", name=shown(guarantee), meaning=GUARANTEES[guarantee])
     promise = tr("With all rules on, Raft guarantees that this problem never happens.")
-    return sentences(f"**{content().symptoms[guarantee]}**", content().harms.get(guarantee, ""), promise)
+    harm = content().harms.get(guarantee, "")
+    if experiment.harm and guarantee == content().rules[experiment.finds].protects:
+        harm = experiment.harm
+    return sentences(f"**{content().symptoms[guarantee]}**", harm, promise)
 
 
 def _why_harmless(variant: str, experiment: Experiment) -> str:

@@ -21,7 +21,7 @@ class Button(Struct, frozen=True):
     key: str = ""
     note: str = ""
     badge: str = ""
-    look: Literal["plain", "switch", "famous", "game", "good", "bad", "previous"] = "plain"
+    look: Literal["plain", "switch", "famous", "game", "good", "bad", "previous", "answer"] = "plain"
     group: str = ""
 
 

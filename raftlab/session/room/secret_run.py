@@ -9,11 +9,12 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import AnyCommand, Heal, Partition, SetTimer
 from raftlab.core.errors import CommandError, ScenarioError
-from raftlab.core.events import InvariantBroken
+from raftlab.core.events import BecameCandidate, Event, InvariantBroken
 from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
 from raftlab.explore import GUARANTEES
 from raftlab.language import tr
+from raftlab.scene.acts import Act
 from raftlab.scene.scene import Show
 from raftlab.scene.story import Beat
 from raftlab.scene.story.found import broken_beat, step_beats
@@ -69,7 +70,10 @@ class SecretRun:
             events = enumerate(timeline.events(start), start)
             broken = [(at, it) for at, it in events if isinstance(it, InvariantBroken) and it.invariant in GUARANTEES]
             stop = broken[0][0] + 1 if broken else len(timeline)
-            beats += step_beats(timeline, start, stop) or [_beat(lane, _quiet_words(command), _quiet_reason(command))]
+            told = step_beats(timeline, start, stop)
+            if len(told) == 1:  # A win would have its own beat.
+                _tell_lost_election(told[0], timeline.events(start, stop))
+            beats += told or [_beat(lane, _quiet_words(command), _quiet_reason(command))]
             if not broken:
                 beats += [_beat(lane, *words) for words in dict.fromkeys(unanswered_reads(timeline, start))]
             if broken:
@@ -79,7 +83,9 @@ class SecretRun:
                 break
         for beat in beats:  # The reason says what the receivers do, so it must not appear before the messages arrive.
             beat.facts["reason_waits"] = bool(beat.facts.get("arrivals"))
-        self.player = Player(lane, Show(timeline, beats=beats))
+        show = Show(timeline, beats=beats)
+        show.add_detail(_without_pale_nodes)
+        self.player = Player(lane, show)
         self.player.go(max(0, sum(it.position < start for it in beats) - 1))
         if start:
             self.player.next()
@@ -92,6 +98,19 @@ def _give(lane: Lane, command: AnyCommand, at_us: int) -> None:
     except (AssertionError, ScenarioError):
         raise CommandError(tr("A rule is off, so a node reaches an impossible state. Try another action.")) from None
     lane.position = len(lane.timeline) - 1
+
+
+def _tell_lost_election(beat: Beat, events: list[Event]) -> None:
+    """If the beat shows an election, add the result to its sentence. The result appears after the messages arrive."""
+    for it in events:
+        if isinstance(it, BecameCandidate):
+            beat.facts["lead_in"] = beat.sentence
+            beat.sentence = tr("{name} starts an election in term {term}, but doesn't win.", name=it.node, term=it.term)
+
+
+def _without_pale_nodes(act: Act, *_: object) -> Act:
+    """Return the act with all nodes in their full colours. A player could take a pale node for a crashed node."""
+    return replace(act, start=act.start.without_pale_nodes(), end=act.end.without_pale_nodes())
 
 
 def _beat(lane: Lane, sentence: str, reason: str = "") -> Beat:

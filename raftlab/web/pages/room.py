@@ -84,7 +84,7 @@ class RoomPage(Page):
 
     def _button(self, button: Button, panel: Panel) -> Element:
         if "enter" not in button.key:
-            return self._element("button", button, button.label)
+            return self._element("button", button, button.label, data_look=button.look)
         keys = f"{button.key} right" if panel.goes_on else button.key  # not for people
         return self._element("button.main", button, marked(button.label), data_focus=button.label, data_keys=keys)
 
@@ -118,6 +118,7 @@ class RoomPage(Page):
                 aria_current=place == scene.beat and "step",
             )
             for place, term in enumerate(scene.terms)
+            if len(scene.terms) > 1  # A single mark would look like a full progress bar.
         )  # fmt: skip
         # The other buttons move when the text changes. This one must stay under the mouse for a second click.
         previous = (self._button(it, panel) for it in panel.buttons if it.look == "previous")
