@@ -18,7 +18,7 @@ _HAS_ZONE = re.compile(r"(Z|[+-]\d\d:?\d\d|^\d{9}[\d.]*)$")
 
 
 def date_and_zone(timeline: Timeline) -> str:
-    """Return when the log files begin and end, with the time zone. Leave out the date if the files have no year."""
+    """Return the times of the first and the last event, and the time zone. Without a year, leave out the date."""
     last = len(timeline) - 1
     origins = (timeline.origin(last * it // _SAMPLES) for it in range(_SAMPLES + 1))
     stamps = [it.stamp for it in origins if it and it.stamp] if timeline.header.unit == "clock" else []
@@ -29,8 +29,8 @@ def date_and_zone(timeline: Timeline) -> str:
     date = "%Y-%m-%d " if all(map(_HAS_YEAR.match, stamps)) else ""
     times = {"first": f"{first:{date}%H:%M:%S}", "last": f"{end:{date * (end.date() != first.date())}%H:%M:%S}"}
     if all(map(_HAS_ZONE.search, stamps)):
-        return tr("{first} to {last} UTC", **times)
-    return tr("{first} to {last} (time zone unknown)", **times)
+        return tr("events from {first} to {last} UTC", **times)
+    return tr("events from {first} to {last} (time zone unknown)", **times)
 
 
 def clock_sentences(header: TraceHeader) -> list[str]:

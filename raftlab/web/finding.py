@@ -105,10 +105,10 @@ def _advice(first: Action, *later: Action, to_main: Child = None) -> Element:
             return tag("p", words), how(action)
         return tag("p", words, " ", tag("span.muted", _words(action.reason)))
 
-    heading = ("1. " if later else "") + ("" if to_main else tr("Do this first"))
-    title = bool(heading) and tag("p.muted", heading)
-    actions = tag("h2", _words(first.text)), how(first), (then(*it) for it in enumerate(later, 2))
-    return tag("aside", to_main, title, actions)
+    number = "1. " if later else ""
+    above = to_main or tag("p.muted", number + tr("Do this first"))
+    title = tag("h2", number if to_main else "", _words(first.text))
+    return tag("aside", above, title, how(first), (then(*it) for it in enumerate(later, 2)))
 
 
 def _words(text: str) -> Child:

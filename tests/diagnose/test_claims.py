@@ -19,6 +19,8 @@ from tests.diagnose.test_short_outages import write_logs
 from tests.texts import CATALOG
 
 GIVES_UP = "healthy; 5 a gives-up 2"
+FOLDERS = [*(OUTAGES / name for name in ANSWERS), *sorted((OUTAGES.parent / "etcd").iterdir())]
+ELECTION = 3 * SECOND
 
 
 def leaders(timeline: Timeline, from_us: int, to_us: int) -> set[str]:
@@ -27,6 +29,17 @@ def leaders(timeline: Timeline, from_us: int, to_us: int) -> set[str]:
     positions = first, *(it for it in timeline.postings("BecameLeader") if first <= it <= last)
     nodes = (node for it in positions for node in timeline.state(it).nodes.items())
     return {original_name(name) for name, node in nodes if node.role is Role.LEADER}
+
+
+@pytest.mark.parametrize("folder", FOLDERS, ids=lambda it: it.name)
+def test_the_leader_in_a_finding_leads_at_the_first_step_or_at_the_time_that_the_finding_names(folder: Path) -> None:
+    timeline = open_traces([str(folder)]).timeline
+
+    for it in diagnose(timeline).findings:
+        named = re.findall(r"\d\d:\d\d:\d\d", it.effect)[:1]
+        steps = [it.steps[0], *(step for step in it.steps if step.when[-8:] in named)]
+        then = {node for step in steps for node in leaders(timeline, step.at_us - ELECTION, step.at_us + ELECTION)}
+        assert {*re.findall(r"[Ll]eader (n\d)", f"{it.headline} {it.effect}")} <= then, (it.headline, it.effect)
 
 
 @pytest.mark.parametrize("name", ANSWERS)
@@ -55,6 +68,41 @@ def test_nobody_replaces_a_node_that_has_stepped_down(outage: str, tmp_path: Pat
     write_logs(outage, tmp_path / "logs")
 
     assert "replaced" not in as_text(diagnosed(tmp_path / "logs"))
+
+
+@pytest.mark.parametrize(
+    ("outage", "false"),
+    [
+        (
+            "healthy; 10 c pre-asks 2; 10 b ignores c; 12 b ignores c; 14 b ignores c; 30 b leads 3; 32 a ignores c",
+            "leader b",
+        ),
+        (
+            "healthy; 5 b leads 3; 5 a follows b 3; 20 a voters 10 11 12 13; 30 d starts 0; 31 d is-foreign-to a",
+            "Leader a",
+        ),
+    ],
+)
+def test_a_finding_does_not_take_the_leader_from_another_time(outage: str, false: str, tmp_path: Path) -> None:
+    write_logs(outage, tmp_path / "logs")
+
+    assert false not in as_text(diagnosed(tmp_path / "logs"), 500)
+
+
+@pytest.mark.parametrize(
+    ("path", "true"),
+    [
+        (
+            "bridge-34",
+            "n3 logs no failed connection at that time. From 04:57:47 on, n2 had no leader for at least 32.4 s.",
+        ),
+        ("bridge-34", "Test the connection between n1 and n2, in both directions."),
+        ("bridge-34/n2.log.gz", "It asks at least 21 times, and gets no answer from n1 and n3."),
+        ("addtypo-35", "n1 stepped down at "),
+    ],
+)
+def test_a_finding_says_exactly_what_the_files_show(path: str, true: str) -> None:
+    assert true in as_text(diagnosed(OUTAGES / path), 500)
 
 
 def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:

@@ -11,6 +11,7 @@ import pytest
 from raftlab.core.events import ClusterCreated, SourceNoted
 from raftlab.core.origin import Origin
 from raftlab.importers import read
+from raftlab.importers.registry import detect
 from raftlab.session import open_traces
 from raftlab.session.debug_view import line_of
 from raftlab.trace import TraceHeader
@@ -78,3 +79,13 @@ def test_a_trace_can_show_only_lines_of_log_files(text: str, is_shown: bool, tmp
     view = SimpleNamespace(timeline=timeline, position=1, event=timeline.event(1))
 
     assert (text in str(DETAILS["line"](view))) is is_shown
+
+
+def test_a_log_file_with_your_own_patterns_shows_its_lines() -> None:
+    corpus = Path(__file__).parents[1] / "data" / "corpus"
+    timeline = open_traces([str(corpus / "patterns-1.log")], str(corpus / "patterns.yaml")).timeline
+    last = len(timeline) - 1
+    view = SimpleNamespace(timeline=timeline, position=last, event=timeline.event(last))
+
+    assert detect(corpus / "patterns-1.log") is None
+    assert DETAILS["line"](view)[-1][0].text in (corpus / "patterns-1.log").read_text("utf-8").splitlines()

@@ -452,7 +452,7 @@ def test_why_shows_a_step_of_the_diagnosis_only_in_the_words_of_the_diagnosis():
 
 def test_why_explains_the_lines_of_a_node_that_cannot_start():
     reader = dropped(OUTAGES / "disc-35" / "n1.log.gz")
-    assert "n1 writes this line while it starts or stops." in reader.view.text
+    assert "While a node starts or stops, the picture shows this node as down." in reader.view.text
 
     reader.use("Next event")
     reader.use("Next event")
@@ -1176,6 +1176,15 @@ def test_the_advice_for_another_finding_points_to_the_main_finding():
     assert "Do this first" in reader.view.text
 
 
+def test_another_finding_has_no_number_without_its_text():
+    reader = dropped(*sorted((OUTAGES / "bridge-34").iterdir()))
+
+    reader.use("n2 started elections although the cluster had a leader.")
+
+    assert "1. Turn on PreVote on all nodes." in texts(reader, "h2")
+    assert "Step 3 of the diagnosis comes from this line:" in reader.view.text
+
+
 def test_the_first_picture_has_its_log_line_and_explains_the_red_cross():
     reader = dropped(*sorted((OUTAGES / "emptymajority-35").iterdir()))
 
@@ -1195,8 +1204,16 @@ def test_a_line_of_a_log_file_is_a_quotation_under_a_plain_title():
 @pytest.mark.parametrize(
     ("first", "last", "words"),
     [
-        ("2024-05-01T01:59:00+02:00", "2024-05-01T02:01:00+02:00", "2024-04-30 23:59:00 to 2024-05-01 00:01:00 UTC"),
-        ("2024-05-01T10:00:00", "2024-05-01T10:00:09", "2024-05-01 10:00:00 to 10:00:09 (time zone unknown)"),
+        (
+            "2024-05-01T01:59:00+02:00",
+            "2024-05-01T02:01:00+02:00",
+            "events from 2024-04-30 23:59:00 to 2024-05-01 00:01:00 UTC",
+        ),
+        (
+            "2024-05-01T10:00:00",
+            "2024-05-01T10:00:09",
+            "events from 2024-05-01 10:00:00 to 10:00:09 (time zone unknown)",
+        ),
     ],
 )
 def test_the_header_has_the_date_and_the_time_zone(tmp_path, first, last, words):

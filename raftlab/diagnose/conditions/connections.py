@@ -75,7 +75,7 @@ def _waits_for_first_contact(case: Case, sign: Sign) -> bool:
 
 
 def only_one_link_fails(case: Case) -> bool:
-    """Check that only the link between two followers fails. We need the leader's log file to prove this."""
+    """Check that only the link between two nodes fails. We need the log file of a third node to prove this."""
     history, first = case.history, case.marks["first"]
     case.nodes = sorted({case.node, first.node})
     near = history.all("unreachable", "", first.at_us - OLD_NEWS, first.at_us + OLD_NEWS)
@@ -85,10 +85,27 @@ def only_one_link_fails(case: Case) -> bool:
         return False
     case.marks["other"] = other = next(it for it in near if it.node == case.node)
     case.end_us = max(case.end_us, case.marks.get("back", other).at_us)
-    leader = history.last("new-leader", end_us=case.end_us)
-    case.values["leader"] = name = leader.node if leader else ""
-    leads = name in history.files and not history.has_stepped_down(name, case.end_us)
-    return leads and name not in case.nodes and near[0].node == first.node
+    searches = (history.period("search", it, first.at_us) for it in case.nodes)
+    if search := next(filter(None, searches), None):
+        case.marks["asks"], case.values["leaderless_us"] = search, search.end_us - search.at_us
+    case.values["witness"] = witness = _reaches_both(case, first.at_us)
+    return bool(witness) and near[0].node == first.node
+
+
+def _reaches_both(case: Case, at_us: int) -> str:
+    """Return a third node that is in contact with both ends of a broken link at this time, or ""."""
+    history = case.history
+    leader = history.last("new-leader", end_us=at_us)
+    if not leader or leader.node not in history.files or history.has_stepped_down(leader.node, at_us):
+        return ""
+    if leader.node not in case.nodes:
+        return leader.node
+    # A follower that ignores a vote request hears both the candidate and the leader.
+    # If the leader also gets this request, the link still works in one direction.
+    asks = case.marks.get("asks")
+    ignored = history.all("refused-lease", "", asks.at_us, at_us + OLD_NEWS) if asks else []
+    hearing = {it.node for it in ignored if it.peer in case.nodes}
+    return min(hearing, default="") if hearing.isdisjoint(case.nodes) else ""
 
 
 def gets_plain_http(case: Case) -> bool:

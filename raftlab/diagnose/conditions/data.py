@@ -271,6 +271,8 @@ def starts_empty_after_add(case: Case) -> bool:
     for name in case.others:
         leads = history.last("leads", name, end_us=start.at_us)
         added = leads and history.last("voters", name, leads.at_us + 1, start.at_us)
+        if added and history.has_stepped_down(name, added.at_us):
+            continue
         new = set(added.values["voters"]).difference(history.voters(name, added.at_us - 1)) if added else set()
         if added and new and not any(it.peer in new for it in history.all("connected", name, added.at_us, start.at_us)):
             case.marks |= {"start": start, "added": added}

@@ -165,7 +165,7 @@ def arrive_one_by_one(case: Case) -> bool:
     case.start_us, case.end_us = signs[0].at_us, signs[-1].at_us
     leader = case.history.last("new-leader", end_us=case.end_us)
     leads = leader and not case.history.has_stepped_down(leader.node, max(case.start_us, leader.at_us + 1))
-    if leader and leads and leader.node != case.node:
+    if leader and leads and leader.node != case.node and leader.at_us <= case.start_us + MOMENT:
         case.values["leader"] = leader.node
     if search := case.history.period("search", case.node, case.start_us + MOMENT):
         case.marks |= search.marks
@@ -201,13 +201,17 @@ def keeps_asking(case: Case) -> bool:
 def few_answer(case: Case) -> bool:
     """Check that the nodes which answer the node's vote requests are too few for a majority.
 
-    If the node finds a leader in the end, don't count the answers in its last election.
+    If the node finds a leader in the end, don't count the answers in its last election. If this election got
+    an answer, don't count it as a try either.
     """
     last = case.marks.get("last_try", case.first)
     end_us = last.at_us - 1 if "back" in case.marks else case.end_us + SECOND
     if "gave_up" in case.marks and "back" in case.marks:
         end_us = _end_of_silence(case, end_us)
     answered = {it.peer for it in _answers(case, end_us)}
+    if any(it.at_us > end_us for it in _answers(case, case.end_us)):
+        elections = case.history.all("election", case.node, case.start_us, end_us)
+        case.values["tries"] = min(case.values["tries"], len(elections))
     failed = case.history.all("unreachable", case.node, case.start_us - OLD_NEWS, end_us)
     errors = [(it.peer, it.values.get("error")) for it in failed]
     # The last error is the most useful one. Use its first line for the time.
@@ -232,10 +236,7 @@ def _end_of_silence(case: Case, end_us: int) -> int:
     """
     first_us = min((it.at_us for it in _answers(case, end_us)), default=-EVER)
     elections = case.history.all("election", case.node, case.start_us, first_us)
-    if len(elections) <= 3:
-        return end_us
-    case.values["tries"] = len(elections) - 1
-    return elections[-1].at_us - 1
+    return elections[-1].at_us - 1 if len(elections) > 3 else end_us
 
 
 def some_hear_nothing(case: Case) -> bool:

@@ -98,7 +98,10 @@ advice:
   all-cut-off:
     - text: "Check each switch, firewall or proxy that all nodes use. Look for changes at {time} or shortly before."
     - *network
-  broken-link: [*network]
+  broken-link:
+    - text: "Test the connection between {nodes}, in both directions."
+      command: *connect
+      reason: "This command tests the connection to {node}. Run it on {first}. Then run it on {node}, with the address of {first}."
   mute-leader: [*network]
   no-majority:
     - {<<: *hangs, text: "Check that {quiet}'s machine and its process are running."}

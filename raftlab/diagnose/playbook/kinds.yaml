@@ -874,7 +874,9 @@ broken-link:
   when: [should_answer, only_one_link_fails]
   unless: [node]
   headline: "{nodes} could not reach each other."
-  effect: "The files show this at {time}. Leader {leader} logs no failed connection at that time."
+  effect:
+    - "The files show this at {time}. {witness} logs no failed connection at that time. From {asks.time} on, {asks} had no leader for at least {leaderless}."
+    - "The files show this at {time}. {witness} logs no failed connection at that time."
   steps: {first: *no-connection, other: "{other} can't reach {other.peer} either.", back: "{back} is connected to {node} again."}
 paused-follower:
   sign: unreachable
@@ -909,7 +911,14 @@ late-answers:
   when: [answers_come_late, name_all_who_search]
   unless: [any, late-answers]
   headline: "The elections of {nodes} failed, because the answers to the vote requests came too late."
-  effect: &no-leader ["The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}.", "{node} had no leader for {length}, from {time} to {back.time}.", "{?one_moment}At {time}, {node} finds no leader.", "From {time} until at least {end}, {node} finds no leader."]
+  effect: &no-leader
+    - "The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}."
+    - "{node} stepped down at {gave_up.time}. Then it had no leader for {length}, until {back.time}."
+    - "{node} had no leader for {length}, from {time} to {back.time}."
+    - "{?one_moment}{node} stepped down at {gave_up.time}."
+    - "{?one_moment}At {time}, {node} finds no leader."
+    - "{node} stepped down at {gave_up.time}. Until at least {end}, it found no new leader."
+    - "From {time} until at least {end}, {node} finds no leader."
   steps:
     late: "{node} ignores {late.peer}'s answer: {node} is already in a higher term."
     first_try: "{node} begins to ask for votes. It asks at least {tries}."

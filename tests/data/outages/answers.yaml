@@ -16,6 +16,9 @@ addwrongport-34:
 - Somebody added node n2, but it didn't answer. So leader n1 lost its majority.
 away-35:
 - n1 was cut off from the majority. The other nodes continued with leader n3.
+bridge-34:
+- n1 and n2 could not reach each other.
+- n2 started elections although the cluster had a leader. n2's higher term made the leader step down.
 cid-34:
 - n1 talked to nodes that had a different cluster ID.
 cid-35:

@@ -53,9 +53,10 @@ class RunView:
             self.stepper.panels["what-if"] = tr("What if?"), self._what_if
         timeline = opened.timeline
         duration = span(timeline.end_us - timeline.time_of(0))
-        length = tr("{duration} recorded", duration=duration) if timeline.header.unit != "step" else ""
         when = date_and_zone(timeline)
-        if timeline.header.has_unreliable_times:
+        # A log file can go on after its last event. So for log files, this time isn't the length of the recording.
+        length = duration if when else tr("{duration} recorded", duration=duration)
+        if timeline.header.has_unreliable_times or timeline.header.unit == "step":
             when = length = ""
         modified = modified_label(variants_of(timeline, timeline.state(0)))
         cut_short = shown(timeline.cut_short)

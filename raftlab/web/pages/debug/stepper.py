@@ -60,9 +60,7 @@ _WENT_ON: Final = {
     -1: tr("The search started again at the last event."),
 }
 _ENDS: Final = tr("This error stops {node}, so the picture shows that {node} is down.")
-_NOT_RUNNING: Final = tr(
-    "{node} writes this line while it starts or stops. At such a time, the picture shows {node} as down."
-)
+_NOT_RUNNING: Final = tr("While a node starts or stops, the picture shows this node as down.")
 _LEVELS: Final = {
     "warning": tr("{node} logs a warning."),
     "error": tr("{node} logs an error."),
@@ -422,7 +420,8 @@ class Stepper:
             for number, step in enumerate(finding.steps, 1):
                 proof = self.proofs[step]
                 if step.event == here and self.place(proof) != self.place(here) and (line := self._line(proof)):
-                    return tag("p.muted", tr("Step {number} comes from this line:", number=number)), line
+                    text = tr("Step {number} of the diagnosis comes from this line:", number=number)
+                    return tag("p.muted", text), line
         return None
 
     def _line(self, position: int, element: str = "p.raw") -> Child:
