@@ -168,11 +168,12 @@ class Show:
         self._hides_terms = True
         self._acts.clear()
         self._landings.clear()
+        ring = tr("A ring without a crown marks a candidate: a node that wants to become the leader.")
         for number, beat in enumerate(self.beats):
             if beat.kind in WITHOUT_TERM:
                 beat.sentence = WITHOUT_TERM[beat.kind].format(**beat.facts)
             if beat.kind in ("elect.start", "elect.two") and beat.reason not in self._own_reasons:
-                beat.reason = tr("A ring without a crown marks a candidate: a node that wants to become the leader.")
+                beat.reason, ring = ring, ""  # Explain the ring only once.
             elif tr("term") in beat.reason:
                 beat.reason = ""
             if beat.kind == "elect.win" and (old := self.timeline.state(beat.position).leaders()[1:]):

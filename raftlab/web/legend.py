@@ -61,7 +61,7 @@ def legend(browser: Browser, lesson: Lesson) -> Element:
         signs |= _rare_signs()
     title = tag("h2", tr("How to read the picture of a Raft cluster"))
     close = tag("button.button", tr("Close"), popovertarget="legend")
-    area = (0, 0, _PLACES.width, 180)
+    area = (-12, -20, _PLACES.width + 24, 220)  # A crown and a ring need room around their node.
     rows = (
         tag("div", picture(partial(_sign, browser.theme, parts, lesson.hides_terms), area, ""), tag("p", inline(words)))
         for words, parts in signs.items()
@@ -114,4 +114,4 @@ def _sign(theme: Theme, parts: tuple[Row | Cell | Bar, ...], without_terms: bool
             shown = Picture(bars=(part,))
         shown = shown.in_one_term() if without_terms else shown
         shapes += Painting(theme, shown, shown, places).shapes()
-    return Frame([it for it in shapes if not it.key.endswith(" way")], [])
+    return Frame([it for it in shapes if not it.key.endswith((" way", "columns"))], [])

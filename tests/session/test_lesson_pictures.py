@@ -514,12 +514,12 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
         ("01-why-logs", "table below the logs", "## break-one"),
         ("02-quorum-math", "`x=2` sets the value `x` to 2", "Both entries are committed"),
         ("02-quorum-math", "A client has sent `x=5`", "so `x=5` waits"),
-        ("04-elections", "A full ring marks a candidate", "## two-candidates"),
+        ("04-elections", "The candidate will get a ring", "## two-candidates"),
         ("04-elections", "n2's timer had 210 ms left", "n2's timer kept running"),
         ("05-split-votes", "In a new term, every node can vote again", "## narrow-or-wide"),
         ("05-split-votes", "every timer takes exactly 300 ms", "choose a better range"),
         ("06-log-replication", "its entry 4 as the leader of term 2", "What does n3 do with this message?"),
-        ("06-log-replication", "the leader n1", "What does n3 do with this message?"),
+        ("06-log-replication", "n1 leads term 4", "What does n3 do with this message?"),
     ],
 )
 def test_a_lesson_tells_a_fact_before_it_relies_on_it(lesson: str, fact: str, before: str) -> None:
