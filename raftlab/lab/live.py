@@ -210,7 +210,7 @@ class LiveEtcd:
             case c.Restart(name) if self.cluster.nodes[name].running:
                 raise CommandError(tr("{name} is already starting.", name=name))
             case c.ChangeMembers(mode="joint") | c.ChangeMembers(leave="explicit"):
-                raise CommandError(tr("etcd doesn't offer joint consensus. Change one node at a time."))
+                raise CommandError(tr("etcd doesn't offer joint consensus. Add or remove one node at a time."))
             case c.ChangeMembers(voters, learners):
                 if set(learners) & set(configuration(state).voters):
                     raise CommandError(

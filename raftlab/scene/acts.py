@@ -184,7 +184,18 @@ class Director:
             # Heartbeats change nothing here. Without them, the last picture wouldn't show what the caption says.
             targets = (it for it in reached(self.state(after), event.sender) if it != event.sender)
             return Act(start, end, tuple(replace(flight, target=it, stays=True) for it in targets))
+        if beat.kind == "message" and isinstance(event.message, m.AppendEntriesReply) and len(commits - {UNKNOWN}) > 1:
+            end = self._with_confirmations(end, after, flight.target, max(commits))
+            start = self._with_confirmations(start, before, flight.target, max(commits))
         return Act(start, end, (replace(flight, back=_is_forward(start, flight.target)),))
+
+    def _with_confirmations(self, picture: Picture, position: int, node: str, index: int) -> Picture:
+        """Return the picture with the confirmations that a leader has counted for an entry."""
+        cluster = self.state(position)
+        leader = cluster.nodes[node]
+        others = (name for name, it in leader.progress.items() if name != node and (it.match_index or 0) >= index)
+        bars = self._entry_bars(cluster, node, (*own_copy(leader, index), *others), index)
+        return replace(picture, bars=bars, lit=index)
 
     def found(self, beat: Beat) -> Act:
         """Show one step of a run that a search has found. Animate only the messages that arrive."""
@@ -321,7 +332,12 @@ class Director:
         ):
             # Log files don't show what a leader adds to its log. So we show where the log ends when the node wins.
             end = replace(end, rows=tuple(replace(it, last=winner.last) if it.name == node else it for it in end.rows))
-        return Act(_with(end, {node: "candidate"}), end)
+        start = _with(end, {node: "candidate"})
+        if (last := self.state(self.before(beat.position)).nodes[node].log.last_index) is not UNKNOWN:
+            # Only a leader adds the empty entry of its term.
+            log = tuple(it for row in start.rows if row.name == node for it in row.log if it.index <= last)
+            start = _changed(start, (node,), lambda row: replace(row, log=log))
+        return Act(start, end)
 
     def rivals(self, beat: Beat) -> Act:
         """Show several candidates that ask for votes or count votes in the same term."""

@@ -89,6 +89,9 @@ class Course:
             return Stop(Act(start, replace(act.end, rows=rows), act.flights), last, shown)
         if beat.is_about(*_SENDING):
             last = max(last, self._arrival(beat, following))
+        elif beat.kind == "elect.no" and following is not None and following.position > last:
+            # Other voters get the same request at the same time. They must not keep their old term in the picture.
+            last = max(last, min(self._timeline.index_at(beat.at_us), self._before(following)))
         elif following is not None and following.position <= last:
             # Here one step of a node is split into two beats, such as the last vote and the win.
             shown = max(earlier.shown, min(act.end.position, director.before(beat.position)))
@@ -105,10 +108,9 @@ class Course:
         director, timeline = self._director, self._timeline
         limit = timeline.index_at(beat.at_us + ARRIVED_US)
         if following is not None:
-            begin = following.facts["start"] if following.kind == "log.drop" else following.position
             # A refused request changes no picture. So all requests of that moment can arrive before the refusal's beat.
             is_refusal = following.kind == "elect.no"
-            limit = min(limit, timeline.index_at(following.at_us) if is_refusal else director.before(begin))
+            limit = min(limit, timeline.index_at(following.at_us) if is_refusal else self._before(following))
         flights = [it for it in director.act(beat).flights if not it.is_late]
         answers = {(it.source, it.target) for it in flights if it.after_ms}
         unsent = {(it.source, it.target) for it in flights if not it.after_ms}
@@ -122,6 +124,10 @@ class Course:
                 unsent |= answers & {(str(event.node), event.sender)}
                 last = position
         return director.after(last)
+
+    def _before(self, beat: Beat) -> int:
+        """Return the position of the last event before a beat begins."""
+        return self._director.before(beat.facts["start"] if beat.kind == "log.drop" else beat.position)
 
     def _moved(self, picture: Picture, position: int) -> Picture:
         """Return the picture with the nodes as they are at `position`. Keep its bars and its highlights."""

@@ -16,6 +16,7 @@ from raftlab.scene.picture import ASK, COLUMNS, EMPTY_LOG, JOINT, NO, UNTOLD, YE
 from raftlab.scene.places import GAP, PILL, Places, wide
 from raftlab.scene.reach import share_of
 from raftlab.scene.shapes import DASHED, DOTTED, SOLID, Box, Circle, Path, Shape, Text, between, faded, moved
+from raftlab.scene.story.after_action import off_screen
 from raftlab.scene.story.beat import LETTERS
 from raftlab.scene.tickets import draw_tickets
 
@@ -322,7 +323,10 @@ class Painting:
         picture, places, theme, found = self.picture, self.places, self.theme, list[Shape]()
         if picture.faint_logs or not any(row.log for row in picture.rows):
             return found
-        found.append(Text("columns", 1, places.log_x - 14, places.top - 14, tr("entry"), 34, theme.muted, "end"))
+        title, colour = tr("entry"), theme.muted
+        if picture.tickets and self.columns[0] > 1:  # A ticket without a visible entry would look like a lost entry.
+            title, colour = off_screen(self.columns[0] - 1), theme.ink
+        found.append(Text("columns", 1, places.log_x - 14, places.top - 14, title, 34, colour, "end"))
         ends = [row.log[-1].index if row.log else row.snapshot for row in picture.rows]
         last = max(picture.lit, *ends, *(cell.index for _, cell in picture.deleted))
         for place, index in enumerate(it for it in self.columns if it <= last):
@@ -508,6 +512,11 @@ class Painting:
         left = max(places.log_x, min(middle - wide / 2, places.right - wide))
         bottom = top - min(22.0, self.gap - height - 3)
         tip = (middle - 14, bottom - 2, middle, top - 4, middle + 14, bottom - 2)
+        end, y = self.x(row) - self._reach(row) - 26, self.y[row.name]
+        is_free = row.role == "follower" and not (self.picture.bars or self.picture.deleted)
+        if check.matches is not None and self.gap < 58 and is_free and end - wide >= places.margin:
+            # Between two close rows, the result would seem to belong to both. So it moves to where the message was.
+            left, bottom, tip = end - wide, y + height / 2, (end - 2, y - 12, end + 16, y, end - 2, y + 12)
         return [
             *found,
             Path("check tip", 1, tip, colour, 2, fill=colour),

@@ -24,9 +24,10 @@ from raftlab.scene.story.after_action import (
     nothing_missing,
     safe_ending,
     waits_for_new_entry,
+    who_still_runs,
 )
 from raftlab.scene.story.beat import Beat
-from raftlab.scene.story.gaps import explain_gaps, name_skipped_elections
+from raftlab.scene.story.gaps import explain_gaps, name_skipped_elections, with_late_entries
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -349,11 +350,13 @@ class Player:
         stop = end_of_story(lane.timeline, position) if is_lecture else None
         self.show = Show(lane.timeline, start=position + 1, stop=stop, is_lecture=is_lecture, is_complete=True)
         if is_lecture:
-            if isinstance(command, Propose) and f"`{command.text}`" not in self.show.beats[0].sentence:
+            beats = with_late_entries(lane.timeline, self.show.beats)
+            if isinstance(command, Propose) and f"`{command.text}`" not in beats[0].sentence:
                 # Something else happens first. Without a beat for the request, an entry would appear without a word.
                 say = tr("You send `{command}` to the leader.", command=command.text)
                 asked = Beat("own", lane.timeline.postings("CommandGiven")[-1], at_us, {}, sentence=say)
-                beats = [asked, *self.show.beats]
+                beats = [asked, *beats]
+            if len(beats) > len(self.show.beats):
                 self.show = Show(lane.timeline, beats=beats, start=position + 1, stop=stop, is_lecture=True)
             self.show.simplify_commits()
         elif isinstance(command, Propose) and (beats := safe_ending(lane.timeline, self.show.beats, position)):
@@ -375,8 +378,8 @@ class Player:
             last.reason = nothing_missing(columns[0] - 1)
         for beat, down in self._open_questions():
             if down == _down(self.show, self.show.beats[0]):
-                if isinstance(command, Crash):
-                    self.show.beats[0].reason = ""  # This reason would reveal the answer.
+                if isinstance(command, Crash):  # The normal reason would reveal the answer.
+                    self.show.beats[0].reason = who_still_runs(lane.timeline.state(self.show.beats[0].position))
                 # Confirmations that are on their way can still commit an entry. This would contradict the answer.
                 commits = [at for at, it in enumerate(self.show.beats[:2]) if it.kind == "entry.commit"]
                 self.show.ask_after(max(commits, default=0), beat)

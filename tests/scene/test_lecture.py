@@ -563,3 +563,29 @@ def test_the_first_pictures_have_no_number_that_nobody_has_explained() -> None:
 
 def test_a_caption_says_that_the_colours_of_terms_repeat() -> None:
     assert any(f"After {len(TERMS)} terms, the colours repeat." in beat.reason for beat in scene(2).beats)
+
+
+def test_a_refusal_shows_all_nodes_that_get_the_request_at_the_same_time() -> None:
+    ends = [show.act(steps(show, "elect.no")[0]).end for show in (scene(8), scene(9))]
+    assert [end.row("n4").term for end in ends] == [3, 3]
+
+
+def test_a_bar_counts_the_new_voters_when_their_list_is_committed() -> None:
+    act = scene(10).act(steps(scene(10), "conf.new")[0] + 1)
+    assert [bar.counted for it in (act.start, act.end) for bar in it.bars] == [("n3",), ("n3", "n4")]
+    assert act.end.row("n3").log[-1].state == "committed"
+
+
+def test_the_hall_sees_both_candidates_of_the_real_term_8() -> None:
+    end = scene(12).act(steps(scene(12), "elect.win")[-1] - 1).end
+    assert [(bar.node, bar.term) for bar in end.bars] == [("n2", 8), ("n3", 8)]
+
+
+def test_the_plan_has_15_seconds_for_each_step_and_a_minute_for_each_question() -> None:
+    for number, part in enumerate(lecture_parts(data_path("lessons", "lecture", "lecture.yaml")), 1):
+        assert part.minutes >= len(scene(number).beats) / 4 + len(steps(scene(number), "ask")), part.title
+
+
+def test_the_result_of_a_check_is_in_the_row_of_its_follower() -> None:
+    shapes = drawn(scene(9), steps(scene(9), "log.drop")[0] - 2)
+    assert shapes["check"].y < shapes["n5 disc"].y < shapes["check"].y + shapes["check"].height

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
+from raftlab.documents.scenario import read_scenario
 from raftlab.scene.scene import STEP_MS, Show
 from raftlab.session import Lane, open_scenario
 from raftlab.trace import Timeline
@@ -54,3 +55,14 @@ def test_a_caption_names_the_winner_only_after_the_votes_have_arrived() -> None:
 
     assert (early.sentence, early.reason) == ("n1 asks the others for their votes.", "")
     assert late.sentence == "n1 becomes the leader of term 1."
+
+
+def test_a_candidate_has_no_empty_entry_before_it_has_the_crown() -> None:
+    lane = Lane.begin(read_scenario("{nodes: 3, seed: 1, parameters: {noop-on-election: true}}", "a", "a.yaml"))
+    lane.move_to(4_000_000)
+    show = Show(lane.timeline)
+    win = [beat.kind for beat in show.beats].index("elect.win")
+
+    rows = [it.row(show.beats[win].facts["node"]) for it in (show.act(win).start, show.act(win).end)]
+
+    assert [(row.role, len(row.log)) for row in rows] == [("candidate", 0), ("leader", 1)]

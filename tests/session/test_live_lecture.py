@@ -200,7 +200,10 @@ def test_a_client_that_asks_a_follower_is_sent_on_to_the_leader() -> None:
 def test_after_three_quick_crashes_the_third_one_has_its_picture_and_the_question_follows() -> None:
     it = at_first("crash-any-node", "own")
     press(it, *"2c3c4c")
-    assert (scene_of(it).sentence, scene_of(it).reason) == ("n4 crashes.", "")
+    assert (scene_of(it).sentence, scene_of(it).reason) == (
+        "n4 crashes.",
+        "2 of 5 nodes still run. That is not a majority.",
+    )
     assert [row.name for row in scene_of(it).after.rows if row.status == "crashed"] == ["n2", "n3", "n4"]
     assert it.player.show.beats[1].question
     assert it.player.show.beats[-1].reason == "No committed entry is missing."
@@ -713,13 +716,13 @@ def test_a_candidate_with_another_list_is_not_dashed_and_the_captions_name_its_l
     press(it, "1", "c")
     show = it.player.show
 
-    assert [show.act(step).end.row("n2").is_learner for step in range(1, 6)] == [False, False, True, True, False]
-    assert [show.beats[step].reason for step in (1, 3, 6)] == [
+    assert [show.act(step).end.row("n2").is_learner for step in range(2, 7)] == [False, False, True, True, False]
+    assert [show.beats[step].reason for step in (2, 4, 7)] == [
         "n2 needs majorities of the old and the new voters. n3, n4 and n5 use another list.",
         "Nobody has won term 3. n3 needs a majority of n3, n4 and n5. n2 uses another list.",
         "A leader that sees a higher term must step down. n2 is a voter in its own list, but not in n3's list.",
     ]
-    assert "n3 adds an empty entry" in show.beats[4].reason
+    assert "n3 adds an empty entry" in show.beats[5].reason
 
 
 def test_no_ticket_appears_without_a_step_that_names_its_buyer() -> None:
@@ -740,3 +743,23 @@ def test_a_split_vote_names_the_nodes_that_refuse_because_of_their_logs() -> Non
     step = [beat.kind for beat in show.beats].index("elect.split")
     assert show.beats[step].reason == 'n1 and n2 have newer logs than n3 and n5, so they answer "no".'
     assert show.act(step).end.refused == ("n1", "n2")
+
+
+@pytest.mark.parametrize("key", ["c", "z"])
+def test_a_step_shows_the_entries_that_arrive_after_their_sender_has_stopped(key: str) -> None:
+    it = at_first("ann-buys", "entry.send")
+    press(it, "1", key, "pagedown")
+
+    scene = scene_of(it)
+    assert (scene.sentence, scene.reason) == ("n4 and n5 get `x=Ann`.", "n1's message was already on its way.")
+    assert all(row.log and row.term == 1 for row in scene.after.rows)
+
+
+def test_a_label_names_the_entries_that_have_left_the_picture() -> None:
+    it = at_first("crash-any-node", "own")
+    labels = []
+    for _ in range(5):
+        labels += [shape.text for shape in Hall(DARK).frame(it.view()).still if shape.key == "columns"]
+        press(it, "w")
+
+    assert (labels[0], labels[-1]) == ("entry", "Entry 1 is off screen.")

@@ -204,7 +204,7 @@ def test_the_hall_tells_a_screen_reader_the_right_answer():
 def test_the_saved_notes_give_the_minutes_of_each_scene():
     hall = Reader("#/present/lecture")
     hall.use("Save the notes")
-    assert "2. Which node leads?\nPlanned time: 4.5 min\n" in hall.now["downloads"]["raftlab-notes.txt"]
+    assert "2. Which node leads?\nPlanned time: 5 min\n" in hall.now["downloads"]["raftlab-notes.txt"]
 
 
 def test_the_hall_does_not_repair_a_healthy_network():
@@ -308,7 +308,7 @@ def test_a_live_scene_asks_its_question_and_is_still_there_after_the_next_scene(
         live = hall.now["address"].removesuffix("&answer=1")
         seen.append(hall.view.text)
         press(hall, "pagedown")
-    assert any("The right answer is C." in it for it in seen)
+    assert any("The right answer is B." in it for it in seen)
     assert "Without one, it waits." in seen[-1]
     assert "Scene 6 of 12" in hall.view.text
     press(hall, "pageup")

@@ -40,7 +40,7 @@ class ConfigRefused(Event, frozen=True, gc=False):
     - "pending": Another change isn't committed yet.
     - "leader": This node isn't the leader. `leader` names the leader, if the node knows it.
     - "own term": The leader hasn't committed an entry of its own term yet.
-    - "several": Without a joint configuration, only one voter can change at a time.
+    - "several": Without a joint configuration, a change can add or remove only one voter.
     - "joint": The cluster must leave the joint configuration first.
     - "same": Nothing would change.
     - "empty": No voter would be left.

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core.events import ClientAsked
 from raftlab.core.model import LEADER
 from raftlab.language import listed, sentences, tr, tr_count
-from raftlab.scene.reach import config_of, reached, runs
+from raftlab.scene.reach import config_of, members, reached, runs, share_in_words
 from raftlab.scene.story.words import entry_name, is_person, tight
-from raftlab.view.quorum import is_quorum
+from raftlab.view.quorum import configuration, is_quorum
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster
@@ -89,9 +89,20 @@ def safe_ending(timeline: Timeline, beats: list[Beat], action: int) -> list[Beat
 def nothing_missing(hidden: int) -> str:
     """Say that no committed entry is missing. `hidden` is the number of old entries that don't fit into the picture."""
     safe = tr("No committed entry is missing.")
-    if hidden < 1:
-        return safe
-    return sentences(safe, tr_count("Entry {count} is off screen.", "Entries 1 to {count} are off screen.", hidden))
+    return sentences(safe, off_screen(hidden)) if hidden > 0 else safe
+
+
+def off_screen(hidden: int) -> str:
+    """Say that the first `hidden` entries don't fit into the picture."""
+    return tr_count("Entry {count} is off screen.", "Entries 1 to {count} are off screen.", hidden)
+
+
+def who_still_runs(cluster: Cluster) -> str:
+    """Say how many nodes run after a crash, and whether they are a majority. Don't say what follows from that."""
+    running = [name for name in members(cluster) if runs(cluster, name)]
+    share = share_in_words(len(running), len(members(cluster)), "nodes")
+    text = tr_count("{share} still runs.", "{share} still run.", len(running), share=share)
+    return text if is_quorum(configuration(cluster), running) else sentences(text, tr("That is not a majority."))
 
 
 def name_own_entry(beats: list[Beat], command: str) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
 from typing import TYPE_CHECKING
 
 from raftlab.core import events as e
@@ -9,12 +10,12 @@ from raftlab.core.messages import RequestVote
 from raftlab.core.model import CANDIDATE
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, runs
-from raftlab.scene.story.words import is_person, list_or_count
+from raftlab.scene.story.beat import Beat
+from raftlab.scene.story.words import entry_name, is_person, list_or_count
 from raftlab.view.quorum import voters_of
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster
-    from raftlab.scene.story.beat import Beat
     from raftlab.trace import Timeline
 
 
@@ -39,6 +40,26 @@ def explain_gaps(timeline: Timeline, beats: list[Beat], action: int) -> None:
         elif beat.is_about("down.", "fault"):
             beat.reason = sentences(beat.reason, _left_waiting(timeline, before, beat) or _former_voter(timeline, beat))
         before = beat.position
+
+
+def with_late_entries(timeline: Timeline, beats: list[Beat]) -> list[Beat]:
+    """Return the beats, and one more beat wherever nodes get an entry from a node that has crashed or paused."""
+    found = beats[:1]
+    for before, beat in pairwise(beats):
+        stop = timeline.step_start(beat.facts["start"] if beat.kind == "log.drop" else beat.position)
+        late: dict[tuple[str, str], dict[str, int]] = {}  # For a sender and an entry: each receiver and its position.
+        for at, event in enumerate(timeline.events(before.position, max(before.position, stop)), before.position):
+            if isinstance(event, e.EntryAppended) and at > before.position:
+                arrival = timeline.event(timeline.step_start(at))
+                if isinstance(arrival, e.MessageReceived) and not runs(timeline.state(at), arrival.sender):
+                    late.setdefault((arrival.sender, entry_name(event.entry)), {})[str(event.node)] = at
+        for (sender, what), who in late.items():
+            at, nodes = max(who.values()), list_or_count(sorted(who), 4)
+            sentence = tr_count("{nodes} gets {what}.", "{nodes} get {what}.", len(who), nodes=nodes, what=what)
+            reason = tr("{node}'s message was already on its way.", node=sender)
+            found.append(Beat("own", at, timeline.time_of(at), {}, sentence=sentence, reason=reason))
+        found.append(beat)
+    return found
 
 
 def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -> None:

@@ -164,8 +164,8 @@ def _lectures() -> Element:
     return tag(
         "p",
         tag("b", tr("Do you teach Raft?")),
-        tag("a", tr("Lecture (42 minutes)"), href="#/present/lecture"),
-        tag("a", tr("Short version (24 minutes)"), href="#/present/short-lecture"),
+        tag("a", tr("Lecture (52 minutes)"), href="#/present/lecture"),
+        tag("a", tr("Short version (25 minutes)"), href="#/present/short-lecture"),
     )
 
 

@@ -52,8 +52,8 @@ class Scenarios(Page):
             tag("p.muted", tr("raftlab has a whole lecture for your projector. A remote control works, too.")),
             tag(
                 "div.row",
-                tag("a.button.main", tr("Lecture (42 minutes)"), href="#/present/lecture"),
-                tag("a.button", tr("Short version (24 minutes)"), href="#/present/short-lecture"),
+                tag("a.button.main", tr("Lecture (52 minutes)"), href="#/present/lecture"),
+                tag("a.button", tr("Short version (25 minutes)"), href="#/present/short-lecture"),
             ),
         )
         topics = (_topic(topic, list(group)) for topic, group in groupby(found, lambda it: it.topic))
