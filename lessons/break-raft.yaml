@@ -331,6 +331,6 @@ experiments:
     predict: n1 will now send only entry 2. With all rules on, does n3 accept this message?
     answer: n1's message says that entry 1 is from term 2. n3's entry 1 is from term 1, so n3 refuses entry 2. Then n1 sends both entries. n3 can delete `x=1`, because it was never committed.
     finds: append-without-comparing
-    symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. This problem needs a leader that already had its entry 1 when it won. Any other leader also sends entry 1, and so repairs the log.
+    symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. In this game, that needs a leader that already had its entry 1 when it won. Any other leader also sends entry 1, and so repairs the log.
     harm: "These logs give different data: only n3 sets `x`, and n3 misses the committed `y=2`."
     hint: Compare entry 1 on n3 and on n1. Should n3 accept entry 2?

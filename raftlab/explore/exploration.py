@@ -204,6 +204,8 @@ class AllRuns(SearchedRuns):
             yield tr("No run within the limits reaches `{text}` at the end of a step.", text=self.reach.text)
             yield from self._doubts(self.reach)
             yield from self._needed_limits(self.reach)
+            if "applied" in self.reach.fields:
+                yield tr("In a search, a node applies an entry as soon as it knows that the entry is committed.")
             if self.limits.elections == "won":
                 yield tr("To include elections that the candidate doesn't win in one round, try `elections=any`.")
             elif self.limits.step == "round":

@@ -35,7 +35,7 @@ class Progress(Struct, frozen=True):
         """Return the progress as one short line."""
         if self.runs is not None:
             return tr("Runs: {runs:,}", runs=self.runs)
-        if self.estimate is None:
+        if self.estimate is None or self.estimate <= self.distinct:
             return tr("States: {distinct:,} · Steps: {depth}", distinct=self.distinct, depth=self.depth)
         return tr(
             "States: {distinct:,} of about {estimate:,} · Steps: {depth}",

@@ -483,6 +483,8 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
             0,
             "The run also breaks “Election Safety”.",
         ),
+        ("--off vote-twice", 1, "It doesn't wait for more votes. Its heartbeats are lost."),
+        ("--limit terms=1 --reach n1.commit>n1.applied", 0, "applies an entry as soon as it knows"),
         ("--off start-from-torn-disk", 1, "n1 crashes. The crash damages its disk."),
         ("--off quorum-of-the-union", 1, "Entry 1 has both lists"),
         ("--off lease-without-drift", 1, "`clock-drift: 50%`"),
@@ -651,7 +653,7 @@ def test_a_node_that_had_no_vote_is_not_blamed_for_forgetting_it() -> None:
 def test_figure_8_says_why_the_old_leader_still_leads_and_why_it_steps_down() -> None:
     lines = story(("commit-old-term-by-counting",))
 
-    assert next(line for line in lines if "heartbeat" in line).endswith("n1's message to n2 is lost.")
+    assert next(line for line in lines if "a heartbeat" in line).endswith("n1's message to n2 is lost.")
     assert "n2 gets an answer from n3. n2 sees term 3 and steps down." in lines
 
 

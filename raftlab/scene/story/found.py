@@ -272,6 +272,9 @@ def _tell(step: NodeStep, beats: list[Beat], *, is_on_time: bool, has_details: b
                 notes = [it for it in notes if it != told]
             beats.append(step.beat(sentence, *notes, arrivals=[step.start]))
     beats += _results(step)
+    sent = step.all(e.MessageSent) if beats and beats[-1].kind == "elect.win" and step.all(e.BecameLeader) else []
+    if sent and not is_on_time and all(is_heartbeat(it.message) and it.fate != "deliver" for it in sent):
+        beats[-1].facts["missing"] = [tr("Its heartbeats are lost.")]
 
 
 def _old_leader(node: Node, leaders: Iterable[Node]) -> Iterator[str]:
