@@ -60,6 +60,7 @@ _NO_TROUBLE: Final = tr(
     "raftlab found no trouble in these files. But some pauses and failed requests don't appear in such files. "
     "If clients get errors, send a test request to each node."
 )
+_TEST_REQUEST: Final = tr("For example, run `etcdctl endpoint health --cluster`.")
 _WRITES_UNKNOWN: Final = tr("raftlab can't tell whether writes succeed.")
 _WRITE_TEST: Final = tr("To test this now, run `etcdctl lease grant 10`. It writes a lease that expires by itself.")
 _QUIET: Final = tr(
@@ -131,6 +132,8 @@ class Finding(Struct, frozen=True):
     steps: tuple[Step, ...]
     main: int
     do_first: tuple[Action, ...]
+    can_be_earlier: bool = False
+    """A node ended at an unknown time before the most important step."""
 
 
 class Diagnosis(Struct, frozen=True):
@@ -472,6 +475,7 @@ class _Writer:
         return Finding(
             case.kind, fill(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
             tuple(ranked), next((it.event for it in ranked), case.first.position), actions,
+            can_be_earlier="unseen" in case.first.values,
         )  # fmt: skip
 
     def _other_repairs(self, to_start: list[str]) -> dict[str, Any]:
@@ -706,7 +710,7 @@ class _Writer:
             healthy = None if self.missing or (len(history.files) == 1 and not history.voters()) else True
             sure = tr("Nothing went wrong.") if history.simulated else _NO_TROUBLE
             unsure = tr("raftlab found no trouble, but it doesn't know the state of every node.")
-            said = [sure if healthy else unsure]
+            said = [sure if healthy else unsure, _TEST_REQUEST if healthy and history.is_etcd else ""]
             is_lost = any(it.peer == leader.node for it in history.all("connection-broke", start_us=leader.at_us))
             leads = tr("{node} leads term {term}."), tr("{node} leads.")
             words = LAST_LEADER if is_lost or history.shutdown or leader.node not in history.files else leads

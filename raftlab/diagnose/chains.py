@@ -156,6 +156,8 @@ def _is_part_of(main: Case, case: Case, stops: int) -> bool:
         return not case.values.get("away")
     if main.kind == "log-behind" and case.kind == "unreachable" and main.marks.get("failure") in case.signs:
         return "new_leader" not in case.marks
+    if main.kind == "new-voter-missing" and case.kind == "stopped" and main.marks.get("stopped") is case.first:
+        return main.values["signalled"] and stops == 1
     if not {*(main.nodes or [main.values.get("owner", "")]), *main.values.get("new", ())} >= set(case.nodes):
         return False
     if case.node in main.values.get("also", ()):  # This node's trouble is a second cause.

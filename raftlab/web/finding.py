@@ -28,6 +28,7 @@ class Findings:
     def __init__(self, diagnosis: Diagnosis, place: Callable[[Step], str], go: Callable[[int], None] | None) -> None:
         self.diagnosis, self._place, self._go = diagnosis, place, go
         self.chosen = next(iter(diagnosis.findings), None)
+        self._shows_all = False
 
     def ending(self) -> Child:
         """Return the state of the cluster at the end of the files. It is the same for all findings."""
@@ -43,11 +44,7 @@ class Findings:
             return tag("section.finding", tag("div", headline(first), tag("p.effect", map(_words, rest))))
         steps = (tag("li", self._step(number, it, position)) for number, it in enumerate(finding.steps, 1))
         main, *less_important = diagnosis.findings
-        others = [self._link(it) for it in less_important if it is not finding]
-        if len(others) > _MOST_OTHERS + 1:
-            hidden = others[_MOST_OTHERS:]
-            more = tag("details", tag("summary", tr("and {more} more", more=len(hidden))), tag("ul", hidden))
-            others = [*others[:_MOST_OTHERS], tag("li", more)]
+        others = self._list([it for it in less_important if it is not finding])
         story = (
             headline(finding.headline),
             tag("p.effect", _words(finding.effect)),
@@ -60,8 +57,21 @@ class Findings:
         advice = bool(finding.do_first) and _advice(*finding.do_first, to_main=to_main)
         return tag("section.finding", tag("div", story), advice)
 
+    def _list(self, findings: list[Finding]) -> list[Element]:
+        """Return links in time order. A long list has only the most important findings until you ask for all."""
+        is_long = len(findings) > _MOST_OTHERS + 1
+        visible = findings[:_MOST_OTHERS] if is_long and not self._shows_all else findings
+        links = [self._link(it) for it in sorted(visible, key=lambda it: it.main)]
+        words = tr("Show fewer") if self._shows_all else tr("and {more} more", more=len(findings) - _MOST_OTHERS)
+        return [*links, tag("li", tag("button", words, on_click=self._toggle))] if is_long else links
+
+    def _toggle(self) -> None:
+        self._shows_all = not self._shows_all
+
     def _link(self, finding: Finding) -> Element:
-        when = next(((tag("time", it.when), " ") for it in finding.steps if it.event == finding.main), None)
+        time = next((it.when for it in finding.steps if it.event == finding.main), "")
+        words = tr("{time} or earlier", time=time) if finding.can_be_earlier else time
+        when = bool(time) and (tag("time", words), " ")
         return tag("li", when, tag("button", _words(finding.headline), on_click=partial(self._choose, finding)))
 
     def _choose(self, finding: Finding) -> None:

@@ -328,3 +328,35 @@ def test_the_first_advice_for_rare_heartbeats_is_the_repair() -> None:
 
     assert finding.do_first[0].text.startswith("Give all nodes the same")
     assert "waited 5 s between heartbeats" in finding.headline
+
+
+@pytest.mark.parametrize(
+    ("step", "took", "kinds"),
+    [
+        ("process raft request", "1.81s", ["slow-writes"]),
+        ("process raft request", "1m2.5s", ["slow-writes"]),
+        ("process raft request", "839.3ms", []),
+        ("range keys from bolt db", "1.81s", []),
+    ],
+)
+def test_requests_that_wait_for_seconds_in_raft_are_a_finding(
+    step: str, took: str, kinds: list[str], tmp_path: Path
+) -> None:
+    write_logs("healthy", tmp_path / "logs")
+    line = (
+        '{"level":"info","ts":"2026-03-09T02:02:%dZ","caller":"traceutil/trace.go:152","msg":"trace[7] put",'
+        f'"duration":"{took}","steps":["trace[7] \'{step}\'  (duration: {took})"]}}\n'
+    )
+    with (tmp_path / "logs" / "a.log").open("a", encoding="utf-8") as file:
+        file.writelines(line % second for second in (10, 20, 30))
+
+    found = diagnosed(tmp_path / "logs")
+
+    assert [it.kind for it in found.findings] == kinds
+    assert ("ping ADDRESS" if kinds else "`etcdctl endpoint health --cluster`") in as_text(found)
+
+
+def test_the_headline_names_a_known_stop_and_no_other_finding_repeats_it() -> None:
+    (finding,) = diagnosed(OUTAGES / "addstop-35").findings
+
+    assert "was stopped with a signal, so leader" in finding.headline

@@ -1560,3 +1560,27 @@ def test_the_title_of_a_line_without_a_level_has_its_first_words(tmp_path):
     reader.use("server is likely overloaded")
 
     assert texts(reader, "sentence")[0] == "a logs a message: server is likely overloaded."
+
+
+def test_the_other_findings_are_in_time_order_and_an_unknown_time_is_marked(tmp_path):
+    outage = "healthy; 10 c stops; 12 c starts 2; 13 c follows a 2; 200 b starts 2; 201 b follows a 2"
+    write_logs(outage, tmp_path / "logs")
+    with (tmp_path / "logs" / "a.log").open("a", encoding="utf-8") as file:
+        for minute, text in enumerate(("failed to defragment", "too many open files", "out of memory"), 10):
+            file.write(f"2026-03-09 02:{minute}:00.000000 W | etcdserver: {text}\n")
+    reader = dropped(*sorted((tmp_path / "logs").iterdir()))
+
+    reader.use("and 2 more")
+
+    times = re.findall(r"\d\d:\d\d:\d\d", texts(reader, "also")[0])
+    assert len(times) == 4
+    assert times == sorted(times)
+    assert "02:03:20 or earlier b ended suddenly" in texts(reader, "also")[0]
+
+
+@pytest.mark.parametrize("goes_on", [True, False])
+def test_the_header_says_that_a_file_goes_on_after_the_last_event(tmp_path, goes_on):
+    line = '{"level":"info","ts":"2024-05-01T10:00:00Z","msg":"%s"}\n'
+    (tmp_path / "a.log").write_text(line % "a1 became leader at term 2" + line % "compacted" * goes_on)
+
+    assert ("no Raft events in later lines" in texts(dropped(tmp_path / "a.log"), "header")[0]) is goes_on

@@ -29,6 +29,7 @@ signs:
   slow-disk: ['^slow fdatasync \(took: {took}']
   heartbeat-late: ['^leader failed to send out heartbeat…exceeded-duration: {took}']
   slow-requests: ['^request stats \(time spent: {took}', '^apply \w+ took too long \(took: {took}', '^(warning: )?waiting for ReadIndex', '^timed out waiting for read index']
+  slow-writes: ['^process raft request \(duration: {took}']
   clock-difference: ['^prober found high clock drift \(remote-peer-id: {peer}']
   defragmentation: ['^starting defragment']
   defragmented: ['^finished defragment']
@@ -432,8 +433,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?only_one}{?no_side_chosen}Choose whose data you keep: the old cluster or {node}'s cluster."
       wipes: true
       reason: "Risk: you lose the changes that only the other cluster has, even if it confirmed them to a client."
-    - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, add the other nodes to it with empty directories. Skip the next steps: they are only for the old cluster."
+    - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. While {node}'s cluster runs, add them to it one by one. Skip the next steps: they are only for the old cluster."
       wipes: true
+      command: &add-one etcdctl member add NAME --peer-urls=PEER_URL
+      reason: &start-one "Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that the command printed. If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Wait until the node runs before you add the next one."
     - text: "{?only_one}{?no_side_chosen}If you choose the old cluster, stop {node}, and keep a copy of its data. Then start the other nodes with their old data."
       wipes: true
       reason: "Don't start {node} with its data: the other nodes would stop."
@@ -446,8 +449,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with this data."
       wipes: true
       reason: "If {node} starts with this data, the other nodes stop. Remove {node} from their cluster, and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
-    - text: "{?several_forced}Choose the cluster whose data you want to keep. Add the other nodes to this cluster with empty directories."
+    - text: "{?several_forced}Choose the cluster whose data you want to keep. Stop the other nodes, and add them to this cluster one by one."
       wipes: true
+      command: *add-one
+      reason: *start-one
     - text: "{?works_again}Check whether clients have lost writes from around {time} or later."
       reason: Only one cluster's data is left. If only the other cluster had a write, this write is lost, even if it was confirmed.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
@@ -641,10 +646,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   heartbeat-late: *load
   too-many-requests: *load
   slow-requests:
-    - {text: "{?reads_wait}Measure the network delay between the nodes.", command: ping ADDRESS, reason: "Run this command on one node. ADDRESS is the address of another node."}
+    - {text: "{?reads_wait}Measure the network delay between the nodes.", command: ping ADDRESS, reason: &ping "Run this command on one node. ADDRESS is the address of another node."}
     - text: "Compare the keys of the slow requests in the log file. If the keys are always the same, one client asks for too much data."
     - *fsync
     - text: If the disks are fast, measure the bandwidth between the nodes.
+  slow-writes:
+    - {text: "Measure the network delay between the nodes.", command: ping ADDRESS, reason: *ping}
+    - {<<: *fsync, text: "Measure the speed of each node's disk."}
   defragmentation: [{text: "Let the defragmentation finish. Defragment only one node at a time. Defragment the leader last."}]
   returning-node:
     - text: Turn on PreVote on all nodes.

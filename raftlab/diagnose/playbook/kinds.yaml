@@ -1019,6 +1019,7 @@ new-voter-missing:
   when: [few_answer, needs_the_new_voter, name_all_who_search]
   unless: [node, cut, pause]
   headline:
+    - "{?signalled}Somebody added node {new}, but it didn't answer. {also} <also:was|were> stopped with a signal, so leader {node} lost its majority."
     - "Somebody added node {new}, but it didn't answer. {also} didn't answer either, so leader {node} lost its majority."
     - "Somebody added node {new}, but it didn't answer. So leader {node} lost its majority."
   effect: *no-leader
@@ -1329,3 +1330,11 @@ error:
   together: "{nodes} log many lines that begin with `{start}`."
   effect: "From {time} on, {node} logs such a line at least {times}. raftlab doesn't know the cause."
   steps: *line-steps
+slow-writes:  # Other lines can report the same requests, so this kind doesn't add to the count of `slow-requests`.
+  minor: true
+  least: 3
+  unless: [any]
+  headline: "{node} answered slowly: at least {count} requests waited 1 s or more."
+  together: "{nodes} answered slowly."
+  effect: "The files show this from {time} to {end}. These requests waited before {node} applied them. The cause can be a slow network, slow disks or a busy node."
+  steps: {worst: "A request waits {took}. This is the longest wait.", first: "{node} logs the first slow request.", last: "{node} logs the last slow request."}

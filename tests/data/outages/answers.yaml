@@ -4,8 +4,7 @@ addrepair-35:
 - Somebody added node 72b0ebd01a503979, but it didn't answer. n2 didn't answer either, so leader n3 lost its majority.
 - n2 ended suddenly. raftlab can't tell why.
 addreturn-35:
-- Somebody added node 6933d48a1e26e548, but it didn't answer. n3 didn't answer either, so leader n1 lost its majority.
-- n3 was stopped with a signal.
+- Somebody added node 6933d48a1e26e548, but it didn't answer. n3 was stopped with a signal, so leader n1 lost its majority.
 addrestart-35:
 - Somebody added node 32d4bed68e6298d2, but it didn't answer. So leader n1 lost its majority.
 - n1 ended suddenly. raftlab can't tell why.
@@ -151,7 +150,7 @@ tls-35:
 - The certificate from n3's address 10.99.0.3 didn't allow client authentication.
 - 'n3 could not start because of a setting: `open /var/lib/etcd.crt: no such file or directory`.'
 toolarge-35:
-- raftlab found no trouble in these files. But some pauses and failed requests don't appear in such files. If clients get errors, send a test request to each node. n2 leads term 2. Just before the files end, n2 and n3 lose their connections to n1.
+- raftlab found no trouble in these files. But some pauses and failed requests don't appear in such files. If clients get errors, send a test request to each node. For example, run `etcdctl endpoint health --cluster`. n2 leads term 2. Just before the files end, n2 and n3 lose their connections to n1.
 torn-35:
 - 'n2 could not start: one of its data files was damaged or missing.'
 - 'n1 could not start: it didn''t find its old data.'
@@ -200,8 +199,7 @@ silent-35:
 - Leader n1 became silent, and n2 replaced it.
 - n3 was stopped with a signal.
 addstop-35:
-- Somebody added node faba8cadbe63476e, but it didn't answer. n3 didn't answer either, so leader n1 lost its majority.
-- n3 was stopped with a signal.
+- Somebody added node faba8cadbe63476e, but it didn't answer. n3 was stopped with a signal, so leader n1 lost its majority.
 porttwo-35:
 - 'n1 and n2 could not start: another process was using 127.0.0.1:27773.'
 oldclient-35:
@@ -258,11 +256,10 @@ forcereadd-35:
 - etcd refused a membership change, because the cluster could lose its majority.
 - n3 lost its role as the leader. raftlab can't tell why.
 addlate-35:
-- Somebody added node 3d58d89fff6995b7, but it didn't answer. n1 didn't answer either, so leader n3 lost its majority.
+- Somebody added node 3d58d89fff6995b7, but it didn't answer. n1 was stopped with a signal, so leader n3 lost its majority.
 - n3 ended suddenly. raftlab can't tell why.
 - n2 ended suddenly. raftlab can't tell why.
 - n1, n2 and n3 could not reach 3d58d89fff6995b7.
-- n1 was stopped with a signal.
 - n3 sent a heartbeat too late. Perhaps it was too busy.
 portdown-35:
 - 'An attempt to start n1 failed: another process was using 127.0.0.1:28651.'
@@ -289,8 +286,7 @@ twodamaged-34:
 slowlinks-34:
 - The elections of n1, n2 and n3 failed, because the answers to the vote requests came too late.
 addghost-34:
-- Somebody added node 98fe54c5cd3f474, but it didn't answer. n3 didn't answer either, so leader n2 lost its majority.
-- n3 was stopped with a signal.
+- Somebody added node 98fe54c5cd3f474, but it didn't answer. n3 was stopped with a signal, so leader n2 lost its majority.
 addkill-34:
 - Somebody added node 40cfea60cc3490d0, but it didn't answer. n1 didn't answer either, so leader n2 lost its majority.
 - n1 ended suddenly. raftlab can't tell why.

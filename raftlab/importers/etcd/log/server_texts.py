@@ -38,6 +38,9 @@ ZAP_NOTES: Final[dict[str, tuple[str, ...]]] = {
 }  # fmt: skip
 """These messages become notes, which show the listed fields. etcd 3.4 swaps `clock-drift` and `rtt`."""
 
+SLOW_STEP: Final = r"'process raft request' +\(duration: ((?:\d+m)?[\d.]+s)\)"
+"""In a line that begins with `trace[`, this step says that a write waited 1 s or more. Shorter waits are normal."""
+
 NOISE: Final = re.compile(
     r"simple token is not|(?:established|closed|stopped|started|lost)(?: the| an existing)? TCP streaming|request stats"
     r"|unrecognized environment|Running http and grpc|serving (?:insecure )?client|found invalid file|check file perm"

@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from raftlab.importers.etcd.log.server_texts import TEXTS, ZAP_TEXTS
+from raftlab.importers.etcd.log.server_texts import SLOW_STEP, TEXTS, ZAP_TEXTS
 from raftlab.importers.etcd.raft_lines import LINE_STARTS, form_of
 from raftlab.language import stored
 
@@ -32,6 +32,7 @@ TEXT: Final = re.compile(
 
 def _zap_matters(quote: bytes) -> re.Pattern[bytes]:
     texts = b"|".join(re.escape(text).encode() + quote for text in ZAP_TEXTS)
+    texts += rb"|trace\[.*" + SLOW_STEP.encode()
     return re.compile(quote + rb"msg" + quote + rb":\s*" + quote + rb"(?:" + LINE_STARTS + rb"|" + texts + rb")")
 
 

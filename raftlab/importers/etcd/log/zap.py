@@ -7,7 +7,14 @@ import re
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core.etcd_flags import ON_COMMAND_LINE
-from raftlab.importers.etcd.log.server_texts import NOISE, RISKY_TIMER, UNIMPORTANT_FIELDS, ZAP_NOTES, settings
+from raftlab.importers.etcd.log.server_texts import (
+    NOISE,
+    RISKY_TIMER,
+    SLOW_STEP,
+    UNIMPORTANT_FIELDS,
+    ZAP_NOTES,
+    settings,
+)
 from raftlab.importers.etcd.raft_lines import form_of
 from raftlab.importers.text_log import NAMES_ONLY, NOT_RAFT
 
@@ -115,6 +122,8 @@ def _server(say: _ZapLine, text: str) -> str | None:
         case "request stats" if re.search("KV/(Put|Txn|Delete)", say.text("response type")):
             took = say.text("time spent")  # Keep only requests that took 1 s or more: faster ones are normal.
             return say("note", (f"request stats (time spent: {took})",)) if re.search(r"\ds$", took) else NOT_RAFT
+        case _ if found := re.search(SLOW_STEP, say.text("steps")):
+            return say("note", (f"process raft request (duration: {found[1]})",))
         case _ if text in ZAP_NOTES:
             return say("note", (_with_fields(text, say.fields),))
         case _ if say.text("level") in ("warn", "error") and not NOISE.match(text):

@@ -56,6 +56,9 @@ class RunView:
         when = date_and_zone(timeline)
         # A log file can go on after its last event. So for log files, this time isn't the length of the recording.
         length = duration if when else tr("{duration} recorded", duration=duration)
+        last = timeline.origin(len(timeline) - 1)
+        if when and last and any(it.file == last.file and it.lines > last.line for it in opened.files):
+            length = tr("no Raft events in later lines")
         if timeline.header.has_unreliable_times or timeline.header.unit == "step":
             when = length = ""
         modified = modified_label(variants_of(timeline, timeline.state(0)))
