@@ -114,7 +114,7 @@ rules:
     sentence: A leader or candidate becomes a follower when it sees a higher term.
     protects: Election Safety
     also_breaks: [Leader Completeness, Linearizable Read]
-    why: The votes for a leader are valid for only one term. Another node can win the higher term. So the old leader must step down.
+    why: A leader has won only its own term. A higher term can have a different leader. If both lead that term, the nodes can get different data.
     with_rule: n1 sees term 2, and becomes a follower. So n2 is the only leader of term 2.
   vote-without-comparing:
     title: Compare logs before a vote
@@ -237,7 +237,7 @@ experiments:
       cut n3: The next step cuts off n3, so that n3 misses the command.
       write n1: The leader stores a command as an **entry** in its **log**, a numbered list. Then it copies the entry to the other nodes.
       cut n1: A majority has `x=1`, so n1 **commits** it. Now it must never get lost. The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
-      elect n3: With all rules on, n2 refuses to vote for n3. So n3 loses this election.
+      elect n3: With all rules on, n2 refuses to vote, because n3 lacks `x=1`.
     predict: n3 will now start an election. With all rules on, does n2 vote for n3?
     answer: n3's log is behind, because it lacks `x=1`. So n2 refuses to vote for n3. If n3 became the leader, the committed `x=1` could get lost.
     finds: vote-without-comparing
@@ -249,7 +249,7 @@ experiments:
       cut n3: The next step cuts off n3, so that n3 misses n1's election.
       elect n1: n1 becomes a **candidate**, and votes for itself. To win, it needs the votes of a **majority**, 2 of 3 nodes.
       cut n1: The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
-      elect n3: With all rules on, n2 refuses to vote for n3. So n3 loses this election.
+      elect n3: With all rules on, n2 refuses, because it has already voted in term 1.
     predict: n3 is still in term 0, so its election will be in term 1, too. With all rules on, does n2 vote for n3?
     answer: n2 has already voted in term 1, so only n1 wins. With a second vote from n2, term 1 would have two leaders.
     finds: vote-twice
@@ -264,7 +264,7 @@ experiments:
     purposes:
       crash n2: The next step crashes n2, so that n2 keeps only what is on its disk.
       cut n1: The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
-      elect n3: With all rules on, n2 still knows its vote. So n3 loses this election.
+      elect n3: With all rules on, n2 still knows its vote, because the vote is on its disk.
     predict: n3 is still in term 0, so its election will be in term 1, too. With all rules on, does n2 still know its vote for n1?
     is_yes: true
     answer: n2 still knows its vote for n1, so n3 loses. If n2 forgot this vote, term 1 would have two leaders.
@@ -282,7 +282,7 @@ experiments:
       cut n1: The next step cuts off n1, so that n1 misses the next election.
       elect n2: n2 and n3 are a majority, so they can elect a new leader without n1.
       write n2: The next step changes `x`. n1 won't notice this, and still believes that it leads.
-      read n1: With all rules on, the client gets no answer from n1.
+      read n1: With all rules on, n1 doesn't answer, because no majority confirms that it still leads.
     predict: A client will now ask n1 for `x`. With all rules on, does n1 answer?
     answer: n1 sends heartbeats (messages without entries) to check that it still leads. No node replies, so the client gets no answer. That is better than the old value of `x`.
     finds: read-at-once
@@ -297,38 +297,27 @@ experiments:
       cut n1: The next step cuts off n1, so that n1 misses the next election.
       elect n2: n2 and n3 are a majority, so they can elect a new leader without n1.
       heal all: n1 still believes that it leads. Raft allows two leaders if their terms differ. The next step lets n2 reach n1.
-      write n2: With all rules on, n1 becomes a follower. Then only n2 leads.
-    predict: n2 will now send a message to n1. With all rules on, does n1 become a follower?
+      write n2: With all rules on, n1 becomes a follower, because n2's term is higher.
+    predict: A client will send `x=1` to n2. Then n2 sends this entry to n1. With all rules on, does n1 become a follower?
     is_yes: true
     answer: n1 sees the higher term 2, and steps down. Now n1 is a follower. If n1 took term 2 but stayed the leader, this term would have two leaders.
     finds: lead-on-in-higher-term
     hint: n1 has won only term 1. Should n1 be a leader in term 2?
   - title: An entry from an old leader
-    question: n3 and the leader get different first entries. Does n3 notice this?
+    question: n3 and the leader have different first entries. Does n3 notice this?
     # Only a leader that won with entry 1 in its log sends entry 2 alone. So the preparation needs a third election.
     # The old leader is n3, so that n2 gets each message before the run can stop at n3's mistake.
     # Without the crash, "Step down" would decide this election: with that rule off, n2 stays the leader.
     # Each command sets another key. Otherwise the last command would hide the difference in the data.
     preparation:
-      - sentence: "The plan: n3 gets a wrong entry 1. Then a leader sends only entry 2."
-        why: The next 4 pictures prepare this.
-      - moves: [elect n3, cut n3, write n3]
-        sentence: n3 wins term 1, is cut off, and stores `x=1` as entry 1.
-        why: No other node gets this entry.
-      - moves: [elect n2, write n2 y=2]
-        sentence: n2 wins term 2, and commits `y=2` as entry 1.
-        why: n3 misses this. Now its entry 1 is wrong.
-      - moves: [crash n2]
-        sentence: We crash n2, because the plan needs a third leader.
-        why: n2 would send entry 1 again, and so repair n3's log.
-      - moves: [restart n2, elect n1]
-        sentence: After n2's restart, n1 wins term 3.
-        why: A new leader assumes that all nodes have its log. So n1 won't send entry 1 at first.
+      - moves: [elect n3, cut n3, write n3, elect n2, write n2 y=2, crash n2, restart n2, elect n1]
+        sentence: n3 has an entry 1 from term 1 that no other node got.
+        why: n3 is cut off. n1 leads now, and has a different entry 1, from term 2.
     moves: [heal all, write n1 z=3]
     purposes:
       heal all: The next step lets n1 reach n3.
-      write n1 z=3: With all rules on, n3 refuses this message. In the end, n3 has the same log as n1.
-    predict: n1 will now send only entry 2. With all rules on, does n3 accept this message?
+      write n1 z=3: With all rules on, n3 refuses, because its entry 1 is from term 1.
+    predict: "A client will send `z=3` to n1. Then n1 tells n3: “Store `z=3` as entry 2, after entry 1 from term 2.” With all rules on, does n3 accept this message?"
     answer: n1's message says that entry 1 is from term 2. n3's entry 1 is from term 1, so n3 refuses entry 2. Then n1 sends both entries. n3 can delete `x=1`, because it was never committed.
     finds: append-without-comparing
     symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. In this game, that needs a leader that already had its entry 1 when it won. Any other leader also sends entry 1, and so repairs the log.

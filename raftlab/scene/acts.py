@@ -213,6 +213,8 @@ class Director:
     def found_still(self, beat: Beat) -> Act:
         """Show one step of a run that a search has found, without an animation."""
         picture = self._with_candidates(self.still(beat).end, beat.position)
+        if "client_words" in beat.facts and not picture.bars:  # A bar leaves no room for the client.
+            picture = replace(picture, client=_client(beat, beat.facts["client_words"]))
         return Act(picture, picture)
 
     def _with_candidates(self, picture: Picture, position: int) -> Picture:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from itertools import pairwise
-from math import copysign, cos, radians, sin
+from math import copysign, cos, inf, radians, sin
 from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
@@ -32,6 +32,8 @@ if TYPE_CHECKING:
 DIM: Final = 0.42
 FAINT: Final = 0.6
 _CROWN: Final = (-30, 0, -36, -34, -16, -18, 0, -42, 16, -18, 36, -34, 30, 0, -30, 0)
+_SMALLEST_CROWN: Final = 30
+_TILT: Final = radians(62)
 _CROWN_ROOM: Final = 200
 """Two large nodes need this distance between their middles, so that a crown fits between their rings."""
 _TAGS: Final = {ASK: "request", YES: "vote", NO: "refusal"}
@@ -726,20 +728,27 @@ class Painting:
         return Path(f"{row.name} timer", 1, points, self.theme.ink if row.runs_out_next else self.theme.muted, 11)
 
     def _crown_on(self, row: Row, x: float, y: float, radius: float, gap: float) -> Path:
-        """Draw a crown above a node. If a leader or candidate leaves no room there, draw it beside the node."""
-        if not self._neighbours(row, above=True):
-            return self._crown(row, x, y - radius - gap, radius)
-        if any(self.picture.rows[place].name == row.name for place in self.picture.cuts):
-            return self._crown(row, x, y - radius - gap, 70)
-        return self._crown(row, x + radius + 46, y - 12 - gap, 72)
+        """Draw a crown on a node. If one crown has too little room, all crowns get smaller, or all are tilted."""
+        crowned = (it for it in self.picture.rows if it is row or it.role in ("leader", "old"))
+        size = min(radius, *map(self._largest_crown, crowned))
+        if size >= _SMALLEST_CROWN or size == radius:
+            return self._crown(row, x, y - radius - gap + (6 if size < radius else 0), size)
+        return self._crown(row, x + (radius + gap) * sin(_TILT), y - (radius + gap) * cos(_TILT), radius, _TILT)
 
-    def _crown(self, row: Row, x: float, y: float, radius: float) -> Path:
-        """Draw a crown with its base at (x, y). The crown is smaller if a leader or candidate is directly above it."""
-        if self._neighbours(row, above=True):
-            y, radius = y + 6, radius * 0.55
-        theme = self.theme
+    def _largest_crown(self, row: Row) -> float:
+        """Return the size of the largest crown that fits below the ring or the partition line above a node."""
+        if not self._neighbours(row, above=True):
+            return inf
+        is_below_line = self.picture.rows.index(row) in self.picture.cuts
+        room = (self.row_height + GAP) / 2 - 6 if is_below_line else self.row_height - self.radius - 14
+        return (room - self.radius - 10) * 62 / 42
+
+    def _crown(self, row: Row, x: float, y: float, size: float, tilt: float = 0) -> Path:
+        """Draw a crown with its base at (x, y). `size` is the radius of a node that it suits. `tilt` is in radians."""
+        theme, turn = self.theme, complex(cos(tilt), sin(tilt)) * size / 62
         line, fill = (theme.muted, theme.ground) if row.role == "old" else (theme.crown, theme.crown)
-        points = tuple((x, y)[place % 2] + value * (radius / 62) for place, value in enumerate(_CROWN))
+        corners = (complex(*it) * turn for it in zip(_CROWN[::2], _CROWN[1::2], strict=True))
+        points = tuple(value for it in corners for value in (x + it.real, y + it.imag))
         return Path(f"{row.name} crown", 1, points, line, 4, fill=fill)
 
     def _badge(self, row: Row, x: float, y: float, radius: float) -> list[Shape]:
@@ -784,9 +793,10 @@ class Painting:
         number = theme.muted if crashed else ink if row.is_learner else "#FFFFFF"
         found.append(_label(f"{key} term", left + 84, y + 12, _number(row.term), 34, number))
         if row.role in ("leader", "old"):
-            # If a leader or candidate is directly above, we draw the crown at the side.
-            is_tight = any(0 < y - self.y[it.name] < 110 for it in self.picture.rows if it.role != "follower")
-            found.append(self._crown(row, *((x + width / 2 + 48, y - 14, 64) if is_tight else (x, top - 12, 36))))
+            # If a leader or candidate is directly above one crown, we draw all crowns at the side.
+            ys = [(self.y[it.name], it.role) for it in self.picture.rows if it.role != "follower"]
+            is_tight = any(b - a < 110 and role in ("leader", "old") for (a, _), (b, role) in pairwise(ys))
+            found.append(self._crown(row, *((x + width / 2 + 48, y - 8) if is_tight else (x, top - 12)), 36))
         return found + self._badge(row, left + width, top, 16)
 
     # -- bars -----------------------------------------------------------------------------------------------------

@@ -75,10 +75,14 @@ def key_words(binding: Binding) -> str:
 
 
 class KeyLine(Cells):
-    """Shows the keys with their labels. At the right, it shows a status message, such as "loading 40%"."""
+    """Shows the keys with their labels. At the right, it shows a status message, such as "loading 40%".
 
-    def __init__(self, *, id: str | None = None) -> None:
+    With `is_tight`, the keys are closer together, and closer to the right edge.
+    """
+
+    def __init__(self, *, id: str | None = None, is_tight: bool = False) -> None:
         super().__init__(id=id)
+        self._gap, self._margin = (2, 0) if is_tight else (3, 1)
         self._busy = ""
         self._left: list[tuple[str, int, int]] = []
 
@@ -115,15 +119,15 @@ class KeyLine(Cells):
         ]
         last = [hint for hint in hints if hint[0] in _ALWAYS]
         rest = [hint for hint in hints if hint[0] not in _ALWAYS]
-        reserve = sum(cell_len(key) + cell_len(word) + 4 for key, word, _ in last)
+        reserve = sum(cell_len(key) + cell_len(word) + 1 + self._gap for key, word, _ in last)
         # If there is little room, the status message hides some keys. `?` still lists them all.
         busy = fit(self._busy, width - reserve - 2)
         room = width - (cell_len(busy) + 2 if busy else 0)
-        fitting = _fitting(rest, room - reserve - 1)
+        fitting = _fitting(rest, room - reserve - self._margin, self._gap)
         for hint in rest[len(fitting) :]:
             if hint[2] == "do('hint')":
                 last[0] = hint  # In a hard task, a learner needs `h` more than `q`.
-        more = _fitting(rest, room - cell_len(f"{last[-1][0]} {last[-1][1]}")) if last else []
+        more = _fitting(rest, room - cell_len(f"{last[-1][0]} {last[-1][1]}"), self._gap) if last else []
         if "do('reset')" in [hint[2] for hint in more[len(fitting) :]]:
             fitting, last = more, last[-1:]  # The text of a task often says "press `t`".
         x = 1
@@ -132,16 +136,16 @@ class KeyLine(Cells):
             canvas.text(x + cell_len(key) + 1, 0, word, theme.muted)
             end = x + cell_len(key) + 1 + cell_len(word)
             self._left.append((action, x, end))
-            x = end + 3
+            x = end + self._gap
         if busy:
             canvas.text(width - cell_len(busy) - 1, 0, busy, theme.muted)
         return canvas
 
 
-def _fitting(hints: list[tuple[str, str, str]], room: int) -> list[tuple[str, str, str]]:
+def _fitting(hints: list[tuple[str, str, str]], room: int, gap: int) -> list[tuple[str, str, str]]:
     found, used = [], 1
     for hint in hints:
-        used += cell_len(hint[0]) + cell_len(hint[1]) + 4
+        used += cell_len(hint[0]) + cell_len(hint[1]) + 1 + gap
         if used > room:
             break
         found.append(hint)

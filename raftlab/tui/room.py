@@ -71,8 +71,8 @@ class RoomScreen(Acting):
         hidden("left", "press('left')", tr("show the previous picture")),
         hidden("escape", "press('escape')", tr("go back")),
         *(hidden(key, f"press('{key}')") for key in "1234567ghnuwL"),
-        shown("e", "ask_for('timer')", tr_as("key", "election"), tr("start an election on a node")),
-        # A narrow window leaves out the last keys. So the key for a repair comes directly after the key for its fault.
+        shown("e", "ask_for('timer')", tr_as("key", "elect"), tr("start an election on a node")),
+        # The key for a repair comes directly after the key for its fault.
         *(it for action in _ACTIONS[:-1] for it in Acting.BINDINGS if isinstance(it, Binding) and it.action == action),
         hidden("p", "press('p')"),  # This comes after the actions, because `p` sends a command in an experiment.
         shown("m", "ask_for('read')", tr_as("key", "read"), tr("read a value")),
@@ -99,7 +99,7 @@ class RoomScreen(Acting):
     def compose(self) -> ComposeResult:
         yield TitleLine(id="title")
         yield Container(self._words, self._list, self._picture, id="room", classes="row")
-        yield KeyLine(id="keys")
+        yield KeyLine(id="keys", is_tight=True)
 
     def on_resize(self) -> None:
         self.call_after_refresh(self.update_views)
@@ -291,7 +291,4 @@ def _words(panel: Panel, *, is_wide: bool, has_legend: bool = True) -> list[Line
     if is_wide:
         keys = prose(tr("You can also change the cluster. The bottom line shows the keys."), "muted") * panel.can_act
         return lines + others + [line for it in (*legend, *keys) for line in ((), it)]
-    if panel.can_act and not any("enter" in it.key or it.look == "answer" for it in panel.buttons):
-        # The last line has too little room for these keys.
-        legend = prose(tr("There are more keys, such as `p` to write and `m` to read."), "muted") + legend
     return [line for line in (*lines, tuple(said for it in others for said in it), *prose(panel.harm), *legend) if line]

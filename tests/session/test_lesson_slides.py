@@ -150,6 +150,19 @@ def test_a_crown_stays_out_of_the_ring_of_the_leader_above(row_height: int) -> N
     assert all(dist(it, (ring.x, ring.y)) > ring.radius for it in zip(points[::2], points[1::2], strict=True))
 
 
+@pytest.mark.parametrize("cuts", [(), (1,)])
+@pytest.mark.parametrize("row_height", [134, 150, 170, 191])
+def test_two_leaders_wear_the_same_crown(row_height: int, cuts: tuple[int, ...]) -> None:
+    picture = Picture((Row("n1", "leader"), Row("n2", "leader"), Row("n3")), cuts=cuts)
+    places = replace(WIDE, bottom=WIDE.top + 3 * row_height + 64 * len(cuts))
+    shapes = {it.key: it for it in Painting(DARK, picture, picture, places).shapes()}
+
+    one, other = (shapes[f"{name} crown"].points for name in ("n1", "n2"))
+    distance = shapes["n2 disc"].y - shapes["n1 disc"].y
+    assert one[::2] == other[::2]
+    assert [y + distance for y in one[1::2]] == pytest.approx(other[1::2])
+
+
 def test_a_crown_below_a_partition_is_between_its_node_and_the_line() -> None:
     picture = Picture((Row("n1", "old"), Row("n2", "leader"), Row("n3"), Row("n4"), Row("n5")), cuts=(1,))
     shapes = {it.key: it for it in Painting(DARK, picture, picture, WIDE).shapes()}

@@ -428,11 +428,11 @@ async def test_experiment_6_explains_its_moves_its_end_and_the_damage_in_a_small
     room = game_with("append-without-comparing")
     async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
         await pilot.press("6")
-        while "send only entry 2" not in room.panel().text:
+        while "after entry 1 from term 2" not in room.panel().text:
             go_on(room)
         app.screen.update_views()
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("send only entry 2", "2 No", "esc Experiments"))
+        assert all(it in words_on(app) for it in ("after entry 1 from term 2", "2 No", "esc Experiments"))
         while not room.panel().news:
             go_on(room)
         app.screen.update_views()
@@ -613,7 +613,7 @@ async def test_a_win_without_a_bad_run_names_the_experiment_in_the_picture() -> 
     async with showing(lambda: RoomScreen(game_with("append-without-comparing")), SMALL) as (app, pilot):
         await pilot.press("n", "5")
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("experiment 6", "The plan: n3 gets", "L Back to the rules"))
+        assert all(it in words_on(app) for it in ("experiment 6", "n3 has an entry 1", "L Back to the rules"))
 
 
 def test_the_game_offers_to_go_back_only_where_the_key_works() -> None:
@@ -638,7 +638,9 @@ def test_an_experiment_says_the_purpose_of_a_move_before_the_move(number: int) -
         go_on(room)
 
     verdict, last = "**You are right.**" if experiment.is_yes else "**That's not right.**", experiment.moves[-1]
-    assert seen == experiment.purposes | {last: f"{verdict} {experiment.purposes[last]}"}
+    warning = "But here one rule is off, so watch what happens."
+    assert seen == experiment.purposes | {last: f"{verdict} {experiment.purposes[last]} {warning}"}
+    assert "because" in experiment.purposes[last]
     assert all(it in seen for it in experiment.moves if it.startswith(("cut", "crash", "heal")))
 
 
@@ -713,18 +715,13 @@ def test_leaving_the_guess_returns_to_where_the_player_was(keys: tuple[str, ...]
 
 
 @pytest.mark.parametrize("secret", suspects())
-def test_the_first_pictures_of_experiment_6_show_one_term_each(secret: str) -> None:
+def test_experiment_6_begins_with_the_finished_situation(secret: str) -> None:
     room = game_with(secret)
     press(room, "6")
-    player = room.game.run.player
-    assert (player.beat, player.show.terms) == (0, (0, 1, 2, 2, 3))
-    _, first, second, crash, third = player.show.beats
-    assert player.show.timeline.state(crash.position).nodes["n2"].status.value == "crashed"
-    for beat, name in ((first, "n3"), (second, "n2"), (third, "n1")):
-        node = player.show.timeline.state(beat.position).nodes[name]
-        assert node.role.value == "leader"
-        assert f"{name} wins term {node.current_term}" in beat.sentence
 
+    assert room.game.run.player.show.terms == (3,)
+    assert room.game.cluster().nodes["n3"].log.entry(1).term == 1
+    assert room.game.cluster().is_cut("n1", "n3")
     assert [it.log.entry(1).text for it in room.game.cluster().nodes.values()] == ["y=2", "y=2", "x=1"]
     leader = room.game.cluster().nodes["n1"]
     assert (leader.role.value, leader.current_term, leader.log.entry(1).term) == ("leader", 3, 2)
@@ -734,9 +731,32 @@ def test_the_first_pictures_of_experiment_6_show_one_term_each(secret: str) -> N
 def test_experiment_6_names_the_different_entry_and_commits_only_the_new_entry() -> None:
     beats = after_experiment("vote-twice", "6").game.run.player.show.beats
 
-    assert len(beats) == 9
-    assert "their logs differ at entry 1" in beats[6].reason
-    assert beats[7].sentence == "n1 commits `z=3`."
+    assert len(beats) == 6
+    assert beats[3].sentence == "n3 refuses n1's message: their logs differ at entry 1."
+    assert beats[3].reason == "n3 steps down. n1's entry 1 is from term 2, but n3's is from term 1."
+    assert beats[4].sentence == "n1 commits `z=3`."
+
+
+def test_the_result_says_why_only_one_node_has_the_command() -> None:
+    stopped, stored = (after_experiment("lead-on-in-higher-term", key).panel().news for key in "56")
+
+    assert "before another node stores `x=1`." in stopped
+    assert "another node" not in stored
+
+
+def test_the_finished_picture_of_an_answer_shows_the_client_and_its_value() -> None:
+    player = after_experiment("read-at-once", "4").game.run.player
+    player.go(len(player.show.beats) - 2)
+
+    client = player.scene().after.client
+
+    assert client is not None
+    assert (client.node, client.words) == ("n1", "gets x=1")
+
+
+@pytest.mark.parametrize("key", "23")
+def test_the_reason_for_a_refused_vote_needs_only_one_line_of_a_small_terminal(key: str) -> None:
+    assert len(after_experiment("read-at-once", key).game.run.player.show.beats[-1].reason) <= SMALL[0] - 4
 
 
 @pytest.mark.parametrize(("secret", "look"), [("vote-twice", "bad"), ("read-at-once", "good")])

@@ -83,10 +83,10 @@ def test_the_help_offers_escape_only_where_it_works() -> None:
     assert "escape" not in disabled_keys(screen)
 
 
-async def test_a_small_terminal_names_the_keys_that_its_last_line_leaves_out() -> None:
+async def test_a_small_terminal_shows_the_keys_for_all_actions() -> None:
     async with showing(lambda: RoomScreen(Room("game")), SMALL) as (app, pilot):
-        await pilot.press("7")
-        assert "p to write and m to read" in words_on(app)
+        await pilot.press("1")
+        assert all(it in words_on(app) for it in ("e elect", "p write", "m read", "q quit"))
 
 
 async def test_a_game_continues_after_raftlab_has_ended() -> None:

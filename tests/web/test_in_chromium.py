@@ -629,3 +629,21 @@ def test_the_rotated_files_of_a_dropped_folder_belong_to_one_node(visit, tmp_pat
 
     assert "boom" in page.inner_text("#run")
     assert "unnamed" not in page.inner_text("#run")
+
+
+def test_enter_goes_forwards_after_a_click_on_previous_picture(visit):
+    page = visit("#/break/game", reduced_motion="reduce")
+    page.get_by_text("Two candidates").click()
+    page.get_by_text("Cut off only n3").click()
+    page.get_by_text("Previous picture").click()
+    page.get_by_text("No node is the leader yet.").wait_for()
+    page.keyboard.press("Enter")
+    page.get_by_text("Start an election on n1").click()
+    page.get_by_text("Next", exact=True).click()
+    page.get_by_text("Cut off only n1").wait_for()
+
+    for _ in range(2):  # The second click doesn't change the main button, so this button doesn't ask for the focus.
+        page.get_by_text("Previous picture").click()
+        page.wait_for_selector("body[data-state=still]")
+
+    assert page.inner_text(":focus") == "Next"

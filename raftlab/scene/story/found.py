@@ -32,6 +32,7 @@ LONGEST_REASON: Final = 85
 _LATE_US: Final = 15_000
 """In a run from a search, a normal message needs about 10 ms."""
 _REQUESTS: Final = (m.RequestVote, m.AppendEntries, m.InstallSnapshot)
+_LOGS_DIFFER: Final = tr("{name} refuses {leader}'s message: their logs differ at entry {index}.")
 
 
 def is_found(timeline: Timeline, stop: int) -> bool:
@@ -252,13 +253,17 @@ def _tell(step: NodeStep, beats: list[Beat], *, is_on_time: bool, has_details: b
             sends, leaders = range(step.start, step.last + 1), step.timeline.state(step.start).leaders()
             if step.all(e.ClientAsked) and not is_on_time:
                 words = (words[0], *_old_leader(step.before, leaders), *words[1:])
-            misses_leader = any(it.name in step.loses_messages_to() for it in leaders)
+            # In the game, the picture shows why a message is lost.
+            misses_leader = not is_on_time and any(it.name in step.loses_messages_to() for it in leaders)
             beats.append(step.beat(*words, missing=list(_missing(step)), sends=sends, misses_leader=misses_leader))
     else:
         effects, cause = _effects(step, tells_applying=not is_on_time), first.cause or 0
         notes = [*effects, *(_details(step, first.sender) if has_details else ())]
         is_copy = isinstance(step.timeline.event(cause), e.MessageDuplicated)
-        if beats and cause in beats[-1].facts.get("sends", ()) and not is_copy and not step.leads_on():
+        if is_on_time and (conflict := _conflict(step, first)):
+            sentence, why = conflict
+            beats.append(step.beat(sentence, *(it for it in notes if it != sentence), why, arrivals=[step.start]))
+        elif beats and cause in beats[-1].facts.get("sends", ()) and not is_copy and not step.leads_on():
             beats[-1].position, beats[-1].at_us = step.last, step.at_us
             beats[-1].facts["arrivals"].append(step.start)
             beats[-1].facts["notes"] += notes
@@ -275,6 +280,19 @@ def _tell(step: NodeStep, beats: list[Beat], *, is_on_time: bool, has_details: b
     sent = step.all(e.MessageSent) if beats and beats[-1].kind == "elect.win" and step.all(e.BecameLeader) else []
     if sent and not is_on_time and all(is_heartbeat(it.message) and it.fate != "deliver" for it in sent):
         beats[-1].facts["missing"] = [tr("Its heartbeats are lost.")]
+
+
+def _conflict(step: NodeStep, event: e.MessageReceived) -> tuple[str, str] | None:
+    """Return a sentence and its reason if a node refuses entries because its previous entry has another term."""
+    message, log = event.message, step.before.log
+    is_refused = any(it.reason == "log" for it in step.all(e.AppendRefused))
+    if not (is_refused and isinstance(message, m.AppendEntries) and message.entries):
+        return None
+    if (own := log.entry(message.prev_log_index)) is None:
+        return None
+    facts = {"name": step.name, "leader": event.sender, "index": own.index}
+    why = tr("{leader}'s entry {index} is from term {term}, but {name}'s is from term {own_term}.")
+    return _LOGS_DIFFER.format(**facts), why.format(term=message.prev_log_term, own_term=own.term, **facts)
 
 
 def _old_leader(node: Node, leaders: Iterable[Node]) -> Iterator[str]:
@@ -509,7 +527,7 @@ def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
             text = (
                 tr("{name} refuses {leader}'s message: {name} has no entry {index}.")
                 if refused.prev_log_index > old.log.last_index
-                else tr("{name} refuses {leader}'s message: their logs differ at entry {index}.")
+                else _LOGS_DIFFER
             )
             yield text.format(name=name, leader=refused.leader, index=refused.prev_log_index)
         else:
@@ -667,11 +685,13 @@ def _results(step: NodeStep) -> Iterator[Beat]:
         yield step.beat(tr("{node} steps down. It isn't a voter any more.", node=name), kind="found.still")
     for read in step.all(e.ReadAnswered):
         sentence = tr("{name} answers the client: `{key}={value}`.", name=name, key=read.key, value=read.value)
+        gets = tr("gets {key}={value}", key=read.key, value=read.value)
         yield step.beat(
             sentence
             if read.value
             else tr("{name} answers that the key `{key}` doesn't exist.", name=name, key=read.key),
             kind="found.still",
+            client_words=gets if read.value else tr("has the answer"),
         )
 
 

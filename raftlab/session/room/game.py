@@ -271,6 +271,10 @@ class Game:
             buttons = [_next_button(player), guess]
         elif self.run.broken:
             stop = tr("The experiment stops at the first problem.")
+            if command := self.run.uncopied:
+                stop = tr(
+                    "The experiment stops at the first problem, before another node stores `{text}`.", text=command
+                )
             if experiment is not _OWN and content().rules[experiment.finds].protects != self.run.broken:
                 stop = tr("This other problem comes first, so the experiment stops without an answer to its question.")
             question = experiment.doubt or tr("Which node made a mistake? You can go back and look.")
@@ -283,7 +287,7 @@ class Game:
         elif left:
             about = experiment.purposes.get(experiment.moves[-len(left)], about)
             if len(left) == 1:
-                about = sentences(self._verdict, about)
+                about = sentences(self._verdict, about, tr("But here one rule is off, so watch what happens."))
             buttons = [Button(left[0][0], partial(self.give, left[0][1]), "enter"), guess]
         elif left is None:
             buttons = [guess]

@@ -7,9 +7,9 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from raftlab.core.commands import AnyCommand, Heal, Partition, SetTimer
+from raftlab.core.commands import AnyCommand, Heal, Partition, Propose, SetTimer
 from raftlab.core.errors import CommandError, ScenarioError
-from raftlab.core.events import BecameCandidate, Event, InvariantBroken
+from raftlab.core.events import BecameCandidate, EntriesAppended, EntryAppended, Event, InvariantBroken
 from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
 from raftlab.explore import GUARANTEES
@@ -42,6 +42,7 @@ class SecretRun:
     """Simulates the commands on a cluster that has the mistake `variant`. With "", all rules are on.
 
     `player` starts at the last command. `broken` names the first broken guarantee, or is "".
+    If the run has stopped when only the leader had stored the last command, `uncopied` has this command's text.
     The commands must begin with the preparation of the `experiment`. Each of its stages gets only one beat.
 
     Raises:
@@ -56,7 +57,7 @@ class SecretRun:
                     most_commands=MOST_COMMANDS,
                 )
             )
-        self.commands, self.broken = commands, ""
+        self.commands, self.broken, self.uncopied = commands, "", ""
         lane = Lane.begin(replace(_CLUSTER, off=(variant,) if variant else ()))
         timeline, start = lane.timeline, 0
         beats, numbered = [], enumerate(commands, 1)
@@ -78,7 +79,7 @@ class SecretRun:
                 beats += [_beat(lane, *words) for words in dict.fromkeys(unanswered_reads(timeline, start))]
             if broken:
                 at, it = broken[0]
-                self.broken = it.invariant
+                self.broken, self.uncopied = it.invariant, _uncopied(command, timeline.events(start, stop))
                 beats.append(broken_beat(timeline, at, it))
                 break
         for beat in beats:  # The reason says what the receivers do, so it must not appear before the messages arrive.
@@ -108,6 +109,12 @@ def _tell_lost_election(beat: Beat, events: list[Event]) -> None:
             beat.sentence = tr("{name} starts an election in term {term}, but doesn't win.", name=it.node, term=it.term)
 
 
+def _uncopied(command: AnyCommand, events: list[Event]) -> str:
+    """Return the text of a client's command if only the leader stores it during the events. Otherwise return ""."""
+    storing = {it.node for it in events if isinstance(it, EntryAppended | EntriesAppended)}
+    return command.text if isinstance(command, Propose) and storing == {command.node} else ""
+
+
 def _without_pale_nodes(act: Act, *_: object) -> Act:
     """Return the act with all nodes in their full colours. A player could take a pale node for a crashed node."""
     return replace(act, start=act.start.without_pale_nodes(), end=act.end.without_pale_nodes())
@@ -120,7 +127,7 @@ def _beat(lane: Lane, sentence: str, reason: str = "") -> Beat:
 def _quiet_reason(command: AnyCommand) -> str:
     """Return the second line for a command that causes no beat, or ""."""
     if isinstance(command, Heal):  # A heartbeat here would end experiments 5 and 6 before their last move.
-        return tr("In this game, nodes stay silent until you start an election or send a request.")
+        return tr("Here, nodes stay silent until you start an election or send a request.")
     return ""
 
 

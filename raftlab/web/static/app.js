@@ -351,8 +351,8 @@ for (const name of ["keydown", "pointermove", "pointerdown"]) {
   addEventListener(name, () => document.documentElement.toggleAttribute("data-mouse-rests", name === "keydown"));
 }
 
-// A click must not give the focus to the legend's button or to a lesson's node. Otherwise, Enter would press it again.
-addEventListener("mousedown", (event) => event.target.closest("[popovertarget], .lesson button.node") && event.preventDefault());
+// A click must not give the focus to the legend's button, to "Previous picture" or to a lesson's node. Otherwise, Enter would press it again.
+addEventListener("mousedown", (event) => event.target.closest("[popovertarget], [data-look=previous], .lesson button.node") && event.preventDefault());
 
 function changed() {
   send({ browser: browser() });
