@@ -520,7 +520,7 @@ def _with_timers(picture: Picture, table: Rows) -> Picture:
     has_leader = any(row.role == "leader" and row.status == "up" for row in picture.rows)
     least = None if has_leader else min((it.part for it in bars.values()), default=0)  # Heartbeats restart the timers.
     rows = (
-        replace(row, timer=bar.part, time_left=bar.text, runs_out_next=bar.part == least)
+        replace(row, timer=bar.part, time_left=bar.text, runs_out_next=bar.part == least, is_dim=False)
         if (bar := bars.get(row.name)) and row.role != "leader" and row.status == "up"
         else row
         for row in picture.rows

@@ -545,9 +545,23 @@ def test_lesson_4_shows_a_partition_from_the_cut_to_the_replaced_entry() -> None
     ]
 
 
-@pytest.mark.parametrize("step", [1, 2])
-def test_a_comparison_of_two_clusters_shows_each_commit_in_one_beat(step: int) -> None:
-    show = at("odd-node-sizing", step)
+def test_three_and_four_nodes_end_with_their_bars() -> None:
+    assert [it.after.bars[0].label for it in last_scenes("odd-node-sizing", 2)] == [
+        "2 of 3 confirmed",
+        "2 of 4 confirmed",
+    ]
+
+
+def test_a_comparison_of_two_clusters_shows_each_commit_in_one_beat() -> None:
+    show = at("odd-node-sizing", 1)
     show.solve()
 
     assert all(sum(it.is_about("entry.") for it in player.show.beats) == 1 for player in show.players)
+
+
+def test_a_node_with_a_running_timer_is_not_pale() -> None:
+    show = at("elections", 1)
+    show.solve()
+    show.finish()
+
+    assert [row.is_dim for row in show.scene_with_timers(0).after.rows if row.time_left] == [False] * 4
