@@ -3,7 +3,7 @@ words:
   - A **node** is one computer, such as n1. All nodes together are the **cluster**.
   - A **client** sends **commands**, such as `x=1`, or **reads** a value. A node lists commands in its **log**. Each is an **entry**, and its place is its **index**.
   - The **leader** is the node that takes commands. It copies them to the other nodes, the **followers**. Its **heartbeat** is a message without entries.
-  - If a follower hears no leader, its **timer** runs out, and it starts an **election**. As a **candidate**, it votes for itself, and asks each node for a **vote** (a box with `?`). It leads as soon as a majority's votes arrive.
+  - If a follower hears no leader, its **timer** runs out, and it starts an **election**. As a **candidate**, it votes for itself, and asks each node for a **vote**. It leads as soon as a majority's votes arrive.
   - A **majority** is more than half of the nodes, such as 2 of 3 nodes.
   - A **term** is a counter on each node. A candidate adds 1 to its term. A node that sees a higher term takes this term, and becomes a follower.
   - A leader **commits** an entry of its term when a majority has it. Now it must never be lost. Each node can **apply** it (run its command).
@@ -11,7 +11,6 @@ words:
   - A **run** is one order of events. A **guarantee** must hold in every run.
   - A leader's crown is yellow, and an old leader's crown has no colour. A ring alone marks a candidate. The number beside a name is the term.
   - An entry's colour and number show its term. When a leader commits the entry, all its copies change from dashed to filled at the same time.
-  - The bar below a picture has one piece for each picture of the run.
 
 symptoms:
   Election Safety: One term gets two leaders.
@@ -128,7 +127,7 @@ rules:
     sentence: A follower stores an entry only if the previous entry matches.
     protects: Log Matching
     also_breaks: [Leader Completeness, Linearizable Read]
-    why: A follower can have an old leader's entries. So each message names the previous entry and its term. If that entry doesn't match, the follower refuses. Then the leader also sends the previous entry.
+    why: An old leader's entries can give a follower wrong data. So each message names the previous entry and its term. If that entry doesn't match, the follower refuses. Then the leader repairs the log.
     with_rule: n1 refuses `x=3` at first, because its entry 1 differs. Then n3 sends both entries, and the two logs are the same.
   truncate-without-conflict:
     title: Delete only after a conflict
@@ -312,7 +311,7 @@ experiments:
     preparation:
       - moves: [elect n3, cut n3, write n3, elect n2, write n2 y=2, crash n2, restart n2, elect n1]
         sentence: n3 has an entry 1 from term 1 that no other node got.
-        why: n3 is cut off. n1 leads now, and has a different entry 1, from term 2.
+        why: Two elections later, n1 leads term 3. It has a different entry 1, from term 2.
     moves: [heal all, write n1 z=3]
     purposes:
       heal all: The next step lets n1 reach n3.
@@ -320,6 +319,6 @@ experiments:
     predict: "A client will send `z=3` to n1. Then n1 tells n3: “Store `z=3` as entry 2, after entry 1 from term 2.” With all rules on, does n3 accept this message?"
     answer: n1's message says that entry 1 is from term 2. n3's entry 1 is from term 1, so n3 refuses entry 2. Then n1 sends both entries. n3 can delete `x=1`, because it was never committed.
     finds: append-without-comparing
-    symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. In this game, that needs a leader that already had its entry 1 when it won. Any other leader also sends entry 1, and so repairs the log.
+    symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. To see this in the game, you need a leader that already had its entry 1 when it won.
     harm: "These logs give different data: only n3 sets `x`, and n3 misses the committed `y=2`."
     hint: Compare entry 1 on n3 and on n1. Should n3 accept entry 2?

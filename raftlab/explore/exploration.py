@@ -293,6 +293,8 @@ class AllRuns(SearchedRuns):
 
     def _needed_clients(self) -> Iterator[str]:
         """Yield a warning if the guarantee is about something that no client does within the limits."""
+        if self.guarantee not in (None, "Election Safety") and not self.limits.commands:
+            yield tr("No client sends a command. Add `--limit commands=2`.")
         if self.guarantee == "Linearizable Read" and not self.limits.reads:
             yield tr("In these runs, no client reads. Add `--limit reads=1`.")
         if self.guarantee == "At Most Once" and not self.limits.retries:
@@ -306,8 +308,6 @@ class AllRuns(SearchedRuns):
             return
         if not any(node.commit_index for node in nodes):
             yield tr("In these runs, no entry is committed.")
-            if not limits.commands:
-                yield tr("No client sends a command. Add `--limit commands=2`.")
         yield from self._needed_clients()
         used = {fact.limit for past in self.model.pasts.key for fact in past if type(fact) is Used}
         for name in ("commands", "retries", "reads", "restarts", "torn", "snapshots", "changes"):

@@ -444,7 +444,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         (
             "--off commit-past-message",
             1,
-            "n2's heartbeat tells n1: “Entry 1 is committed”. It has no entries and names no previous entry.",
+            "n2's heartbeat tells n1: “Entry 1 is committed”. It has no entries. Its previous index is 0",
         ),
         ("--off acknowledge-before-fsync", 1, "n2 confirms `x=1` without waiting for its disk.\n  Here n2 makes a"),
         ("--off truncate-without-conflict --reach n1.commit>n1.last_index", 0, "as entry 1.\n  Here n1 makes a"),
@@ -485,6 +485,8 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ),
         ("--off vote-twice", 1, "It doesn't wait for more votes. Its heartbeats are lost."),
         ("--limit terms=1 --reach n1.commit>n1.applied", 0, "applies an entry as soon as it knows"),
+        ("--off acknowledge-before-fsync --limit commands=0", 1, "Only now does n1 count its own vote."),
+        ("--property linearizable-read --limit terms=1 --limit reads=1 --limit commands=0", 0, "No client sends a"),
         ("--off start-from-torn-disk", 1, "n1 crashes. The crash damages its disk."),
         ("--off quorum-of-the-union", 1, "Entry 1 has both lists"),
         ("--off lease-without-drift", 1, "`clock-drift: 50%`"),

@@ -289,9 +289,7 @@ async def test_all_words_fit_in_a_small_terminal_and_the_experiment_waits() -> N
         await pilot.press("1", "enter", "w")
         await pilot.pause()
         assert "A node is one computer" in words_on(app)
-        assert all(
-            it in words_on(app) for it in ("heartbeat", "for itself", "box with ?", "no colour", "dashed", "same time.")
-        )
+        assert all(it in words_on(app) for it in ("heartbeat", "for itself", "no colour", "dashed", "same time."))
         await pilot.press("escape")
         await pilot.pause()
         assert "n1 starts an election" in words_on(app)
@@ -440,9 +438,7 @@ async def test_experiment_6_explains_its_moves_its_end_and_the_damage_in_a_small
         assert all(it in words_on(app) for it in ("first problem", "esc Experiments"))
         await pilot.press("n", "5")
         await pilot.pause()
-        assert all(
-            it in words_on(app) for it in ("It says: A follower", "sends the previous entry.", "L Back to the rules")
-        )
+        assert all(it in words_on(app) for it in ("It says: A follower", "repairs the log.", "L Back to the rules"))
 
 
 def test_the_site_marks_the_sentence_of_a_switch_as_the_rule() -> None:
@@ -638,7 +634,7 @@ def test_an_experiment_says_the_purpose_of_a_move_before_the_move(number: int) -
         go_on(room)
 
     verdict, last = "**You are right.**" if experiment.is_yes else "**That's not right.**", experiment.moves[-1]
-    warning = "But here one rule is off, so watch what happens."
+    warning = "Now watch whether these nodes do the same."
     assert seen == experiment.purposes | {last: f"{verdict} {experiment.purposes[last]} {warning}"}
     assert "because" in experiment.purposes[last]
     assert all(it in seen for it in experiment.moves if it.startswith(("cut", "crash", "heal")))
@@ -800,7 +796,7 @@ WITH_THE_RULE = {
     "vote-without-comparing": "n3 refuses to vote: n2's log is behind",
     "append-without-comparing": "n1 delete `x=1`. n1 stores `x=2` as entry 1. n1 stores `x=3`",
     "truncate-without-conflict": "late message from n1. The message has only",
-    "commit-past-message": "names no previous entry. n1 steps down.",
+    "commit-past-message": "checks no entry. n1 steps down.",
     "acknowledge-past-message": "without entries. n1 steps down. n2's log is empty",
     "commit-old-term-by-counting": "n1 sends `x=1`. n3 stores `x=1`. But",
     "acknowledge-before-fsync": "n2 finishes saving `x=1` on its disk. Now n2 can confirm",
@@ -940,8 +936,8 @@ def test_the_list_for_a_guess_names_the_experiments_that_went_well() -> None:
 
 
 def test_an_experiment_that_another_problem_stops_says_that_its_question_has_no_answer() -> None:
-    assert "without an answer" in after_experiment("lead-on-in-higher-term", "6").panel().news
-    assert "without an answer" not in after_experiment("append-without-comparing", "6").panel().news
+    assert "before it can answer" in after_experiment("lead-on-in-higher-term", "6").panel().news
+    assert "before it can answer" not in after_experiment("append-without-comparing", "6").panel().news
 
 
 def test_the_game_says_why_nodes_refuse_a_candidate_from_an_older_term() -> None:
@@ -1042,7 +1038,7 @@ async def test_the_terminal_shows_the_verdict_without_a_key_when_the_picture_sto
         assert "Nothing went wrong" in words_on(app)
 
 
-@pytest.mark.parametrize("key", "13")
+@pytest.mark.parametrize("key", "14")
 def test_a_player_who_wins_without_the_right_experiment_watches_it_first(key: str) -> None:
     room = after_experiment("vote-twice", key)
 
@@ -1169,3 +1165,11 @@ async def test_a_small_terminal_needs_no_scrolling_after_a_win(secret: str) -> N
     async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
         await pilot.pause()
         assert "↓" not in words_on(app)
+
+
+def test_a_problem_in_another_experiment_counts_as_evidence() -> None:
+    room = after_experiment("lead-on-in-higher-term", "6")
+
+    room.game._guess("lead-on-in-higher-term")
+
+    assert "Was it a guess?" not in room.panel().text

@@ -379,6 +379,7 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
             if saved
             else tr("{name} finishes saving its term and vote.", name=name),
             *([not_saved.format(name=name, entries=_named(later))] if later else []),
+            *([tr("Only now does {name} count its own vote.", name=name)] if step.all(e.BecameLeader) else []),
         )
     return tuple(_sent(step)) if isinstance(step.events[0], e.TimerFired) else ()
 
@@ -404,7 +405,7 @@ def _sent(step: NodeStep) -> Iterator[str]:
             yield (
                 tr("It has no entries, and its previous entry is entry {index}.", index=message.prev_log_index)
                 if message.prev_log_index
-                else tr("It has no entries and names no previous entry.")
+                else tr("It has no entries. Its previous index is 0, so it checks no entry.")
             )
             return
     if sent and all(is_heartbeat(it.message) for it in sent):

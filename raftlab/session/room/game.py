@@ -182,7 +182,7 @@ class Game:
             return
         experiment = _experiment_for(variant)[1]
         self.welcome, self._is_won = "", True
-        if experiment in self._results or _OWN in self._results:
+        if experiment in self._results or self._bad_run:
             self.run = self._bad_run or _whole_run(variant, experiment)
             self.hold()
             self._show(self._won)
@@ -276,7 +276,7 @@ class Game:
                     "The experiment stops at the first problem, before another node stores `{text}`.", text=command
                 )
             if experiment is not _OWN and content().rules[experiment.finds].protects != self.run.broken:
-                stop = tr("This other problem comes first, so the experiment stops without an answer to its question.")
+                stop = tr("We didn't expect this problem here. The experiment stops before it can answer its question.")
             question = experiment.doubt or tr("Which node made a mistake? You can go back and look.")
             news = paragraphs(_explained(self.run.broken, experiment), "" if self._news else sentences(stop, question))
             buttons = [Button(guess.label, guess.then, "enter n")]
@@ -287,7 +287,7 @@ class Game:
         elif left:
             about = experiment.purposes.get(experiment.moves[-len(left)], about)
             if len(left) == 1:
-                about = sentences(self._verdict, about, tr("But here one rule is off, so watch what happens."))
+                about = sentences(self._verdict, about, tr("Now watch whether these nodes do the same."))
             buttons = [Button(left[0][0], partial(self.give, left[0][1]), "enter"), guess]
         elif left is None:
             buttons = [guess]
