@@ -234,7 +234,7 @@ def diagnose(
 
 def _group_note(diagnosis: Diagnosis, group: str) -> str:
     """If the answer calls one of several Raft groups "the cluster", return a sentence that says so."""
-    if tr_as("part of a sentence", "the cluster") not in as_markdown(diagnosis).lower():
+    if not group or tr_as("part of a sentence", "the cluster") not in as_markdown(diagnosis).lower():
         return ""
     return fill(tr('Here, "the cluster" means only one Raft group: {group}.'), {"group": group})
 

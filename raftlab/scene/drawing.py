@@ -741,7 +741,7 @@ class Painting:
             return inf
         is_below_line = self.picture.rows.index(row) in self.picture.cuts
         room = (self.row_height + GAP) / 2 - 6 if is_below_line else self.row_height - self.radius - 14
-        return (room - self.radius - 10) * 62 / 42
+        return (room - self.radius - 10) * 62 / 42  # `_CROWN` is 42 high, and suits a node with the radius 62.
 
     def _crown(self, row: Row, x: float, y: float, size: float, tilt: float = 0) -> Path:
         """Draw a crown with its base at (x, y). `size` is the radius of a node that it suits. `tilt` is in radians."""

@@ -333,7 +333,8 @@ class Player:
         timeline, position = self._moment()
         lane = type(self.lane)(timeline, title=self.lane.title)
         # The scenario's script could hide the command's effect. But the safe ending must survive the script's faults.
-        lane.position, lane.scripted = position, isinstance(command, Propose) and self.offers_safe_ending
+        lane.scripted = isinstance(command, Propose) and self.offers_safe_ending
+        lane.position = position
         at_us = timeline.time_of(position)
         if command is None:
             lane.fork()

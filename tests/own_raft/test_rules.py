@@ -144,3 +144,9 @@ def test_real_recordings_break_the_right_rule_or_none(tmp_path):
         assert "election timer" not in "".join(answer.notes), case["name"]
     for case in [it for it in CASES if not it["rule"]][::20]:
         assert false_alarms(from_shared(case["name"]), tmp_path) == []
+
+
+def test_an_entry_of_an_old_leader_is_not_told_as_a_needless_truncation(tmp_path):
+    (tmp_path / "run.jsonl").write_text(recording(f"{RIVAL}; b log=2; b log=1"))
+
+    assert "an entry that the leader of this term doesn't have" in str(check(tmp_path / "run.jsonl").first)

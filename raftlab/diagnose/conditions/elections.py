@@ -108,9 +108,9 @@ def term_has_no_leader(case: Case) -> bool:
     leader, new = history.leaders_around(sign)
     tries = sign.values.get("term", 0) - leader.values.get("term", EVER) if leader else 0
     search = history.period("search", case.node, sign.at_us, 3 * SECOND)
-    is_won = new and "term" in sign.values and new.values.get("term") == sign.values["term"]
     election = election_before(history, new) if new else None
-    is_won = is_won and not (election and election.at_us > sign.at_us + MOMENT)
+    began_later = election and election.at_us > sign.at_us + MOMENT
+    is_won = new and not began_later and "term" in sign.values and new.values.get("term") == sign.values["term"]
     keeps_losing = leader and search and (tries > 2 or (search.values["tries"] > 2 and not is_won))
     if (is_won or not sign.values.get("answer", True)) and not keeps_losing:
         return False

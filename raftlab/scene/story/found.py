@@ -204,7 +204,7 @@ def step_beats(timeline: Timeline, start: int, stop: int) -> list[Beat]:
 
     No beat says that a follower applies entries. Otherwise readers think that the leader doesn't apply them.
     """
-    return _told(_steps(timeline, start, stop), is_on_time=True)
+    return _told(_steps(timeline, start, stop), is_game=True)
 
 
 def _steps(timeline: Timeline, first: int, stop: int) -> list[NodeStep]:
@@ -215,10 +215,10 @@ def _steps(timeline: Timeline, first: int, stop: int) -> list[NodeStep]:
     return [step for step in steps if not isinstance(step.events[0], e.MessageDropped)]
 
 
-def _told(steps: list[NodeStep], *, is_on_time: bool = False, has_details: bool = False) -> list[Beat]:
+def _told(steps: list[NodeStep], *, is_game: bool = False, has_details: bool = False) -> list[Beat]:
     beats: list[Beat] = []
     for step in steps:
-        _tell(step, beats, is_on_time=is_on_time, has_details=has_details)
+        _tell(step, beats, is_game=is_game, has_details=has_details)
     for beat in beats:
         missing = beat.facts.get("missing", ())
         # Without one of these notes, the story can be false. So keep them all, but say each note only once.
@@ -226,7 +226,7 @@ def _told(steps: list[NodeStep], *, is_on_time: bool = False, has_details: bool 
         if beat.facts.get("misses_leader"):  # Otherwise the reader wonders why the old leader doesn't step down.
             notes.append(missing[0])
         # In a found run, the next beats show what a vote does. So only a vote that comes after them needs a note.
-        votes = _votes_on_their_way(beat, steps, beat.at_us if is_on_time else beats[-1].at_us)
+        votes = _votes_on_their_way(beat, steps, beat.at_us if is_game else beats[-1].at_us)
         for note in [it for it in (*missing, *votes) if it not in notes]:
             if not notes or cells(tight(sentences(*notes, note))) <= LONGEST_REASON:
                 notes.append(note)
@@ -244,31 +244,31 @@ def _votes_on_their_way(beat: Beat, steps: list[NodeStep], at_us: int) -> Iterat
         yield one if len(voters) == 1 else tr("The votes haven't arrived yet.")
 
 
-def _tell(step: NodeStep, beats: list[Beat], *, is_on_time: bool, has_details: bool) -> None:
+def _tell(step: NodeStep, beats: list[Beat], *, is_game: bool, has_details: bool) -> None:
     """Add the beats of a step to `beats`. If the step receives a message from the last beat, extend that beat."""
     first = step.events[0]
     if not isinstance(first, e.MessageReceived):
-        words = _own_step(step, has_timers=not is_on_time)
+        words = _own_step(step, has_timers=not is_game)
         if words:
             sends, leaders = range(step.start, step.last + 1), step.timeline.state(step.start).leaders()
-            if step.all(e.ClientAsked) and not is_on_time:
+            if step.all(e.ClientAsked) and not is_game:
                 words = (words[0], *_old_leader(step.before, leaders), *words[1:])
             # In the game, the picture shows why a message is lost.
-            misses_leader = not is_on_time and any(it.name in step.loses_messages_to() for it in leaders)
+            misses_leader = not is_game and any(it.name in step.loses_messages_to() for it in leaders)
             beats.append(step.beat(*words, missing=list(_missing(step)), sends=sends, misses_leader=misses_leader))
     else:
-        effects, cause = _effects(step, tells_applying=not is_on_time), first.cause or 0
+        effects, cause = _effects(step, tells_applying=not is_game), first.cause or 0
         notes = [*effects, *(_details(step, first.sender) if has_details else ())]
         is_copy = isinstance(step.timeline.event(cause), e.MessageDuplicated)
-        if is_on_time and (conflict := _conflict(step, first)):
+        if is_game and (conflict := _conflict(step, first)):
             sentence, why = conflict
             beats.append(step.beat(sentence, *(it for it in notes if it != sentence), why, arrivals=[step.start]))
         elif beats and cause in beats[-1].facts.get("sends", ()) and not is_copy and not step.leads_on():
             beats[-1].position, beats[-1].at_us = step.last, step.at_us
             beats[-1].facts["arrivals"].append(step.start)
             beats[-1].facts["notes"] += notes
-        elif notes or is_copy or (isinstance(first.message, _REQUESTS) and not is_on_time):
-            is_late = not is_on_time and step.at_us - step.timeline.event(cause).at_us > _LATE_US
+        elif notes or is_copy or (isinstance(first.message, _REQUESTS) and not is_game):
+            is_late = not is_game and step.at_us - step.timeline.event(cause).at_us > _LATE_US
             sentence = _arrival(step, first, is_copy=is_copy, is_late=is_late)
             if is_late and isinstance(first.message, m.AppendEntries) and first.message.entries:
                 notes.insert(0, tr("This message has only {entries}.", entries=_named(first.message.entries)))
@@ -278,7 +278,7 @@ def _tell(step: NodeStep, beats: list[Beat], *, is_on_time: bool, has_details: b
             beats.append(step.beat(sentence, *notes, arrivals=[step.start]))
     beats += _results(step)
     sent = step.all(e.MessageSent) if beats and beats[-1].kind == "elect.win" and step.all(e.BecameLeader) else []
-    if sent and not is_on_time and all(is_heartbeat(it.message) and it.fate != "deliver" for it in sent):
+    if sent and not is_game and all(is_heartbeat(it.message) and it.fate != "deliver" for it in sent):
         beats[-1].facts["missing"] = [tr("Its heartbeats are lost.")]
 
 

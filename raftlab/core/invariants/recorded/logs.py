@@ -179,8 +179,16 @@ class Logs:
                 )
             # If the term has changed, the recording may lack a line in which another leader deleted the entry.
             needs = () if state.term == old.term else (Claim.EVERY_CHANGE,)
-            # If another node already had the new entry, another leader has sent it. So the conflict was real.
-            rule = "Current Leader" if new and (index, new.term) in self._stored else "Needless Truncation"
+            rule = "Needless Truncation"
+            if new and (index, new.term) in self._stored:  # The new entry isn't invented, so the conflict was real.
+                rule = "Current Leader"
+                text = stored(
+                    "In term {term}, {node} replaces entry {index} with an entry that the leader of this term "
+                    "doesn't have.",
+                    node=node,
+                    index=index,
+                    term=state.term,
+                )
             self._found.add(rule, text, has, deletes, needs=needs, index=index)
         if index <= old.commit:
             has = Proof(old, "commit", stored("{node} has committed entry {index}.", node=node, index=index))
