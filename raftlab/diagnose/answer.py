@@ -211,7 +211,7 @@ def diagnose(
         ends = "back" in cases[-1].marks, outcome.works_again, outcome.state is State.NO_SIGN_OF_AN_END
         alike.setdefault((headline, *ends) if headline else key, []).append(cases)
     findings = tuple(writer.with_changes(writer.joined(groups), groups[0][-1]) for groups in alike.values())
-    findings = writer.with_majority_first(writer.with_quick_repair(tuple(map(writer.with_lost_majority, findings))))
+    findings = writer.with_missing_starts(writer.with_quick_repair(tuple(map(writer.with_lost_majority, findings))))
     if timeline.header.has_unreliable_times:
         return _with_time_warning(findings, writer)
     findings = _with_name_notes(findings, writer)
@@ -321,9 +321,10 @@ def fill(choices: Sentences, values: dict[str, Any]) -> str:
 def _tidy(text: str) -> str:
     """Correct a sentence after its values are filled in: "from 10:00:05 to 10:00:05" becomes "at 10:00:05".
 
-    Also add a missing capital letter, and remove spaces between Chinese words and a doubled full stop after a quote.
+    Also add a missing capital letter, and remove spaces between Chinese words and a doubled end of a quoted sentence.
     """
     text = re.sub(r"( \w+|\))\.(`[.。])", r"\1\2", text)
+    text = re.sub(r"(?<=\w\?`)\.", "", text)
     for time in re.findall(r"\d\d:\d\d:\d\d", text):
         for period, moment in _NO_PERIODS.items():
             text = text.replace(period.format(time=time), moment.format(time=time))
@@ -626,9 +627,10 @@ class _Writer:
             for it in findings
         )
 
-    def with_majority_first(self, findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
-        """If the repair of a wrong ID needs a majority that is lost, first advise to start the voters that ended."""
-        if not (findings and findings[0].kind == "wrong-id" and self.ending["too_few"]) or self.history.shutdown:
+    def with_missing_starts(self, findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
+        """If a process has a wrong ID and the majority is lost, also advise to start the voters that ended."""
+        has_wrong_id = findings and findings[0].kind in ("wrong-id", "swapped")
+        if not (has_wrong_id and self.ending["too_few"]) or self.history.shutdown:
             return findings
         first, *rest = findings
         troubled = {node for it in findings if it.kind not in _NEED_ONLY_A_START for node in it.nodes}
@@ -637,6 +639,8 @@ class _Writer:
         text = fill(tr("Start {nodes} with <nodes:its|their> old data."), {"nodes": nodes})
         if not text or any(it.text == text for it in first.do_first):
             return findings
+        if first.kind == "swapped":  # This repair needs no majority, so it can come first.
+            return (replace(first, do_first=(*first.do_first, Action(text))), *rest)
         start = Action(text, "", tr("A membership change works only if the cluster has a majority."))
         return (replace(first, do_first=(start, *first.do_first)), *rest)
 

@@ -23,6 +23,10 @@ SENTENCES: Final = (
         "{?too_few}{?searching}{?shutdown}The files end with a shutdown. "
         "Just before the shutdown, no leader has a majority, so nobody can write."
     ),
+    tr(
+        "{?too_few}{?searching}At the end of these files, nobody can write: no leader has a majority. "
+        "{also_down} <also_down:is|are> down."
+    ),
     tr("{?too_few}{?searching}At the end of these files, nobody can write: no leader has a majority."),
     tr(
         "{?shutdown}The files end with a shutdown. Just before the shutdown, "
@@ -207,13 +211,14 @@ def state_at_the_end(history: History) -> dict[str, Any]:
     if leader and (_is_from_before_a_restore(history, leader) or _has_left_its_term(history, leader)):
         leader = None
     if any(it.node in nodes for it in history.all("wrong-id")):  # Two processes can log lines with the same ID.
-        if any(it.node == it.values["owner"] for it in history.all("wrong-id")):
-            down = stopped_copy(history)
         owners, taken_for = ({getattr(it, key) for it in history.all("wrong-id")} for key in ("node", "peer"))
+        if any(it.node == it.values["owner"] for it in history.all("wrong-id")):
+            down = sorted(set(down).difference(owners, taken_for).union(stopped_copy(history)))
         if leader and (len(owners) > 1 or leader.node in owners | taken_for):
             leader = None
     is_split = len(history.lone_leaders()) > 1 or (leader is not None and _has_rival(history, leader.node))
     too_few = bool(voters) and 2 * len(voters.difference(down, searching)) <= len(voters)
+    stops_explain_too_little = too_few and 2 * len(voters.difference(down)) > len(voters)
     name = leader.node if leader and (leader.node in history.files or not searching) else ""
     supporters = voters & _supporters(history, leader) - {*down, *searching} if leader and not is_split else set()
     return {
@@ -223,7 +228,8 @@ def state_at_the_end(history: History) -> dict[str, Any]:
         "shutdown": bool(history.shutdown),
         "too_few": too_few,
         "enough": not too_few,
-        "down": [] if too_few and 2 * len(voters.difference(down)) > len(voters) else down,
+        "down": [] if stops_explain_too_little else down,
+        "also_down": down if stops_explain_too_little else [],
         "replaced": down[0] if len(down) == 1 and not history.shutdown and _is_replaced(history, down[0]) else "",
         "searching": searching,
         "leader": "" if is_split else name,

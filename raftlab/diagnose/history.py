@@ -174,12 +174,12 @@ class History:
 
         If two processes use the same ID, only the file shows which of them wrote a line.
         """
-
-        def file(sign: Sign | None) -> str:
-            return origin.file if sign and (origin := self._timeline.origin(sign.position)) else ""
-
         rest = (self.last("line", it, one.at_us) for it in self.files if it != one.node)
-        return file(one) == file(other) != "" and file(one) not in map(file, rest)
+        return self.file_of(one) == self.file_of(other) != "" and self.file_of(one) not in map(self.file_of, rest)
+
+    def file_of(self, sign: Sign | None) -> str:
+        """Return the path of the log file that has this event, or ""."""
+        return origin.file if sign and (origin := self._timeline.origin(sign.position)) else ""
 
     def node_at(self, address: str) -> str:
         """Return the only node whose peer URL has this IP address, or "". Every machine has the loopback addresses."""

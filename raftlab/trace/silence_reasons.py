@@ -65,7 +65,8 @@ def _kept_away(past: Past, leader: str, name: str | None, learned: int, heard: i
     """Find out why a leader's messages stopped: a crash, a pause, a step down, a cut link or a lost message."""
     found = _down(past, leader, learned, heard)
     found += _stopped_leading(past, leader, learned) or _asks_again(past, leader, name, learned)
-    return [*found, *_between(past, leader, name, heard), *_notes(past, name, leader, heard)]
+    found += _between(past, leader, name, heard)
+    return found or _notes(past, name, leader, heard)
 
 
 def _stopped_leading(past: Past, leader: str, since: int) -> list[Reason]:

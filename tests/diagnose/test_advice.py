@@ -55,6 +55,16 @@ def test_the_advice_starts_only_nodes_whose_data_can_be_good(tmp_path: Path) -> 
     assert "The cluster needs a majority" not in as_text(diagnosed(OUTAGES / "torn-35"), 500)
 
 
+def test_after_a_swap_the_answer_names_the_third_node_that_is_down(tmp_path: Path) -> None:
+    swap = "20 b is-taken-for c; 20 c is-taken-for b"
+    write_logs(f"healthy; {swap}; 25 a stops; 27 bc asks 3; 29 bc asks 4; 31 bc asks 5; 33 bc asks 6", tmp_path / "x")
+
+    found = diagnosed(tmp_path / "x")
+
+    assert found.ending.endswith("no leader has a majority. a is down.")
+    assert [it.text[:12] for it in found.findings[0].do_first] == ["Stop b and c", "Start a with"]
+
+
 def test_a_cluster_that_has_a_leader_again_needs_no_forced_start() -> None:
     found = diagnosed(OUTAGES / "addrepair-35")
 

@@ -1,6 +1,7 @@
 """A finding says what people changed before it."""
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -191,6 +192,22 @@ def test_two_files_with_one_id_at_the_same_time_are_two_processes(first: str, is
 
     assert text.startswith("Two processes seem to use c's ID") == is_second
     assert not is_second or not any(it in text for it in ("is down", "restarts", "member remove"))
+
+
+@pytest.mark.parametrize(("copy", "original"), [("copy.log", "c.log"), ("copy/c.log", "logs/c.log")])
+def test_a_second_process_names_both_files_and_the_line_of_its_error(copy: str, original: str, tmp_path: Path) -> None:
+    write_logs("healthy; 30 c connects a; 40 a connects b", logs := tmp_path / "logs")
+    write_logs("10 c starts 2; 11 c lacks-entries 3", tmp_path / "copy")
+    second = (tmp_path / "copy" / "c.log").rename(tmp_path / copy)
+
+    (finding,) = diagnosed(logs, second).findings
+
+    assert re.search(rf"{copy} shows a start .*{original} shows that c was already running", finding.effect)
+    assert [(it.line, "tocommit" in it.text) for it in finding.steps] == [(1, False), (2, True)]
+
+
+def test_a_quoted_question_gets_no_full_stop() -> None:
+    assert fill("It logs `{text}`. It stops.", {"text": "Is it lost?"}) == "It logs `Is it lost?` It stops."
 
 
 def test_a_skipped_line_also_shows_that_the_first_process_goes_on(tmp_path: Path) -> None:

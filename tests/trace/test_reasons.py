@@ -184,6 +184,10 @@ REASONS: dict[str, tuple[list[e.Event], list[tuple[int, str]]]] = {
             *((at, "this line mentions n1, and perhaps shows the cause") for at in (5, 4, 3)),
         ],
     ),
+    "an election timeout, not by a guess if the cause is known": (
+        [FOLLOWS_N1, happens(e.SourceNoted, "n2", "lost n1"), happens(e.NodeRemoved, "n1"), TIMEOUT],
+        [(1, "after this, n2 heard from no leader for some time"), (3, "as a result, n1 sent no messages")],
+    ),
     "an election timeout, not by the node's own shutdown or a new connection": (
         [
             FOLLOWS_N1, happens(e.SourceNoted, "n2", "lost n1"), happens(e.NodeRestarted, "n2"),

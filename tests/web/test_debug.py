@@ -1196,7 +1196,7 @@ def test_a_line_of_a_log_file_is_a_quotation_under_a_plain_title():
     reader = dropped(*sorted((OUTAGES / "copykill-34").glob("*.gz")))
 
     assert texts(reader, "sentence")[0].startswith("The process at n3's address has the ID of")
-    assert "ID mismatch" in texts(reader, "blockquote")[0]
+    assert re.search('This line says, in short: ".*ID mismatch.*"$', texts(reader, "blockquote")[0])
     reader.use("All events")
     assert any("logs a warning. ignored streaming request" in it for it in texts(reader, "event"))
 

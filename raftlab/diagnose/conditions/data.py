@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from pathlib import PurePath
 
 from raftlab.core.etcd_flags import DEFAULT_PEER_URL
 from raftlab.diagnose.case import Case
@@ -91,6 +92,20 @@ def several_lead_alone(case: Case) -> bool:
     case.marks = {"first": leads[0], "other": leads[1]}
     starts = (case.history.last("started", it.node) for it in leads)
     case.values["restored"] = all(it and it.values.get("restored") for it in starts)
+    return True
+
+
+def find_both_files(case: Case) -> bool:
+    """Record the log files of two processes with the same ID, and the fatal error of the second process."""
+    history, file = case.history, case.history.file_of(case.first)
+    errors = history.all("second-process-stops", case.node, case.start_us)
+    case.mark("error", next((it for it in errors if history.file_of(it) == file), None))
+    seconds = {history.file_of(it) for it in history.all("second-process", case.node)}
+    files = map(history.file_of, reversed(history.all("line", case.node, end_us=case.first.at_us)))
+    other = next((it for it in files if it and it not in seconds), "")
+    if PurePath(file).name != PurePath(other).name:
+        file, other = PurePath(file).name, PurePath(other).name
+    case.values |= {"file": file, "other_file": other}
     return True
 
 

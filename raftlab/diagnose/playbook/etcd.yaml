@@ -10,7 +10,8 @@
 signs:
   setting: ['^(--|(?=etcd-version|listen-peer-urls=))(?P<flag>[\w-]+)=(?P<value>.*)']
   place: ['^raftlab found that this node''s data directory is `(?P<directory>.+?)`(\. Its first known peer URL is `{url…}`)?$']
-  second-process: ['^a second process starts with the same ID(, and stops \(error: {error…}\))?']
+  second-process: ['^a second process starts with the same ID']
+  second-process-stops: ['^the second process stops \(error: {error…}\)']
   default-directory: ['data-dir. was empty; using default|no data-dir provided']
   auth-enabled: ['^enabled authentication']
   password-changed: ['^changed a password of a user \(user-name: (?P<user>.+)\)']

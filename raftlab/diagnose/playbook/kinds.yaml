@@ -26,11 +26,12 @@
 
 # -- lost data ---------------------------------------------------------------------------------------------------
 second-process:
+  when: [find_both_files]
   headline: "Two processes seem to use {node}'s ID at the same time."
-  effect:
-    - "One process started at {time}, and stopped with `{error}`. Another log file shows that {node} was already running. If both files come from the same process, the clock of that process has jumped back."
-    - "One log file shows a start at {time}. Another log file shows that {node} was already running. If both files come from the same process, the clock of that process has jumped back."
-  steps: {first: "A process starts with {node}'s ID, but another file shows that {node} is running."}
+  effect: "{file} shows a start at {time}, but {other_file} shows that {node} was already running. A normal restart can look the same if the machine's clock was set back."
+  steps:
+    first: "A process starts with {node}'s ID."
+    error: "This process stops with this error: `{error.error}`."
 swapped:
   until: works-again
   sign: wrong-id
@@ -843,7 +844,11 @@ stopped:
   each: sign
   when: [by_signal, note_a_transfer]
   unless: [node]
-  headline: ["{?handover}Leader {node} was stopped with a signal.", "{node} was stopped with a signal."]
+  headline:
+    - "{?handover}{?back}Leader {node} was stopped with a signal, and then restarted."
+    - "{?handover}Leader {node} was stopped with a signal."
+    - "{?back}{node} was stopped with a signal, and then restarted."
+    - "{node} was stopped with a signal."
   effect:  # A shutdown can take many seconds, and the node still votes in this time.
     - "{node} got the signal at {time}, and restarted {length} later.{?back}"
     - "{node} restarts at {back.time}."

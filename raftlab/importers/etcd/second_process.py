@@ -22,7 +22,8 @@ _START_US: Final = 1_000_000
 """The first lines of one start can be this far apart."""
 
 _NOTE: Final = "a second process starts with the same ID"  # not for people
-"""A trace stores each note as a text. The sign `second-process` in diagnose/playbook/etcd.yaml matches this text."""
+_END_NOTE: Final = "the second process stops (error: {})"  # not for people
+"""A trace stores each note as a text. Two signs in diagnose/playbook/etcd.yaml match these texts."""
 
 _STARTS: Final = ("process_started", "settings", "new_raft")
 _RUNS: Final = ("new_raft", "leader_learned", "became_leader")
@@ -118,7 +119,7 @@ def _is_an_end(fact: Fact) -> bool:
 def note_second_process(first: Stream, second: Stream, start: Fact, reports: Sequence[FileReport]) -> None:
     """Add a note about the second process.
 
-    If this process ends first and never was the leader, keep only one note for each of its starts, with the error.
+    If this process ends first and never was the leader, keep only notes about its starts and its fatal errors.
     """
     end = next((it for it in reversed(second.facts) if _is_an_end(it) or it.form == "new_raft"), start)
     if not _is_an_end(end) or end.at_us >= first.end_us or any(it.form == "became_leader" for it in second.facts):
@@ -128,12 +129,12 @@ def note_second_process(first: Stream, second: Stream, start: Fact, reports: Seq
     for fact in second.facts:
         if fact.form == "new_raft":
             notes.append(_note(fact))
-            continue
-        reports[fact.source].skip(stored("from a second process with the same ID"))
-        if fact.form == "fatal" and notes and notes[-1].args == (_NOTE,):
-            notes[-1].args = (f"{_NOTE}, and stops (error: {fact.args[0]})",)  # not for people
+        elif fact.form == "fatal" and notes and notes[-1].args == (_NOTE,):
+            notes.append(_note(fact, _END_NOTE.format(fact.args[0])))
+        else:
+            reports[fact.source].skip(stored("from a second process with the same ID"))
     second.facts = notes
 
 
-def _note(start: Fact) -> Fact:
-    return Fact(start.source, start.line, start.at_us, start.stamp, start.node, "note", (_NOTE,))
+def _note(fact: Fact, text: str = _NOTE) -> Fact:
+    return Fact(fact.source, fact.line, fact.at_us, fact.stamp, fact.node, "note", (text,))

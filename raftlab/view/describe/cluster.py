@@ -18,7 +18,7 @@ from raftlab.view.message_words import config_text
 def _created(event: e.ClusterCreated) -> str:
     count = len(event.nodes)
     if not count:
-        return tr("A recording begins")
+        return tr("The events begin here")
     fact = tr_count(
         "A cluster of {count} node starts: {nodes}",
         "A cluster of {count} nodes starts: {nodes}",

@@ -197,7 +197,7 @@ emptywal-34:
 - 'n1 could not start: one of its data files was damaged or missing.'
 silent-35:
 - Leader n1 became silent, and n2 replaced it.
-- n3 was stopped with a signal.
+- n3 was stopped with a signal, and then restarted.
 addstop-35:
 - Somebody added node faba8cadbe63476e, but it didn't answer. n3 was stopped with a signal, so leader n1 lost its majority.
 porttwo-35:
@@ -206,7 +206,7 @@ oldclient-35:
 - The client certificate from 127.0.0.1 expired on 2026-12-25.
 serveronly-35:
 - c's certificate didn't allow client authentication.
-- c was stopped with a signal.
+- c was stopped with a signal, and then restarted.
 restoreone-35:
 - 'c could not start: somebody restored it from a snapshot while the cluster was running.'
 dblock-35:
@@ -217,7 +217,7 @@ statenew-34:
 - n3 was removed and added again, so it got a new ID. But it started with its old ID.
 unpromoted-35:
 - n2 was down, so the cluster lost its majority. The learner n3 had no vote.
-- n3 was stopped with a signal.
+- n3 was stopped with a signal, and then restarted.
 update-35:
 - Somebody changed the address of n3 to http://127.0.0.1:28273. n1 and n2 could not reach this address.
 rename-34:
@@ -301,4 +301,4 @@ delayedprevote-34:
 - The elections of n1, n2 and n3 failed, because the answers to the vote requests came too late.
 timers-34:
 - Leader n1 waited 1 s between heartbeats, and n3 started an election.
-- n3 was stopped with a signal.
+- n3 was stopped with a signal, and then restarted.

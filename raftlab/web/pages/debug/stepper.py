@@ -365,7 +365,8 @@ class Stepper:
             self._found_line or (self.front == "why" and self._proof()) or self._line(self._marked),
         )
         words = self._with_hits(caption(self._scene))
-        source = tag("cite", self.place(self.lane.position)), " ", tr("in short:"), " ", screen_text(self._quote)
+        quoted = tr('This line says, in short: "{words}"', words=screen_text(self._quote))
+        source = tag("cite", self.place(self.lane.position)), " ", quoted
         quote = bool(self._quote) and self._with_hits(tag("blockquote", source, tabindex=0))
         content = (
             tag("div.moment", words, steps),
