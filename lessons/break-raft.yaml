@@ -46,8 +46,8 @@ examples:
   Log Matching, Leader Completeness: The follower with the wrong earlier entry wins the next election.
   Log Matching, Linearizable Read: A follower applies its own old entry instead of a committed command. Then it answers a read without this command's value.
   State Machine Safety, Linearizable Read: A follower applies its own old entry instead of a committed command. Then it answers a read without this command's value.
-  commit-old-term-by-counting, Linearizable Read: A node has applied the entry that gets replaced. So it never applies the new command at this index, and answers a read without this command's value.
-  stand-without-raising-term, Leader Completeness: Two leaders of term 0 store different entries. One leader commits its entry. The other restarts, and wins term 0 again. The guarantee Leader Completeness doesn't cover this case, because it speaks only of later terms.
+  commit-old-term-by-counting, Linearizable Read: A node applies an entry. Later, a leader replaces this entry. The node never applies the new command, so it answers a read with old data.
+  stand-without-raising-term, Leader Completeness: Two leaders of term 0 store different entries. One leader commits its entry. The other restarts, and wins term 0 again. So this new leader lacks a committed entry. (A search for Leader Completeness misses this run, because it checks only leaders of later terms.)
 
 # With one of the `rules` off, no run breaks the `guarantees`. Each claim needs an argument: a search has limits.
 # Snapshots and membership changes can make a claim false. The room's searches for these rules have neither.
@@ -113,7 +113,7 @@ rules:
     sentence: A leader or candidate becomes a follower when it sees a higher term.
     protects: Election Safety
     also_breaks: [Leader Completeness, Linearizable Read]
-    why: A leader has won only its own term. A higher term can have a different leader. If both lead that term, the nodes can get different data.
+    why: A leader has won only its own term. A higher term can have a different leader. If both leaders use the higher term, the nodes can get different data.
     with_rule: n1 sees term 2, and becomes a follower. So n2 is the only leader of term 2.
   vote-without-comparing:
     title: Compare logs before a vote
@@ -319,6 +319,6 @@ experiments:
     predict: "A client will send `z=3` to n1. Then n1 tells n3: “Store `z=3` as entry 2, after entry 1 from term 2.” With all rules on, does n3 accept this message?"
     answer: n1's message says that entry 1 is from term 2. n3's entry 1 is from term 1, so n3 refuses entry 2. Then n1 sends both entries. n3 can delete `x=1`, because it was never committed.
     finds: append-without-comparing
-    symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. To see this in the game, you need a leader that already had its entry 1 when it won.
+    symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. To see this, give another node a different entry 1. Then let that node win an election.
     harm: "These logs give different data: only n3 sets `x`, and n3 misses the committed `y=2`."
     hint: Compare entry 1 on n3 and on n1. Should n3 accept entry 2?

@@ -167,8 +167,8 @@ class RandomRuns:
         timeline, _ = self.play(found)
         if name == LIVENESS:
             sentences = [
-                tr("A run breaks Liveness. In its last part, a client sends 30 commands: `x=1` to `x=30`."),
-                tr("With all rules on, the cluster confirms at least 90% of the last commands in the same run."),
+                tr("A run breaks Liveness. At the end of this run, a client sends 30 commands: `x=1` to `x=30`."),
+                tr("With all rules on, the cluster confirms at least 90% of these commands."),
             ]
         else:
             sentences = [tr("A run breaks {name}: a node answers a read with old data.", name=shown(name))]

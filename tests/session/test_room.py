@@ -1010,7 +1010,7 @@ def test_a_refusal_that_never_reaches_the_asking_node_is_not_told() -> None:
 
 
 def test_a_saving_that_leaves_out_an_entry_says_why() -> None:
-    assert "began before it stored" in " ".join(story_of(at_the_end("acknowledge-before-fsync", "1")))
+    assert "began to save before it got" in " ".join(story_of(at_the_end("acknowledge-before-fsync", "1")))
 
 
 @pytest.mark.parametrize(("secret", "keys"), [("read-at-once", "u"), ("vote-twice", "n 1 enter")])
@@ -1090,7 +1090,7 @@ def test_a_hint_says_why_two_elections_do_not_show_the_missing_check() -> None:
 
     assert not room.game.run.broken
     assert len({tuple(it.log.between(1, 2)) for it in room.game.cluster().nodes.values()}) == 1
-    assert "already had its entry 1 when it won" in room.panel().news
+    assert "let that node win an election" in room.panel().news
 
 
 def test_experiment_6_says_how_the_data_differs() -> None:

@@ -121,7 +121,7 @@ advice:
     - text: "{?no_answer}If {node} is running but doesn't answer, count its open files. Compare this number with the limit for open files."
       command: ls /proc/PID/fd | wc -l; grep 'open files' /proc/PID/limits
   connection-broke: *unreachable
-  removed-later: [{text: "Ask your team whether it removed {node} from the cluster on purpose. If it did, {node} needs no repair."}]
+  removed-later: [{text: "Ask your team whether somebody removed {node} on purpose. If so, {node} needs no repair."}]
   connections-close: [&proxy {text: "Check the timeouts of each proxy, load balancer and firewall between these nodes."}]
   connections-hang:
     - text: Test whether these nodes can send large packets to each other.

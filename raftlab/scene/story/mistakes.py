@@ -28,7 +28,7 @@ _ABOUT_TIMING: Final = {
     "timeout-below-round-trip": ("elect.split", tr("Its timeout should be longer.")),
     "no-pre-vote": ("elect.start", tr("It should use PreVote first.")),
     "no-check-quorum": ("entry.wait", tr("It should have stepped down.")),
-    "listen-to-anybody": ("down.term", tr("It should ignore vote requests.")),
+    "listen-to-anybody": ("down.term", tr("It should ignore this vote request.")),
     "learner-refuses-vote": ("elect.no", tr("It should vote anyway.")),
     "lease-without-drift": ("broken", tr("Its lease should have ended.")),
 }
@@ -110,7 +110,7 @@ def _correction(step: NodeStep, right: Node, correct: list[e.Event]) -> str:
         (e.AppendRefused in missing, tr("It should refuse this message.")),
         (e.LogTruncated in extra, tr("It should delete nothing.")),
         (counts_more, tr("It should not count this answer.")),
-        (node.log == right.log and node.config != right.config, tr("It should use its newest list.")),
+        (node.log == right.log and node.config != right.config, tr("It should use its newest list of voters.")),
         (node.commit_index > right.commit_index, tr("It should not commit entry {index}.", index=node.commit_index)),
         (bool(extra & {e.EntryAppended, e.EntriesAppended}), tr("It should store nothing.")),
         (e.ReadAnswered in extra, tr("It should not answer yet.")),
