@@ -76,11 +76,14 @@ class Course:
         start = self._moved(act.start, earlier.shown) if act.start.position < earlier.shown else act.start
         if (number == 0 and beat.kind == "entry.commit") or (self._is_lecture and "resumed" in beat.facts):
             act = _without_arrived(act, start)
-        for flight in act.flights:
-            # A node has answered before it crashed. The answer must not fly out of the crashed node.
-            if flight.kind == "vote" and (sender := start.row(flight.source)) and sender.status == "crashed":
-                start = landed(start, flight)
-                act = replace(act, flights=tuple(it for it in act.flights if it is not flight))
+        down = {row.name for row in start.rows if row.status == "crashed"}
+        # A node has answered before it crashed. The answer must not fly out of the crashed node.
+        answered = [it for it in act.flights if it.kind == "vote" and it.source in down]
+        for flight in answered:
+            start = landed(start, flight)
+        still_down = down & {row.name for row in act.end.rows if row.status == "crashed"}
+        arriving = (it for it in act.flights if it not in answered and it.target not in still_down)
+        act = replace(act, flights=tuple(arriving))
         last = max(earlier.last, director.after(max(beat.position, beat.facts.get("last", 0))))
         if beat.kind == "down.term" and following and following.kind == "log.drop" and following.facts["start"] <= last:
             # One message makes the leader step down and delete entries. The next beat shows the deletion.
@@ -123,6 +126,8 @@ class Course:
             elif isinstance(event, e.MessageReceived) and event.cause in flying:
                 unsent |= answers & {(str(event.node), event.sender)}
                 last = position
+            elif isinstance(event, e.MessageDropped) and event.cause in flying and event.reason == "down":
+                last = position  # Otherwise a restart after this beat would let the node get the message.
         return director.after(last)
 
     def _before(self, beat: Beat) -> int:

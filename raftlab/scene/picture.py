@@ -255,13 +255,14 @@ class Picture(Struct, frozen=True):
         """Return who has asked whom for a vote, and who has answered. No arrow crosses a partition line."""
         side = self.sides()
         followers = {row.name for row in self.rows if row.role == "follower"}
+        down = {row.name for row in self.rows if row.status == "crashed"}
         found = {
             (bar.node, name): Arrow(bar.node, name, text, bar.term)
             for bar in self.bars
             if bar.has_votes and bar.node not in followers
             for text, names in ((ASK, bar.asked), (NO, self.refused), (YES, bar.counted))
             for name in names
-            if name in followers and side[name] == side.get(bar.node)
+            if name in followers and side[name] == side.get(bar.node) and not (text == ASK and name in down)
         }
         return list(found.values())
 

@@ -188,32 +188,35 @@ class Show:
     def explain_filled_copies(self) -> None:
         """If a commit fills an entry on a node that has taken no part in it, say why.
 
-        If the buyer of this entry gets no ticket, say that instead.
+        If a commit fills an older term's entry whose buyer gets no ticket, say that instead.
         """
         for number, beat in enumerate(self.beats):
-            if beat.is_about(*_COMMITS):
-                informed = {*reached(self.timeline.state(beat.position), beat.facts["node"]), *beat.facts["voters"]}
-                before, end = self.shown_before(number), self.act(number).end
-                cells = ((row.name, it) for row in before.rows for it in row.log if it.state == "waiting")
-                dashed = {(name, it.index, it.term) for name, it in cells if name not in informed}
-                cells = ((row.name, it) for row in end.rows for it in row.log if it.state == "committed")
-                filled = [(name, it) for name, it in cells if (name, it.index, it.term) in dashed]
-                if filled:
-                    last = max((it for _, it in filled), key=lambda it: it.index)
-                    text = tr("{what} is committed, so we draw it filled. But {who} can't know about the commit.")
-                    if last.index != beat.facts["index"]:
-                        text = tr(
-                            "{what} is committed, too, so we draw it filled. But {who} can't know about the commit."
-                        )
-                    who = listed(sorted(name for name, it in filled if it.index == last.index))
-                    beat.reason = text.format(what=f"`{last.text}`", who=who)
-                    if last.term < self._term(beat) and (buyer := buyer_without_ticket(self.timeline, last)):
-                        beat.reason = tr(
-                            "{what} is committed, too. But nobody has told {person}, "
-                            "so {person} must ask again for the ticket.",
-                            what=f"`{last.text}`",
-                            person=buyer,
-                        )
+            if not beat.is_about(*_COMMITS):
+                continue
+            informed = {*reached(self.timeline.state(beat.position), beat.facts["node"]), *beat.facts["voters"]}
+            before, end = self.shown_before(number), self.act(number).end
+            dashed = {(row.name, it.index, it.term) for row in before.rows for it in row.log if it.state == "waiting"}
+            cells = ((row.name, it) for row in end.rows for it in row.log if it.state == "committed")
+            filled = [(name, it) for name, it in cells if (name, it.index, it.term) in dashed]
+            older = (it for _, it in filled if it.term < self._term(beat) and it.index != beat.facts["index"])
+            if unsold := [it for it in older if buyer_without_ticket(self.timeline, it)]:
+                last = max(unsold, key=lambda it: it.index)
+                text = tr(
+                    "{what} is committed, too. But nobody has told {person}, so {person} must ask again for the ticket."
+                )
+                if beat.facts.get("with_older") and all(name in informed for name, _ in filled):
+                    text = tr(
+                        "An entry of the leader's own term also commits {what}. "
+                        "Nobody has told {person}, who must ask again."
+                    )
+                beat.reason = text.format(what=f"`{last.text}`", person=buyer_without_ticket(self.timeline, last))
+            elif uninformed := [(name, it) for name, it in filled if name not in informed]:
+                last = max((it for _, it in uninformed), key=lambda it: it.index)
+                text = tr("{what} is committed, so we draw it filled. But {who} can't know about the commit.")
+                if last.index != beat.facts["index"]:
+                    text = tr("{what} is committed, too, so we draw it filled. But {who} can't know about the commit.")
+                who = listed(sorted(name for name, it in uninformed if it.index == last.index))
+                beat.reason = text.format(what=f"`{last.text}`", who=who)
 
     def show_all_nodes(self, number: int) -> None:
         """Dim no node in the last picture of this beat."""

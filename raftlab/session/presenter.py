@@ -127,7 +127,7 @@ class Presenter:
 
     @property
     def _rules(self) -> tuple[str, ...]:
-        """Return the rules that the students should remember. The last picture lists them."""
+        """Return the rules that the students should remember."""
         return tuple(part.rule for part in self.parts if part.rule)
 
     @property
@@ -203,7 +203,7 @@ class Presenter:
     def _play(self, key: str) -> None:
         player, self._skipped = self.player, ""
         if self.shows_rules and key not in (*NEXT, *BACK, "home", "escape", "s", "?", "h"):
-            return  # The last picture lists all rules. Only the keys above work in this picture.
+            return  # The last picture lists the rules. Only the keys above work in this picture.
         if key in NEXT:
             self._next()
         elif key in BACK:
@@ -284,8 +284,10 @@ class Presenter:
         self.player.rewind()
 
     def show_rules(self) -> None:
-        """Show the last picture, which lists all rules. Do nothing if no scene has a rule."""
+        """Show the last picture, which lists the rules up to this scene. Do nothing if no scene has a rule."""
         if self._rules:
+            if self.slide == "scene" and self.at:  # The students have seen only the title of this scene.
+                self._previous_scene()
             self.shows_rules, self.slide = True, ""
 
     # -- the list of scenes ---------------------------------------------------------------------------------------
@@ -501,7 +503,7 @@ class Presenter:
 
     def _watching_keys(self) -> tuple[Key, ...]:
         """Return the keys that don't change the cluster."""
-        return (("End", tr("all rules")), *_WATCHING_KEYS) if self._rules else _WATCHING_KEYS
+        return (("End", tr("rules so far")), *_WATCHING_KEYS) if self._rules else _WATCHING_KEYS
 
     def _title_slide(self) -> View:
         keys = self._watching_keys() if self._helping else ()
@@ -545,7 +547,8 @@ class Presenter:
         if self.slide:
             return self._title_slide()
         if self.shows_rules:
-            return View(rules=self._rules, scene=self.player.scene(), keys=_LAST_KEYS if self._helping else ())
+            taught = tuple(part.rule for part in self.parts[: self.at + 1] if part.rule) or self._rules
+            return View(rules=taught, scene=self.player.scene(), keys=_LAST_KEYS if self._helping else ())
         scene = replace(self._with_write_hint(self.player.scene()), earlier_terms=self.player.earlier_terms)
         if self._cut is not None:
             keys: tuple[Key, ...] = (("↑ ↓", tr("move the line")), ("enter", tr_as("action", "cut")))

@@ -15,6 +15,7 @@ from raftlab.core.model import Workload
 from raftlab.core.scenario import StoryLine
 from raftlab.scene.colours import DARK
 from raftlab.scene.hall import Hall, View
+from raftlab.scene.picture import YES
 from raftlab.scene.scene import Show
 from raftlab.scene.shapes import Box, Text
 from raftlab.session.opening import open_scenario
@@ -763,3 +764,60 @@ def test_a_label_names_the_entries_that_have_left_the_picture() -> None:
         press(it, "w")
 
     assert (labels[0], labels[-1]) == ("entry", "Entry 1 is off screen.")
+
+
+def acted(scene: int, step: int, keys: str) -> Presenter:
+    """Return the lecture after some keys. A dot means PageDown."""
+    it = at_step(list(parts().values())[scene - 1], step - 1)
+    for key in keys:
+        it.press("pagedown" if key == "." else key)
+        it.player.finish()
+    return it
+
+
+def test_a_win_shows_and_names_its_voters_if_the_election_began_before_the_action() -> None:
+    scene = scene_of(acted(2, 3, "1c."))
+
+    assert scene.sentence == "n3 becomes the leader of term 1."
+    assert scene.reason == "n1 had voted before the failure, so this vote still counts."
+    assert [set(bar.counted) for bar in scene.after.bars] == [{"n1", "n2", "n3"}]
+
+    scene = scene_of(acted(2, 3, "5c."))
+    assert scene.reason == "n1 and n2 have voted for n3. 3 of 5 votes are a majority."
+    assert [(it.voter, it.text) for it in scene.after.arrows()] == [("n1", YES), ("n2", YES)]
+
+
+def test_no_vote_request_arrives_at_a_crashed_node() -> None:
+    it = acted(6, 5, "4c.")
+
+    assert [flight.target for flight in it.player.show.act(it.player.beat).flights] == ["n5"]
+    assert [arrow.voter for arrow in scene_of(it).after.arrows()] == ["n5"]
+
+
+def test_a_node_that_restarts_does_not_answer_a_request_that_it_has_missed() -> None:
+    it = acted(6, 5, "4c..w.x")
+    assert "n5 won't win term 4." in scene_of(it).reason
+
+    press(it, "4", "r")
+    assert "n5 becomes the leader of term 4." not in [beat.sentence for beat in it.player.show.beats]
+
+
+def test_the_caption_says_why_ann_has_no_ticket_after_your_entry_commits_hers() -> None:
+    scene = scene_of(acted(8, 12, "w.."))
+
+    assert scene.after.tickets == ("z=You",)
+    assert scene.reason.endswith("also commits `x=Ann`. Nobody has told Ann, who must ask again.")
+
+
+def test_the_nodes_whose_copies_make_an_entry_safe_are_not_pale() -> None:
+    assert not any(row.is_dim for row in scene_of(acted(3, 5, "")).after.rows)
+
+
+@pytest.mark.parametrize("keys", [["end"], ["pagedown", "end"]])
+def test_the_last_picture_has_no_rule_of_a_later_scene(keys: list[str]) -> None:
+    it = Presenter(list(parts().values()))
+    it.go(8)
+    it.player.go(len(it.player.show.beats) - 1)
+    press(it, *keys)
+
+    assert it.view().rules == tuple(part.rule for part in it.parts[:9])

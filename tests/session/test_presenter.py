@@ -234,15 +234,15 @@ n: Rule one. Rule two.
 n: Rule one. Rule two.
 n: Rule one. Rule two.
 """,
-    "the last picture has all rules": """
-end: Rule one. Rule two.
+    "the last picture has the rules so far": """
+end: Rule one.
 p: one 0
-end: Rule one. Rule two.
+end: Rule one.
 escape: '': [One] Two
-escape: Rule one. Rule two.
+escape: Rule one.
 escape: '': [One] Two
 enter: one 0
-end: Rule one. Rule two.
+end: Rule one.
 pageup: one 0
 backspace: one 0
 """,

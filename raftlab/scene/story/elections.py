@@ -200,17 +200,29 @@ class Elections:
         election = self._running.get(name)
         if election is not None:
             election.won, election.end_us = walk.position, event.at_us
+        elif walk.timeline.header.is_simulation:
+            self._win_with_earlier_votes(name)
         else:
-            win = walk.note(
-                "elect.win", node=name, term=self._leads[name], yes=UNKNOWN, n=len(walk.voters), voters=[name]
-            )
-            votes = walk.cluster.nodes[name].votes if walk.timeline.header.is_simulation else {}
-            gone = (
-                it for it, yes in votes.items() if yes and (not runs(walk.cluster, it) or walk.cluster.is_cut(it, name))
-            )
-            if voter := next(gone, None):
-                win.reason = tr("{voter} had voted before the failure, so this vote still counts.", voter=voter)
+            walk.note("elect.win", node=name, term=self._leads[name], yes=UNKNOWN, n=len(walk.voters), voters=[name])
         walk.situation += 1
+
+    def _win_with_earlier_votes(self, name: str) -> None:
+        """Add the beat for the win of an election that began before this story. No other beat names its voters."""
+        cluster = self.walk.cluster
+        yes = [voter for voter, granted in cluster.nodes[name].votes.items() if granted]
+        others, count = [it for it in yes if it != name], count_words(config_of(cluster, name), yes)
+        win = self.walk.note("elect.win", node=name, term=self._leads[name], count=count, voters=yes)
+        if gone := [it for it in others if not runs(cluster, it) or cluster.is_cut(it, name)]:
+            win.reason = tr("{voter} had voted before the failure, so this vote still counts.", voter=gone[0])
+        elif others and not cluster.off:
+            voted = tr_count(
+                "{nodes} has voted for {node}.",
+                "{nodes} have voted for {node}.",
+                len(others),
+                nodes=list_or_count(others, 4),
+                node=name,
+            )
+            win.reason = sentences(voted, tr("{count} votes are a majority.", count=count))
 
     def end(self, event: e.Event) -> None:
         """Record that the node's election ends, for example because the node crashes or hears of a higher term."""

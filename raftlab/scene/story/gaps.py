@@ -158,8 +158,6 @@ def _why_it_wins(timeline: Timeline, beat: Beat, won: int) -> str:
     behind = {it.candidate for it in refusals if isinstance(it, e.VoteRefused) and it.reason == "log" and it.term > won}
     logs = {name: (it.log.last_term, it.log.last_index) for name, it in timeline.state(beat.position).nodes.items()}
     node = beat.facts["node"]
-    if "count" not in beat.facts:  # The election has started before the action.
-        return beat.reason or tr("A majority has voted for {node}.", node=node)
     if not (older := sorted(it for it in behind if logs[it] < logs[node])):
         return ""
     text = tr("{node} has a newer log than {nodes}, and gets {count} votes. That is a majority.")
