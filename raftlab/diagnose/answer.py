@@ -56,8 +56,9 @@ MOST_STEPS: Final = 4
 MIXED_IDS: Final = ("second-process", "swapped", "wrong-id")
 """In these kinds of trouble, a process has the ID of another node. So messages can reach the wrong process."""
 _LONGEST_VALUE: Final = 160
-_NO_TROUBLE: Final = tr(
-    "raftlab found no trouble in these files. But some pauses and failed requests don't appear in such files. "
+_NO_TROUBLE: Final = tr("raftlab found no trouble in these files.")
+_UNSEEN_TROUBLE: Final = tr(
+    "Some pauses and failed requests don't appear in these files. "
     "If clients get errors, send a test request to each node."
 )
 _TEST_REQUEST: Final = tr("For example, run `etcdctl endpoint health --cluster`.")
@@ -714,7 +715,7 @@ class _Writer:
             healthy = None if self.missing or (len(history.files) == 1 and not history.voters()) else True
             sure = tr("Nothing went wrong.") if history.simulated else _NO_TROUBLE
             unsure = tr("raftlab found no trouble, but it doesn't know the state of every node.")
-            said = [sure if healthy else unsure, _TEST_REQUEST if healthy and history.is_etcd else ""]
+            said = [sure if healthy else unsure]
             is_lost = any(it.peer == leader.node for it in history.all("connection-broke", start_us=leader.at_us))
             leads = tr("{node} leads term {term}."), tr("{node} leads.")
             words = LAST_LEADER if is_lost or history.shutdown or leader.node not in history.files else leads
@@ -726,7 +727,10 @@ class _Writer:
         said.append(fill(tr("raftlab can't tell why {nodes} restarted."), {"nodes": restarted}))
         if broke := history.last("connection-broke"):
             said.append(self._lost_connections(broke))
-        return Diagnosis(healthy, sentences(*said, self._last_stop(), self.remarks()), missing=self.surely_missing())
+        said += [self._last_stop(), self.remarks()]
+        if healthy and not history.simulated:
+            said += [_UNSEEN_TROUBLE, _TEST_REQUEST if history.is_etcd else ""]
+        return Diagnosis(healthy, sentences(*said), missing=self.surely_missing())
 
     def has_alarm(self) -> bool:
         """Return whether an alarm of etcd stops all writes at the end of the files."""

@@ -24,6 +24,11 @@ SENTENCES: Final = (
         "Just before the shutdown, no leader has a majority, so nobody can write."
     ),
     tr(
+        "{?too_few}{?searching}At the end of these files, nobody can write: "
+        "no leader has a majority of the {size} voters. "
+        "{also_down} <also_down:is|are> down, and connections to <unreached:voter|voters> {unreached} fail."
+    ),
+    tr(
         "{?too_few}{?searching}At the end of these files, nobody can write: no leader has a majority. "
         "{also_down} <also_down:is|are> down."
     ),
@@ -183,6 +188,13 @@ def _is_cut(history: History, follows: Sign) -> bool:
     return last is not None and last.name != "connected"
 
 
+def _unreached(history: History, voters: set[str]) -> list[str]:
+    """Return the voters without log lines, if the last news about a connection to them is a failed attempt."""
+    news = sorted((it for name in _CONNECTION_NEWS for it in history.all(name)), key=lambda it: it.position)
+    last = {it.peer: it.name for it in news}
+    return sorted(it for it in voters.difference(history.files) if last.get(it) == "unreachable")
+
+
 def _supporters(history: History, leader: Sign) -> set[str]:
     """Return the leader and the nodes that follow it in its term, unless they later started or looked for a leader."""
     found = set()
@@ -230,6 +242,8 @@ def state_at_the_end(history: History) -> dict[str, Any]:
         "enough": not too_few,
         "down": [] if stops_explain_too_little else down,
         "also_down": down if stops_explain_too_little else [],
+        "unreached": _unreached(history, voters),
+        "size": len(voters),
         "replaced": down[0] if len(down) == 1 and not history.shutdown and _is_replaced(history, down[0]) else "",
         "searching": searching,
         "leader": "" if is_split else name,

@@ -297,8 +297,21 @@ def test_no_advice_only_says_to_repair_something(source: str) -> None:
 def test_a_late_answer_is_an_answer() -> None:
     text = as_text(diagnosed(OUTAGES / "slowlinks-34" / "n1.log.gz"), 500)
 
-    assert "the answers to the vote requests came too late" in text
+    assert text.startswith("n1 asked for votes, but answers came too late")
     assert "no answer" not in text
+
+
+def test_the_ending_names_the_voter_that_never_started() -> None:
+    ending = diagnosed(OUTAGES / "addghost-34").ending
+
+    assert ending.endswith("of the 4 voters. n3 is down, and connections to voter 98fe54c5cd3f474 fail.")
+
+
+def test_without_trouble_the_leader_comes_before_the_advice() -> None:
+    headline = diagnosed(OUTAGES / "toolarge-35").headline
+
+    assert headline.startswith("raftlab found no trouble in these files. n2 leads term 2.")
+    assert headline.endswith("run `etcdctl endpoint health --cluster`.")
 
 
 RARE_HEARTBEATS = (

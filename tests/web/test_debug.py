@@ -1578,9 +1578,10 @@ def test_the_other_findings_are_in_time_order_and_an_unknown_time_is_marked(tmp_
     assert "02:03:20 or earlier b ended suddenly" in texts(reader, "also")[0]
 
 
-@pytest.mark.parametrize("goes_on", [True, False])
-def test_the_header_says_that_a_file_goes_on_after_the_last_event(tmp_path, goes_on):
-    line = '{"level":"info","ts":"2024-05-01T10:00:00Z","msg":"%s"}\n'
-    (tmp_path / "a.log").write_text(line % "a1 became leader at term 2" + line % "compacted" * goes_on)
+@pytest.mark.parametrize(("later_s", "goes_on"), [((), False), ((0,), False), ((2,), False), ((1, 30), True)])
+def test_the_header_says_that_a_file_goes_on_long_after_the_last_event(tmp_path, later_s, goes_on):
+    line = '{"level":"info","ts":"2024-05-01T10:00:%02dZ","msg":"%s"}\n'
+    later = "".join(line % (second, "compacted") for second in later_s)
+    (tmp_path / "a.log").write_text(line % (0, "a1 became leader at term 2") + later)
 
-    assert ("no Raft events in later lines" in texts(dropped(tmp_path / "a.log"), "header")[0]) is goes_on
+    assert ("no Raft events" in texts(dropped(tmp_path / "a.log"), "header")[0]) is goes_on

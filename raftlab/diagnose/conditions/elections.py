@@ -304,6 +304,8 @@ def answers_come_late(case: Case) -> bool:
         return False
     searching = {it.node for it in history.all("search", "", case.start_us, case.end_us)}
     is_led = history.first("new-leader", start_us=case.start_us + SECOND, end_us=late[-1].at_us)
+    # The candidate doesn't log whether a late answer was a yes. So the headline can't say why an election failed.
+    case.values["late_nodes"] = sorted({it.node for it in history.all("late-answer", "", case.start_us, case.end_us)})
     is_common = case.is_majority(len(searching)) or searching.issuperset(history.files)
     return is_common and not is_led and case.mark("late", late[0])
 

@@ -915,7 +915,7 @@ late-answers:
   each: sign
   when: [answers_come_late, name_all_who_search]
   unless: [any, late-answers]
-  headline: "The elections of {nodes} failed, because the answers to the vote requests came too late."
+  headline: "{late_nodes} asked for votes, but answers came too late: the election was already over."
   effect: &no-leader
     - "The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}."
     - "{node} stepped down at {gave_up.time}. Then it had no leader for {length}, until {back.time}."

@@ -78,9 +78,9 @@ killeach-34:
 killl-34:
 - Leader n1 ended suddenly, and n2 replaced it.
 latency-34:
-- The elections of n1, n2 and n3 failed, because the answers to the vote requests came too late.
+- "n1, n2 and n3 asked for votes, but answers came too late: the election was already over."
 latency-35:
-- The elections of n1, n2 and n3 failed, because the answers to the vote requests came too late.
+- "n1 and n3 asked for votes, but answers came too late: the election was already over."
 learner-35:
 - Somebody tried to promote learner n4 while its log was too far behind.
 longfreeze-35:
@@ -150,7 +150,7 @@ tls-35:
 - The certificate from n3's address 10.99.0.3 didn't allow client authentication.
 - 'n3 could not start because of a setting: `open /var/lib/etcd.crt: no such file or directory`.'
 toolarge-35:
-- raftlab found no trouble in these files. But some pauses and failed requests don't appear in such files. If clients get errors, send a test request to each node. For example, run `etcdctl endpoint health --cluster`. n2 leads term 2. Just before the files end, n2 and n3 lose their connections to n1.
+- raftlab found no trouble in these files. n2 leads term 2. Just before the files end, n2 and n3 lose their connections to n1. Some pauses and failed requests don't appear in these files. If clients get errors, send a test request to each node. For example, run `etcdctl endpoint health --cluster`.
 torn-35:
 - 'n2 could not start: one of its data files was damaged or missing.'
 - 'n1 could not start: it didn''t find its old data.'
@@ -284,7 +284,7 @@ removedown-35:
 twodamaged-34:
 - "e2 and e3 could not start: some of their data files were damaged or missing."
 slowlinks-34:
-- The elections of n1, n2 and n3 failed, because the answers to the vote requests came too late.
+- "n1, n2 and n3 asked for votes, but answers came too late: the election was already over."
 addghost-34:
 - Somebody added node 98fe54c5cd3f474, but it didn't answer. n3 was stopped with a signal, so leader n2 lost its majority.
 addkill-34:
@@ -296,9 +296,9 @@ copyvote-34:
 copyrun-34:
 - The process at n3's address had the ID of n2.
 delayed-34:
-- The elections of n1, n2 and n3 failed, because the answers to the vote requests came too late.
+- "n1, n2 and n3 asked for votes, but answers came too late: the election was already over."
 delayedprevote-34:
-- The elections of n1, n2 and n3 failed, because the answers to the vote requests came too late.
+- "n2 asked for votes, but answers came too late: the election was already over."
 timers-34:
 - Leader n1 waited 1 s between heartbeats, and n3 started an election.
 - n3 was stopped with a signal, and then restarted.

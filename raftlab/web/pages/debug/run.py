@@ -21,7 +21,7 @@ from raftlab.language import listed, sentences, shown, tr, tr_count
 from raftlab.scene.picture import short_name
 from raftlab.session import Lane, Opened
 from raftlab.session.clock import short_time
-from raftlab.session.debug_view import words_of
+from raftlab.session.debug_view import line_of, words_of
 from raftlab.session.what_if import compared, course, instead, without
 from raftlab.trace import Timeline
 from raftlab.view.clock_words import clock_note, date_and_zone, span
@@ -34,6 +34,7 @@ from raftlab.web.pages.debug.stepper import Stepper, table
 from raftlab.web.pages.debug.time_scale import TimeScale
 
 _MOST_COMMANDS: Final = 40
+_CLEARLY_LONGER_US: Final = 5_000_000
 
 
 class RunView:
@@ -56,9 +57,8 @@ class RunView:
         when = date_and_zone(timeline)
         # A log file can go on after its last event. So for log files, this time isn't the length of the recording.
         length = duration if when else tr("{duration} recorded", duration=duration)
-        last = timeline.origin(len(timeline) - 1)
-        if when and last and any(it.file == last.file and it.lines > last.line for it in opened.files):
-            length = tr("no Raft events in later lines")
+        if when and _goes_on_without_events(opened):
+            length = tr("the log lines after that have no Raft events")
         if timeline.header.has_unreliable_times or timeline.header.unit == "step":
             when = length = ""
         modified = modified_label(variants_of(timeline, timeline.state(0)))
@@ -199,6 +199,19 @@ class RunView:
         lane.move_to(self.stepper.lane.now_us)
         self.stepper.turn_to(lane)
         self._diagnose()
+
+
+def _goes_on_without_events(opened: Opened) -> bool:
+    """Return whether the file with the last event goes on for several seconds after this event."""
+    from raftlab.importers.stamps import STAMP, micros_without_date  # A raftlab trace needs no importer.
+
+    last = opened.timeline.origin(len(opened.timeline) - 1)
+    report = next((it for it in opened.files if last and it.file == last.file), None)
+    if not (last and report):
+        return False
+    stamps = (STAMP.search(line_of(last.file, number)) for number in (last.line, report.lines))
+    event_us, end_us = (micros_without_date(it[0]) if it else None for it in stamps)
+    return event_us is not None and end_us is not None and end_us - event_us >= _CLEARLY_LONGER_US
 
 
 def _short_id(node: str) -> str:
