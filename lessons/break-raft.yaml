@@ -3,7 +3,7 @@ words:
   - A **node** is one computer, such as n1. All nodes together are the **cluster**.
   - A **client** sends **commands**, such as `x=1`, or **reads** a value. A node lists commands in its **log**. Each is an **entry**, and its place is its **index**.
   - The **leader** is the node that takes commands. It copies them to the other nodes, the **followers**. Its **heartbeat** is a message without entries.
-  - If a follower hears no leader, its **timer** runs out, and it starts an **election**. As a **candidate**, it votes for itself, and asks each node for a **vote**. It leads as soon as a majority's votes arrive.
+  - If a follower hears no leader, its **timer** runs out, and it starts an **election**. As a **candidate**, it votes for itself, and asks each node for a **vote**. A majority's votes make it the leader. In the game, the timers are off.
   - A **majority** is more than half of the nodes, such as 2 of 3 nodes.
   - A **term** is a counter on each node. A candidate adds 1 to its term. A node that sees a higher term takes this term, and becomes a follower.
   - A leader **commits** an entry of its term when a majority has it. Now it must never be lost. Each node can **apply** it (run its command).
@@ -186,6 +186,8 @@ rules:
     also_breaks: [Election Safety, Log Matching, Linearizable Read]
     why: Here, n2 misses n1's change, and makes another change. n1 and n3 are a majority of n1's list. n2 and n4 are a majority of n2's list. With the rule, n2 must first commit an entry of term 2. Then no leader can commit n1's change.
     with_rule: n1 and n2 have committed no entry, so each of them refuses to change the voters. The list still has 4 voters, so n1 needs 3 votes. Here only n3 gets n1's request. So even when n3's vote arrives, n1 has only 2 votes.
+    asides:
+      2: The picture follows n1's new list, so n4 looks like a node without a vote. But the other nodes still use the old list.
     on_limits: [commands=1, depth=6]
     on_note: This search adds one command, so that a leader can commit and then change the voters. It tries only short runs, so it can miss rival changes.
   read-at-once:
@@ -295,7 +297,7 @@ experiments:
     purposes:
       cut n1: The next step cuts off n1, so that n1 misses the next election.
       elect n2: n2 and n3 are a majority, so they can elect a new leader without n1.
-      heal all: n1 still believes that it leads. Raft allows two leaders if their terms differ. The next step lets n2 reach n1.
+      heal all: n1 still believes that it leads. That does no harm, because nodes in a higher term refuse n1. The next step lets n2 reach n1.
       write n2: With all rules on, n1 becomes a follower, because n2's term is higher.
     predict: A client will send `x=1` to n2. Then n2 sends this entry to n1. With all rules on, does n1 become a follower?
     is_yes: true
@@ -311,7 +313,7 @@ experiments:
     preparation:
       - moves: [elect n3, cut n3, write n3, elect n2, write n2 y=2, crash n2, restart n2, elect n1]
         sentence: n3 has an entry 1 from term 1 that no other node got.
-        why: Two elections later, n1 leads term 3. It has a different entry 1, from term 2.
+        why: n2 led term 2, and gave n1 a different entry 1. Now n1 leads term 3.
     moves: [heal all, write n1 z=3]
     purposes:
       heal all: The next step lets n1 reach n3.
@@ -319,6 +321,6 @@ experiments:
     predict: "A client will send `z=3` to n1. Then n1 tells n3: “Store `z=3` as entry 2, after entry 1 from term 2.” With all rules on, does n3 accept this message?"
     answer: n1's message says that entry 1 is from term 2. n3's entry 1 is from term 1, so n3 refuses entry 2. Then n1 sends both entries. n3 can delete `x=1`, because it was never committed.
     finds: append-without-comparing
-    symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. To see this, give another node a different entry 1. Then let that node win an election.
+    symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. In your own experiment, give two nodes different first entries. Then elect one of them.
     harm: "These logs give different data: only n3 sets `x`, and n3 misses the committed `y=2`."
     hint: Compare entry 1 on n3 and on n1. Should n3 accept entry 2?

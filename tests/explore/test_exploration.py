@@ -487,6 +487,8 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--limit terms=1 --reach n1.commit>n1.applied", 0, "applies an entry as soon as it knows"),
         ("--off acknowledge-before-fsync --limit commands=0", 1, "Only now does n1 count its own vote."),
         ("--property linearizable-read --limit terms=1 --limit reads=1 --limit commands=0", 0, "No client sends a"),
+        ("--off acknowledge-before-fsync --limit terms=1", 1, "n2 falls back to term 0."),
+        ("--off read-before-own-commit --limit nodes=1 --limit restarts=1", 1, "forgets which entries"),
         ("--off start-from-torn-disk", 1, "n1 crashes. The crash damages its disk."),
         ("--off quorum-of-the-union", 1, "Entry 1 has both lists"),
         ("--off lease-without-drift", 1, "`clock-drift: 50%`"),

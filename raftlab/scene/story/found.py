@@ -363,6 +363,10 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
             notes.insert(0, tr("The crash damages its disk."))
         if step.before.voted_for not in (None, node.voted_for):
             notes.append(tr("Its vote for {voted_for} was not on disk yet.", voted_for=step.before.voted_for))
+        if node.current_term < step.before.current_term:
+            notes.append(tr("{name} falls back to term {term}.", name=name, term=node.current_term))
+        if node.commit_index < step.before.commit_index and not notes:
+            notes.append(tr("It keeps its log, but forgets which entries are committed."))
         return tr("{name} crashes.", name=name), *notes
     if step.all(e.NodeRestarted):
         return tr("{name} restarts.", name=name), *_effects(step)
