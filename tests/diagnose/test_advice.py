@@ -113,7 +113,7 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
         ("addstop-35", "there is still no leader after 5 minutes"),
         ("newips-35", "If there is no leader after 5 minutes, stop all nodes."),
         ("emptyrepair-35", "Do this first: If n2 still runs, stop it at once."),
-        ("forcenew-35", "add them to it one by one. Skip the next steps: they are only for the old cluster."),
+        ("forcenew-35", "to its cluster one by one. Skip the next steps: they are only for the old cluster."),
         ("forcenew-35", "etcdctl member add NAME --peer-urls=PEER_URL"),
         ("forcenew-35", "before you add the next one.\n  5. If you choose the old cluster"),
         ("forcenew-35", "6. Then: When the old cluster has a leader, remove n3"),

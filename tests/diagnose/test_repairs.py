@@ -93,7 +93,7 @@ def test_the_answer_fits_the_end_of_the_files(name: str, true: str, false: str) 
 def test_a_broken_node_that_was_removed_is_not_removed_again(tmp_path: Path) -> None:
     text = advice_after(tmp_path / "logs", "healthy; 5 c stops; 40 a removes c", c=f"15.000000 {WRONG_CHECKSUM}")
 
-    assert "whether it removed c from the cluster on purpose" in text
+    assert "whether somebody removed c on purpose" in text
     assert not re.search("member remove|one more node fails", text)
 
 

@@ -591,12 +591,12 @@ def test_a_wide_range_of_timeouts_must_also_be_short(timeout: str, *, is_right: 
 def test_a_long_reason_stays_long_enough_to_read_it() -> None:
     show = course_step("split-votes", "a-tie")
     show.watch()
-    while not show.players[0].scene().sentence.startswith("Each candidate needs"):
+    while not show.players[0].scene().sentence.startswith("Each candidate has 2 votes"):
         show.tick(100)
 
     show.tick(4_500)
 
-    assert show.players[0].scene().reason.startswith("Each node waits a random time.")
+    assert show.players[0].scene().reason.startswith("A leader needs 3 votes")
 
 
 def test_a_vote_request_to_a_leader_has_an_arrow_too() -> None:
