@@ -9,7 +9,7 @@ PYTHON ?=
 # The tests start Python many times. Without bytecode files, each start compiles raftlab again.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: run test site soak bench format clean
+.PHONY: run test types cases site soak bench format clean
 .DEFAULT_GOAL := run
 
 run: $(VENV)/.installed
@@ -18,8 +18,14 @@ run: $(VENV)/.installed
 test: $(VENV)/.installed-dev
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
-	$(BIN)/mypy --strict raftlab
 	$(BIN)/lint-imports
+	@$(MAKE) --no-print-directory --jobs 2 types cases
+
+# mypy uses only one core, so it runs beside pytest.
+types: $(VENV)/.installed-dev
+	$(BIN)/mypy --strict raftlab
+
+cases: $(VENV)/.installed-dev
 	$(BIN)/pytest -n 3 --dist worksteal --timeout 300
 
 site: $(VENV)/.installed

@@ -3,7 +3,7 @@ words:
   - A **node** is one computer, such as n1. All nodes together are the **cluster**.
   - A **client** sends **commands**, such as `x=1`, or **reads** a value. A node lists commands in its **log**. Each is an **entry**, and its place is its **index**.
   - The **leader** is the node that takes commands. It copies them to the other nodes, the **followers**. Its **heartbeat** is a message without entries.
-  - If a follower hears no leader, its **timer** runs out, and it starts an **election**. As a **candidate**, it votes for itself, and asks each node for a **vote**. A majority's votes make it the leader. In the game, the timers are off.
+  - If a follower hears no leader, its **timer** runs out, and it starts an **election**. As a **candidate**, it votes for itself, and asks each node for a **vote**. A majority's votes make it the leader. The game has no timers.
   - A **majority** is more than half of the nodes, such as 2 of 3 nodes.
   - A **term** is a counter on each node. A candidate adds 1 to its term. A node that sees a higher term takes this term, and becomes a follower.
   - A leader **commits** an entry of its term when a majority has it. Now it must never be lost. Each node can **apply** it (run its command).

@@ -79,7 +79,7 @@ async def pictures_appear(pilot: Pilot[None], screen: LearnScreen) -> bool:
     return False
 
 
-@pytest.mark.parametrize("size", [WIDE, SMALL], ids=["140x45", "80x24"])
+@pytest.mark.parametrize("size", [pytest.param(WIDE, marks=pytest.mark.soak), SMALL], ids=["140x45", "80x24"])
 @pytest.mark.parametrize("name", lesson_names())
 async def test_a_lesson_can_be_played_to_its_end(name: str, size: tuple[int, int]) -> None:
     async with showing(lambda: learn_screen(name), size) as (app, pilot):

@@ -29,7 +29,8 @@ def chromium(site):
     from playwright.sync_api import sync_playwright
 
     with sync_playwright() as playwright:
-        yield playwright.chromium.launch(executable_path=CHROMIUM)
+        # Most pages live for a few seconds. Chromium's second compiler for WebAssembly would only waste time.
+        yield playwright.chromium.launch(executable_path=CHROMIUM, args=["--js-flags=--liftoff-only"])
 
 
 @pytest.fixture
