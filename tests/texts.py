@@ -37,7 +37,7 @@ DATA = {
     "lessons/scenarios/*.yaml": r"title|topic|teaches|beats\.(say|why|ask|options|because)",
     "lessons/lecture/scenarios/*.yaml": r"title|teaches",
     "lessons/lecture/lecture.yaml": r"title|about|scenes\.(title|rule|notes"
-    r"|beats(_without)?\.(say|why|ask|options|because))",
+    r"|beats(_without)?\.(say|why|ask|options|because|frames\.label))",
     #
     # The diagnosis
     "raftlab/diagnose/playbook/*.yaml": r"[\w-]+\.(headline|together|effect|steps\.\w+)|advice\.[\w-]+\.(text|reason)",

@@ -37,8 +37,8 @@ class StoryLine(Struct, frozen=True):
     `say` and `why` replace the beat's caption. `ask` turns the beat into a question with `options`. `right` is the
     number of the right option, from 1, and `because` explains the answer.
 
-    `mark` lists commands. The entries with these commands get a red frame. With `timers`, a lecture's picture shows the
-    election timers.
+    `mark` lists commands. The entries with these commands get a red frame. A node's name marks its last entry.
+    With `timers`, a lecture's picture shows the election timers. Each of its `frames` is a label and some nodes.
 
     `check` is a query that must be true at this beat. The query checks that the author's words still match the run.
 
@@ -59,6 +59,7 @@ class StoryLine(Struct, frozen=True):
     skip: str = ""
     mark: tuple[str, ...] = ()
     timers: bool = False
+    frames: tuple[tuple[str, tuple[str, ...]], ...] = ()
 
 
 class Scenario(Struct, frozen=True):

@@ -10,7 +10,7 @@ scenes:
     beats: [elect.start, elect.votes, {see: elect.win, why: "Each election starts a new term."}]
     rule: A leader needs votes from more than half of the voters.
     notes: Count aloud with the audience.
-    only: long                     # the short version leaves this scene out
+    only: long                     # the short version leaves this scene out. With `extra`, the lecture ends before it
     cuts: [{below: n1, from: 2, to: 3}]   # draws a partition in beats 2 to 3, because log files don't record one
 """
 
@@ -48,6 +48,7 @@ class LectureScene(Struct, frozen=True):
     without: str = ""
     beats_without: tuple[StoryLine, ...] = ()
     only_long: bool = False
+    is_extra: bool = False
     is_live: bool = False
     hide: tuple[str, ...] = ()
     cuts: tuple[tuple[str, range], ...] = ()
@@ -84,12 +85,14 @@ def _scene(item: Reader) -> LectureScene:
         key: fields[key].text() for key in ("title", "scenario", "trace", "rule", "notes", "without") if key in fields
     }
     words |= {key: tr(text) for key, text in words.items() if key in ("title", "rule", "notes")}
+    only = fields["only"].choice(("long", "extra")) if "only" in fields else ""
     return LectureScene(
         **{"title": "", **words},
         beats=read_story(fields["beats"], is_lecture=True) if "beats" in fields else (),
         beats_without=read_story(fields["beats_without"], is_lecture=True) if "beats_without" in fields else (),
         minutes=fields["minutes"].number() if "minutes" in fields else 0,
-        only_long="only" in fields and fields["only"].choice(("long",)) == "long",
+        only_long=bool(only),
+        is_extra=only == "extra",
         is_live="live" in fields and fields["live"].boolean(),
         hide=fields["hide"].texts() if "hide" in fields else (),
         cuts=tuple(map(_cut, fields["cuts"].items())) if "cuts" in fields else (),

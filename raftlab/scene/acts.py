@@ -6,6 +6,7 @@ There is one small method for each kind of beat. A node's step is atomic, so a p
 from __future__ import annotations
 
 import re
+from bisect import bisect_right
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from msgspec import Struct
@@ -17,7 +18,20 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE
 from raftlab.language import tr, tr_as
 from raftlab.scene.evidence import evidence
-from raftlab.scene.picture import ASK, JOINT, LONGEST, NO, Bar, Client, Picture, Row, shortened, snapshot_text
+from raftlab.scene.picture import (
+    ASK,
+    HAS_VOTED,
+    JOINT,
+    LONGEST,
+    NEWER_LOG,
+    NO,
+    Bar,
+    Client,
+    Picture,
+    Row,
+    shortened,
+    snapshot_text,
+)
 from raftlab.scene.reach import config_of, enough, groups, own_copy, reached, runs, share_of
 from raftlab.scene.story.lines import WRITTEN
 from raftlab.scene.story.words import is_person
@@ -87,9 +101,9 @@ class Director:
     def act(self, beat: Beat) -> Act:
         """Return the animation of a beat. The result depends only on the run and the beat."""
         act = _ACTS.get(beat.kind, Director.still)(self, beat)
-        names_entry = act.end.faint_logs and "`" in beat.sentence + beat.reason
+        names_entry = beat.is_about("elect.") and "`" in beat.sentence + beat.reason
         if beat.marked or names_entry or beat.facts.get("compares_logs"):
-            act = replace(act, start=_undimmed(act.start), end=_undimmed(act.end))
+            act = replace(act, start=act.start.without_pale_nodes(), end=act.end.without_pale_nodes())
         return replace(act, end=replace(act.end, marked=beat.marked)) if beat.marked else act
 
     # -- states and pictures --------------------------------------------------------------------------------------
@@ -120,9 +134,6 @@ class Director:
         rows = self.stage.rows(cluster, position, columns)
         if about and not self.stage.is_recording:
             rows = tuple(row if row.name in about else replace(row, is_dim=True) for row in rows)
-        older = {tuple(it.term for it in row.log if it.term != row.term or row.role != "leader") for row in rows}
-        if len(older) > 1:  # A difference between the logs can decide an election, so it must be easy to see.
-            more["faint_logs"] = False
         more["config"] = configuration(cluster)
         cuts, longest = self.stage.cuts(cluster), self.stage.longest
         return Picture(rows, columns=columns, lit=lit, cuts=cuts, longest=longest, position=position, **more)
@@ -164,7 +175,7 @@ class Director:
         if beat.question is not None:
             # A question must show all nodes and logs clearly, but must not give away the answer.
             bars = tuple(replace(bar, is_open=True) for bar in end.bars)
-            end = replace(_undimmed(end), bars=bars, is_asked=True)
+            end = replace(end.without_pale_nodes(), bars=bars, is_asked=True)
         return Act(end, end)
 
     def message(self, beat: Beat) -> Act:
@@ -179,6 +190,8 @@ class Director:
             if [type(self._timeline.event(it)) for it in (after - 1, after)] == [e.VoteCounted, e.BecameFollower]:
                 after -= 1  # In etcd, a candidate gives up after the deciding "no", and forgets its votes.
             start, end = self._with_votes(start, before, candidate), self._with_votes(end, after, candidate)
+            if beat.kind == "message":  # In the game, the player must find the reasons.
+                start, end = self._with_reasons(start, candidate), self._with_reasons(end, candidate)
         commits = {self.state(it).nodes[flight.target].commit_index for it in (before, after)}
         if beat.kind == "message" and flight.text == HEARTBEAT and start.rows == end.rows and len(commits) == 1:
             # Heartbeats change nothing here. Without them, the last picture wouldn't show what the caption says.
@@ -232,6 +245,19 @@ class Director:
         bars = _bars(cluster, node, yes, cluster.nodes[node].current_term, "votes")
         return _with(replace(picture, bars=bars, refused=no), {node: "candidate"})
 
+    def _with_reasons(self, picture: Picture, candidate: str) -> Picture:
+        """Return the picture with the reason for each refusal. If the logs are the reason, mark their last entries."""
+        term = self.state(picture.position).nodes[candidate].current_term
+        refusals = self._timeline.postings("VoteRefused")
+        count, reasons = bisect_right(refusals, picture.position), dict[str, str]()
+        for position in refusals[max(0, count - len(picture.rows) ** 2) : count]:  # Each node can refuse each other.
+            event = self._timeline.event(position)
+            assert isinstance(event, e.VoteRefused)
+            if event.node in picture.refused and (event.candidate, event.term, event.pre) == (candidate, term, False):
+                reasons[str(event.node)] = _reason_words(event, self.state(position))
+        newer = [name for name, words in reasons.items() if words == NEWER_LOG]
+        return replace(picture, reasons=tuple(reasons.items()), marked=(candidate, *newer) if newer else ())
+
     def fault(self, beat: Beat) -> Act:
         """Show the cluster before and after a fault or a repair, such as a crash or a restart."""
         last = self.after(max(beat.position, beat.facts["last"]))
@@ -272,7 +298,7 @@ class Director:
         term = cluster.nodes[node].current_term or 0
         voters = voters_of(config_of(cluster, node))
         others = [name for name in voters if name != node and not cluster.is_cut(node, name)]
-        start = self.show(position, bars=_bars(cluster, node, (node,), term, "votes"), faint_logs=True)
+        start = self.show(position, bars=_bars(cluster, node, (node,), term, "votes"))
         start = _with(start, {node: "candidate"})
         soon = self.state(self._timeline.index_at(beat.at_us + SOON_US)).nodes
         heard = [
@@ -290,7 +316,7 @@ class Director:
         cluster, facts = self.state(position), beat.facts
         node, who, term = facts["node"], facts["nodes"], facts["term"]
         bars = _bars(cluster, node, (node,), term, "votes", who)
-        start = self.show(position, about=(node, *who), bars=bars, faint_logs=True)
+        start = self.show(position, about=(node, *who), bars=bars)
         start = _with(start, {node: "candidate"})
         full = _bars(cluster, node, (node, *who), term, "votes")
         return Act(start, replace(start, bars=full), _answers(who, node, term))
@@ -305,7 +331,7 @@ class Director:
         picture = self.show(position, about=(node, *who), bars=_bars(cluster, node, yes, term, "votes"))
         picture = _with(picture, {node: "candidate"})
         flights = tuple(Flight("no", name, node, NO, term, back=True) for name in who)
-        return Act(picture, replace(picture, refused=tuple(who)), flights)
+        return Act(picture, self._with_reasons(replace(picture, refused=tuple(who)), node), flights)
 
     def win(self, beat: Beat) -> Act:
         """Show the result of an election: the candidate's votes, and a crown if it becomes the leader."""
@@ -321,9 +347,7 @@ class Director:
             votes = [name for name, granted in rival.votes.items() if granted]
             bars += _bars(cluster, rival.name, votes, rival.current_term, "votes")
         about = (node, *yes, *(it.name for it in cluster.leaders()), *(name for bar in bars for name in bar.counted))
-        end = _with(
-            self.show(position, about=about, bars=bars, faint_logs=True), {it.name: "candidate" for it in rivals}
-        )
+        end = _with(self.show(position, about=about, bars=bars), {it.name: "candidate" for it in rivals})
         role = "candidate" if beat.kind in ("elect.lost", "elect.seen") else "leader"
         end = _with(end, {node: role})
         can_compare = any(it.last for it in end.rows)
@@ -348,7 +372,7 @@ class Director:
         term, counted = facts["term"], facts["candidates"]
         empty = tuple(bar for node in counted for bar in _bars(cluster, node, (node,), term, "votes"))
         full = tuple(bar for node, yes in counted.items() for bar in _bars(cluster, node, yes, term, "votes"))
-        start = self.show(position, bars=empty, faint_logs=True)
+        start = self.show(position, bars=empty)
         earlier = {row.name: "follower" for row in start.rows if row.role == "candidate"}
         start = _with(start, earlier | dict.fromkeys(counted, "candidate"))
         if beat.kind == "elect.two":
@@ -388,7 +412,7 @@ class Director:
             index, progress = cluster.nodes[node].commit_index, cluster.nodes[node].progress
             have = [name for name, it in progress.items() if it.match_index >= index]
             bars = self._entry_bars(cluster, node, have, index)
-            start, end = (replace(_undimmed(it), bars=bars) for it in (start, end))
+            start, end = (replace(it.without_pale_nodes(), bars=bars) for it in (start, end))
         if sender is None or start.row(sender) is None:
             return Act(start, end)
         # The node can delete entries in the same step. The next beat shows the deletion, so we keep the old log here.
@@ -707,6 +731,15 @@ def _client(beat: Beat, words: str) -> Client:
     return Client(who if is_person(who) else tr("client"), words, beat.facts["node"], has_answer)
 
 
+def _reason_words(refusal: e.VoteRefused, cluster: Cluster) -> str:
+    """Return the label of a refusal. It names a reason only if the state proves it, because a rule can be off."""
+    voter, log = cluster.nodes[str(refusal.node)], cluster.nodes[refusal.candidate].log
+    if refusal.reason == "voted" and voter.voted_for not in (UNKNOWN, None, refusal.candidate):
+        return HAS_VOTED
+    own, other = (voter.log.last_term, voter.log.last_index), (log.last_term, log.last_index)
+    return NEWER_LOG if refusal.reason == "log" and UNKNOWN not in (*own, *other) and own > other else NO
+
+
 def _reaches_higher_term(cluster: Cluster, leader: str) -> bool:
     terms = {name: node.current_term or 0 for name, node in cluster.nodes.items()}
     return any(terms[name] > terms[leader] for name in reached(cluster, leader))
@@ -778,11 +811,6 @@ def _asked(picture: Picture, requests: Collection[Flight]) -> Picture:
     """Return the picture with an arrow for each vote request."""
     bars = (replace(bar, asked=tuple(it.target for it in requests if it.source == bar.node)) for bar in picture.bars)
     return replace(picture, bars=tuple(bars))
-
-
-def _undimmed(picture: Picture) -> Picture:
-    """Return the picture with all nodes and logs clearly visible."""
-    return replace(picture.without_pale_nodes(), faint_logs=False)
 
 
 def _with(picture: Picture, roles: dict[str, str]) -> Picture:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from itertools import pairwise
+from itertools import cycle, pairwise
 from math import copysign, cos, inf, radians, sin
 from typing import TYPE_CHECKING, Final
 
@@ -30,7 +30,6 @@ if TYPE_CHECKING:
     from raftlab.scene.story import Question
 
 DIM: Final = 0.42
-FAINT: Final = 0.6
 _CROWN: Final = (-30, 0, -36, -34, -16, -18, 0, -42, 16, -18, 36, -34, 30, 0, -30, 0)
 _SMALLEST_CROWN: Final = 30
 _TILT: Final = radians(62)
@@ -51,8 +50,6 @@ _BAND: Final = 36
 """The stripe that names an entry's term has this height."""
 _WITH_BAND: Final = 78
 """An entry needs this height for the stripe and the command."""
-_MOST_EARLIER: Final = 40
-"""The progress bar keeps at most this many beats from before the teacher's last action."""
 
 
 class Frame(Struct, frozen=True):
@@ -139,11 +136,10 @@ class Drawing:
 
     def _foot(self, scene: Scene) -> list[Shape]:
         """Draw the progress bar and the time. The bar has one mark for each beat, in the colour of its term."""
-        earlier = scene.earlier_terms[-_MOST_EARLIER:]
-        terms, beat = (*earlier, *scene.terms), len(earlier) + scene.beat
-        theme, found, count = self.theme, list[Shape](), len(terms)
-        width = (1920 - 144 - 262 - 8 * (count - 1)) / count
-        for place, term in enumerate(terms if count > 1 else ()):  # A single mark would look like a full progress bar.
+        theme, found, count = self.theme, list[Shape](), len(scene.marks)
+        beat = count - len(scene.terms) + scene.beat  # The marks of the earlier beats come first.
+        for place, term in enumerate(scene.marks):
+            width = (1920 - 144 - 262 - 8 * (count - 1)) / count
             x = 72 + place * (width + 8)
             if place == beat:
                 found.append(Box(f"beat {place}", 1, x, 1029, width, 18, 9, term_colour(term)))
@@ -270,7 +266,7 @@ class Painting:
         self.gap = self.row_height - self.cell_height  # This much room is free between two logs.
 
     def shapes(self) -> list[Shape]:
-        found = self._columns()
+        found = self._frames() + self._columns()
         for place in self.picture.cuts:
             y = (self.ys[place - 1] + self.ys[place]) / 2
             # The partition line starts further right if it would cross an option, a crown or a bar.
@@ -320,10 +316,27 @@ class Painting:
 
     # -- rows -----------------------------------------------------------------------------------------------------
 
+    def _frames(self) -> list[Shape]:
+        """Draw a frame around each group of nodes. Its label is in the row of the group's first node."""
+        found = list[Shape]()
+        colours = cycle((self.theme.ink, self.theme.gold))
+        for number, ((label, nodes), colour) in enumerate(zip(self.picture.frames, colours, strict=False)):
+            key, left = f"frame {number}", self.places.margin - 36 + 16 * number  # not for people
+            if not (ys := [self.y[name] for name in nodes if name in self.y]):
+                continue
+            top, height = min(ys) - self.row_height / 2 + 2, max(ys) - min(ys) + self.row_height - 4
+            edges = (left, top, self.places.width - 2 * left, height)
+            found += [
+                Box(f"{key} fill", 0.08, *edges, 28, colour),
+                Box(key, 1, *edges, 28, "", colour, 5),
+                Text(f"{key} label", 1, self.places.margin + 8, ys[0] + 14, label, 40, colour, bold=True),
+            ]
+        return found
+
     def _columns(self) -> list[Shape]:
         """Draw the index above each column of entries, and highlight the column that the beat is about."""
         picture, places, theme, found = self.picture, self.places, self.theme, list[Shape]()
-        if picture.faint_logs or not any(row.log for row in picture.rows):
+        if not any(row.log for row in picture.rows):
             return found
         title, colour = tr("entry"), theme.muted
         if picture.tickets and self.columns[0] > 1:  # A ticket without a visible entry would look like a lost entry.
@@ -375,14 +388,15 @@ class Painting:
             found += self._snapshot(row, y)
         elif self.columns and self.columns[0] > 1 and (row.log or row.snapshot):
             found += self._older(row, y)
-        if self.picture.faint_logs and not row.is_dim:
-            found = self._faded(found, FAINT)
+        if row.name in self.picture.marked:
+            found += self._compared(row, y)
         if row.last or row.never_ran or row.is_removed:
             last = row.last if row.last in (UNTOLD, EMPTY_LOG) else tr("last entry {last}", last=row.last)
             last = tr("removed") if row.is_removed else last
             words, x = tr("not started") if row.never_ran else last, self.places.log_x
             size = size_to_fit(words, 36, self.places.right - x)
-            found.append(Text(f"{row.name} last", 1, x, y + 13, words, size, self.theme.muted))
+            colour = self.theme.ink if row.name in self.picture.marked else self.theme.muted
+            found.append(Text(f"{row.name} last", 1, x, y + 13, words, size, colour))
             if row.is_role_unknown and self.row_height >= 100:
                 found.append(Text(f"{row.name} role", 1, x, y - 29, tr("role not known"), size, self.theme.muted))
         elif row.is_role_unknown and not self.picture.has_logs:
@@ -412,9 +426,14 @@ class Painting:
             left = self.places.forward_x + self._reach(self.rows[arrow.candidate]) + 20
             right = self.places.line_x - self._reach(voter) - 20
             colour = theme.muted if arrow.text == NO else term_line(arrow.term, theme)
-            width = _tag_width(arrow.text)
-            if arrow.text == NO or right - left - width >= 90:
-                key, height = f"{voter.name} {_TAGS[arrow.text]}", min(60, self.cell_height)  # not for people
+            key, width = f"{voter.name} {_TAGS[arrow.text]}", _tag_width(arrow.text)  # not for people
+            reason = dict(self.picture.reasons).get(voter.name, NO)
+            wider = max(map(_tag_width, two_lines(reason)))
+            if arrow.text == NO and reason != NO and self.row_height >= 100 and right - left - wider >= 54:
+                labels[voter.name] = _tall_tag(key, theme, right - wider / 2, y, reason, colour)
+                right -= wider + 4
+            elif arrow.text == NO or right - left - width >= 90:
+                height = min(60, self.cell_height)
                 labels[voter.name] = _tag(key, theme, right - width / 2, y, height, arrow.text, colour)
                 right -= width + 4
             if right - left >= 50:
@@ -487,6 +506,22 @@ class Painting:
         return [
             Box(f"{row.name} mark {cell.index} gap", 1, *_inside(*entry, 2), 10, "", self.theme.ground, 5),
             Box(f"{row.name} mark {cell.index}", 1, *_inside(*entry, -3), 14, "", self.theme.bad, 7),
+        ]
+
+    def _compared(self, row: Row, y: float) -> list[Shape]:
+        """Draw a frame around a node's last entry. An empty log gets a frame at the place of its first entry."""
+        index = row.log[-1].index if row.log else 1
+        if index not in self.columns or (not row.log and (row.last or row.snapshot)):
+            return []
+        key, x, width = f"{row.name} compared", self._entry_x(index), self.places.column - 8  # not for people
+        edges = _inside(x, y - self.cell_height / 2, width, self.cell_height, -4)
+        frame = Box(key, 1, *edges, 15, "", self.theme.ink, 6)
+        if row.log:
+            return [frame]
+        size = size_to_fit(EMPTY_LOG, 36, width - 14)
+        return [
+            frame,
+            Text(f"{key} text", 1, x + width / 2, y + size * 0.35, EMPTY_LOG, size, self.theme.ink, "middle"),
         ]
 
     def _refusal(self, row: Row, y: float) -> list[Shape]:
@@ -997,6 +1032,14 @@ def _tag(key: str, theme: Theme, x: float, y: float, height: float, text: str, c
     width = _tag_width(text)
     box = Box(key, 1, x - width / 2, y - height / 2, width, height, 11, theme.ground, colour, 4)
     return [box, _label(f"{key} text", x, y + 12, text, 36, theme.ink)]
+
+
+def _tall_tag(key: str, theme: Theme, x: float, y: float, text: str, colour: str) -> list[Shape]:
+    """Draw an answer in two lines. Its middle is at (x, y)."""
+    lines = two_lines(text)
+    width = max(map(_tag_width, lines))
+    box = Box(key, 1, x - width / 2, y - 46, width, 92, 11, theme.ground, colour, 4)
+    return [box, *(_label(f"{key} text {at}", x, y - 7 + 38 * at, it, 36, theme.ink) for at, it in enumerate(lines))]
 
 
 def _inside(x: float, y: float, width: float, height: float, edge: float) -> tuple[float, float, float, float]:

@@ -44,6 +44,9 @@ ASK: Final = tr_as("flight", "vote?")
 YES: Final = tr_as("flight", "yes")
 NO: Final = tr_as("flight", "no")
 """These texts label a vote request and its two possible answers."""
+HAS_VOTED: Final = tr_as("flight", "no: already voted")
+NEWER_LOG: Final = tr_as("flight", "no: my log is newer")
+"""If there is room, these texts take the place of `NO`."""
 
 
 class Cell(Struct, frozen=True):
@@ -196,14 +199,16 @@ class Picture(Struct, frozen=True):
         columns: The entries with these indices are visible.
         lit: The entry with this index is highlighted.
         cuts: A red partition line runs above each of these rows.
-        faint_logs: If true, the logs are pale, because the beat isn't about them.
         without_terms: If true, the terms are hidden, because the lesson hasn't explained them yet.
         has_ballots: If true, the numbers are ballots of Paxos. So no entry shows the word "term".
         is_asked: If true, the options of a question need room at the left.
         longest: This is the length of the longest command among the last entries of the run.
         only_ends: If true, a row shows no entries. It only says where the log ends.
         refused: These nodes have refused to vote for the candidate.
+        reasons: Each pair is one of these nodes and its answer, such as `HAS_VOTED`.
         marked: The entries with these commands get a red frame. A client with such a name gets red words.
+            A node with such a name gets a plain frame around its last entry, because an election compares it.
+        frames: Each pair is a label and the nodes that its frame encloses.
         deleted: Each pair is a node and an entry that this node has just deleted.
         check: This check appears at the entry that the follower compares.
         waiting: These clients wait for an answer or have got it, although the beat isn't about them.
@@ -216,7 +221,6 @@ class Picture(Struct, frozen=True):
     columns: tuple[int, ...] = ()
     lit: int = 0
     cuts: tuple[int, ...] = ()
-    faint_logs: bool = False
     without_terms: bool = False
     has_ballots: bool = False
     is_asked: bool = False
@@ -227,7 +231,9 @@ class Picture(Struct, frozen=True):
     without_roles: bool = False  # If true, every node looks like a follower, even a leader.
     only_ends: bool = False
     refused: tuple[str, ...] = ()
+    reasons: tuple[tuple[str, str], ...] = ()
     marked: tuple[str, ...] = ()
+    frames: tuple[tuple[str, tuple[str, ...]], ...] = ()
     deleted: tuple[tuple[str, Cell], ...] = ()
     check: Check | None = None
     waiting: tuple[Client, ...] = ()

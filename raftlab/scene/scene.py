@@ -57,8 +57,8 @@ CROSSED_OUT_MS: Final = 900
 """A deleted entry stays crossed out for this time, before the new entry takes its place."""
 LEAST_REST_MS: Final = 1_000
 _COMMITS: Final = ("entry.commit", "entry.can", "entry.more")
-
-
+_MOST_EARLIER: Final = 40
+"""The progress bar keeps at most this many beats from before the teacher's last action."""
 ANSWER_MS: Final = 5_000
 """A film gives people this much time to think about a question."""
 
@@ -91,6 +91,12 @@ class Scene(Struct, frozen=True):
     is_revealed: bool = False
     earlier_terms: tuple[int, ...] = ()
     shows_time: bool = True
+
+    @property
+    def marks(self) -> tuple[int, ...]:
+        """Return the term of each mark in the progress bar. A single mark would look like a full bar, so omit it."""
+        terms = (*self.earlier_terms[-_MOST_EARLIER:], *self.terms)
+        return terms if len(terms) > 1 else ()
 
 
 class Show:
@@ -332,6 +338,8 @@ class Show:
             picture = with_answer(picture, shown)
         if self.beats[number].facts.get("only_nodes"):
             picture = replace(picture, bars=(), lit=0, client=None, waiting=())
+        if frames := self.beats[number].frames:
+            picture = replace(picture.without_pale_nodes(), frames=frames, bars=())  # The labels need the bars' room.
         if self.beats[number].has_timers:
             return with_details(picture, cluster, cluster.nodes, next_to_time_out(self.timeline, picture.position))
         timed = racing_followers(picture, self.timeline) if self._follows_action else []

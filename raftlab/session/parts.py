@@ -155,7 +155,7 @@ def _scene(scene: LectureScene, folder: Path) -> Part:
     )
     return Part(
         scene.scenario or scene.trace, scene.title, begin, scene.rule, scene.notes, without, is_live=scene.is_live,
-        minutes=scene.minutes,
+        minutes=scene.minutes, is_extra=scene.is_extra,
     )  # fmt: skip
 
 

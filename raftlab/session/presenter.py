@@ -75,6 +75,7 @@ class Part(Struct):
     is_live: bool = False
     lecture: tuple[str, str] | None = None
     minutes: float = 0  # The author has planned this time for the scene.
+    is_extra: bool = False  # The lecture ends before such a scene. The teacher can choose it from the list.
 
     def begin(self) -> Player:
         """Return the part's player. Create the player at the first call."""
@@ -241,7 +242,7 @@ class Presenter:
             self._leaving, self._message = True, self._last_step_hint()
         elif not self.part.is_live and self.player.leave_actions():
             self._leaving, self._is_back = False, True
-        elif self.at + 1 < len(self.parts):
+        elif self.at + 1 < len(self.parts) and (self.part.is_extra or not self.parts[self.at + 1].is_extra):
             self.go(self.at + 1)
             if self.part.lecture:
                 self.slide = "scene"
@@ -509,7 +510,9 @@ class Presenter:
         keys = self._watching_keys() if self._helping else ()
         if self.slide == "lecture":
             return View(slide=self.part.lecture, keys=keys or (_WATCHING_KEYS[0], ("?", tr_as("keyboard", "Keys"))))
-        number, count = self._planned.index(self.part) + 1, len(self._planned)
+        if self.part.is_extra:
+            return View(slide=(self.part.title, tr("Extra scene")), keys=keys)
+        number, count = self._planned.index(self.part) + 1, sum(not it.is_extra for it in self._planned)
         return View(slide=(self.part.title, tr("Scene {number} of {count}", number=number, count=count)), keys=keys)
 
     def _node_hint(self) -> Key:
@@ -540,7 +543,7 @@ class Presenter:
             first = self._chosen // PLACES * PLACES
             shown = found[first : first + PLACES]
             pictures = tuple(part.begin().show.best_scene() for part in shown)
-            titles = tuple(part.title for part in shown)
+            titles = tuple(tr("Extra: {title}", title=it.title) if it.is_extra else it.title for it in shown)
             return View(
                 titles=titles, pictures=pictures, first=first, total=len(found), chosen=self._chosen, typed=self._typed
             )

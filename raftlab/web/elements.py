@@ -8,7 +8,7 @@ from typing import Any, TypeAlias
 
 from msgspec import Struct
 
-from raftlab.language import LANGUAGE, LANGUAGES
+from raftlab.language import LANGUAGE, LANGUAGES, tr
 from raftlab.web.pages import MENU
 
 Child: TypeAlias = "Element | str | bool | Iterable[Child] | None"
@@ -116,3 +116,11 @@ def menu(current: str = "") -> Element:
     links = (tag("a", title, href=f"#/{name}", aria_current=name == current and "page") for name, title in MENU.items())
     others = (tag("button.language", name, lang=it) for it, name in LANGUAGES.items() if it != LANGUAGE)
     return tag("nav", links, others)
+
+
+def lecture_links(long_tag: str, short_tag: str) -> list[Element]:
+    """Return the links to both versions of the lecture. A test compares their minutes with the lecture's plan."""
+    return [
+        tag(long_tag, tr("Lecture (43 minutes)"), href="#/present/lecture"),
+        tag(short_tag, tr("Short version (25 minutes)"), href="#/present/short-lecture"),
+    ]

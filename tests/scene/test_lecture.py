@@ -34,7 +34,7 @@ def nodes_with(shape: str, show: Show, step: int) -> list[str]:
     return sorted({key[0] for key in keys if key[1:2] == [shape]})
 
 
-@pytest.mark.parametrize(("number", "nodes"), [(1, ["n1", "n2"]), (10, ["n1", "n2", "n3", "n4", "n5"])])
+@pytest.mark.parametrize(("number", "nodes"), [(1, ["n1", "n2"]), (11, ["n1", "n2", "n3", "n4", "n5"])])
 def test_the_entries_of_two_owners_are_marked(number: int, nodes: list[str]) -> None:
     step = next(step for step, beat in enumerate(scene(number).beats) if beat.marked)
     assert nodes_with("mark", scene(number), step) == nodes
@@ -65,13 +65,13 @@ def test_an_entry_is_crossed_out_only_after_the_message_has_arrived() -> None:
 
 
 def test_a_node_that_cannot_get_the_new_list_still_looks_like_a_voter() -> None:
-    end = scene(10).act(steps(scene(10), "conf.new")[0]).end
+    end = scene(11).act(steps(scene(11), "conf.new")[0]).end
     assert not any(row.is_learner for row in end.rows)
     assert (end.row("n3").log[-1].text, end.bars[0].counted) == ("new", ("n3",))
 
 
 def test_both_lists_land_only_on_the_side_of_the_leader() -> None:
-    act = scene(11).act(0)
+    act = scene(12).act(0)
     assert [it.target for it in act.flights] == ["n4", "n5"]
     assert [row.name for row in act.end.rows if row.log[-1].text == "old+new"] == ["n3", "n4", "n5"]
 
@@ -101,7 +101,7 @@ def test_all_running_nodes_hear_a_request_for_votes_in_the_same_picture(number: 
 
 
 def test_each_of_the_two_owners_gets_the_seat_from_a_majority_that_the_hall_can_count() -> None:
-    bars = [scene(10).act(step).end.bars for step in (7, 8)]
+    bars = [scene(11).act(step).end.bars for step in (7, 8)]
     assert [bar.counted for (bar,) in bars] == [("n1", "n2"), ("n3", "n4")]
 
 
@@ -201,7 +201,7 @@ def overlap(one: Box | Text, other: Box | Text) -> bool:
 
 @pytest.mark.parametrize(
     ("number", "step", "one", "other"),
-    [(10, 8, "lit", "cut words"), (11, 4, "lit", "cut words"), (10, 9, "n1 mark", "n1 entry 1")],
+    [(11, 8, "lit", "cut words"), (12, 4, "lit", "cut words"), (11, 9, "n1 mark", "n1 entry 1")],
 )
 def test_neighbouring_shapes_do_not_overlap(number: int, step: int, one: str, other: str) -> None:
     shapes = [it for it in Drawing(DARK).painting(scene(number).act(step).end).shapes() if isinstance(it, Box | Text)]
@@ -218,8 +218,8 @@ def test_the_bar_of_a_read_stays_on_its_leaders_side_of_the_partition() -> None:
 
 
 def test_the_real_logs_that_a_caption_compares_are_all_in_its_picture() -> None:
-    (step,) = [step for step, beat in enumerate(scene(12).beats) if "newer logs" in beat.reason]
-    assert [row.last for row in scene(12).act(step).end.rows] == ["34 (term 2)", "49 (term 3)", "49 (term 3)"]
+    (step,) = [step for step, beat in enumerate(scene(10).beats) if "newer logs" in beat.reason]
+    assert [row.last for row in scene(10).act(step).end.rows] == ["34 (term 2)", "49 (term 3)", "49 (term 3)"]
 
 
 @pytest.mark.parametrize("number", [8, 9])
@@ -255,17 +255,17 @@ def test_the_rule_about_earlier_entries_highlights_no_column_and_no_deleted_entr
 
 
 def test_the_two_bars_of_a_joint_change_count_the_nodes_that_have_the_entry() -> None:
-    assert [bar.counted for bar in scene(11).act(1).end.bars] == [("n3",), ("n3", "n4", "n5")]
+    assert [bar.counted for bar in scene(12).act(1).end.bars] == [("n3",), ("n3", "n4", "n5")]
 
 
-@pytest.mark.parametrize("number", [1, 2, 3, 4, 5, 6, 7, 8, 9, 11])
+@pytest.mark.parametrize("number", [1, 2, 3, 4, 5, 6, 7, 8, 9, 12])
 def test_nothing_is_pale_under_the_rule_of_a_scene(number: int) -> None:
     end = scene(number).act(len(scene(number).beats) - 1).end
-    assert not any(row.is_dim or (row.log and end.faint_logs) for row in end.rows)
+    assert not any(row.is_dim for row in end.rows)
 
 
 def test_no_message_crosses_the_line_that_the_author_has_drawn() -> None:
-    cut_off, connected = scene(12).act(4), scene(12).act(7)
+    cut_off, connected = scene(10).act(4), scene(10).act(7)
 
     assert (cut_off.end.cuts, cut_off.flights) == ((1,), ())
     assert [(it.source, it.target) for it in connected.flights] == [("n1", "n3")]
@@ -273,7 +273,7 @@ def test_no_message_crosses_the_line_that_the_author_has_drawn() -> None:
 
 @pytest.mark.parametrize("step", [0, 1, 4])
 def test_both_bars_of_a_leader_stay_on_its_side_of_the_partition(step: int) -> None:
-    shapes = Drawing(DARK).painting(scene(11).act(step).end).shapes()
+    shapes = Drawing(DARK).painting(scene(12).act(step).end).shapes()
     cut = next(it.y for it in shapes if isinstance(it, Text) and it.key == "cut words")
     assert {it.y > cut for it in shapes if isinstance(it, Box | Text) and it.key.startswith("bar")} == {True}
 
@@ -288,7 +288,7 @@ def test_the_hall_sees_who_elects_n5_and_how_both_entries_of_figure_8_begin() ->
 
 
 def test_the_winner_of_a_real_election_keeps_the_label_of_its_log() -> None:
-    assert all(row.last for row in scene(12).act(steps(scene(12), "elect.win")[-1]).end.rows)
+    assert all(row.last for row in scene(10).act(steps(scene(10), "elect.win")[-1]).end.rows)
 
 
 @pytest.mark.parametrize(("number", "nodes"), [(6, ["n1", "n2"]), (8, ["n2", "n3"]), (9, ["n5"])])
@@ -296,7 +296,7 @@ def test_a_deleted_entry_stays_in_the_picture(number: int, nodes: list[str]) -> 
     assert nodes_with("deleted", scene(number), steps(scene(number), "log.drop")[-1]) == nodes
 
 
-@pytest.mark.parametrize("number", [5, 6, 10, 11])
+@pytest.mark.parametrize("number", [5, 6, 11, 12])
 def test_no_caption_announces_a_sale_while_its_messages_still_fly(number: int) -> None:
     show = scene(number)
     step = steps(show, "entry.can")[0]
@@ -311,28 +311,28 @@ def test_the_caption_before_a_commit_names_the_command() -> None:
 
 
 def test_the_hall_sees_which_voters_confirm_the_new_list() -> None:
-    (step,) = steps(scene(11), "down.left")
-    act = scene(11).act(step)
+    (step,) = steps(scene(12), "down.left")
+    act = scene(12).act(step)
     assert (act.start.row("n1").role, act.end.row("n1").role) == ("leader", "follower")
     assert [bar.counted for bar in act.end.bars] == [("n3", "n4")]
 
 
 def test_the_hall_sees_how_the_real_n1_loses_the_election_of_term_7() -> None:
-    (step,) = [step for step, beat in enumerate(scene(12).beats) if "newer logs" in beat.reason]
-    end = scene(12).act(step).end
+    (step,) = [step for step, beat in enumerate(scene(10).beats) if "newer logs" in beat.reason]
+    end = scene(10).act(step).end
     assert (end.row("n1").role, end.row("n1").term, sorted(end.refused)) == ("candidate", 7, ["n2", "n3"])
     assert [bar.counted for bar in end.bars] == [("n1",)]
 
 
 def test_the_label_of_a_real_log_never_disappears() -> None:
-    ends = [scene(12).act(step).end for step in range(len(scene(12).beats))]
+    ends = [scene(10).act(step).end for step in range(len(scene(10).beats))]
     for name in ("n1", "n2", "n3"):
         has_label = [bool(it.row(name).last) for it in ends]
         assert has_label == sorted(has_label)
 
 
 def test_the_entry_with_both_lists_has_large_letters() -> None:
-    shapes = Drawing(DARK).painting(scene(11).act(9).end).shapes()
+    shapes = Drawing(DARK).painting(scene(12).act(9).end).shapes()
 
     assert min(it.size for it in shapes if isinstance(it, Text) and it.key.startswith("n1 entry 3 2 text")) >= 32
 
@@ -343,20 +343,20 @@ def test_the_hall_hears_why_ann_leaves_and_later_sees_her_ticket() -> None:
 
 
 def test_no_buyer_comes_back_during_a_membership_change() -> None:
-    show = scene(11)
+    show = scene(12)
     later = range(steps(show, "conf.joint")[-1], len(show.beats))
     assert [step for step in later if nodes_with("Ann", show, step)] == []
 
 
 def test_the_captions_of_a_membership_change_leave_no_gap() -> None:
-    (step,) = steps(scene(11), "conf.new")
-    assert '"old+new" is committed' in scene(11).beats[step].sentence
-    assert "n2" in scene(11).beats[step + 1].reason
+    (step,) = steps(scene(12), "conf.new")
+    assert '"old+new" is committed' in scene(12).beats[step].sentence
+    assert "n2" in scene(12).beats[step + 1].reason
 
 
 def test_the_hall_sees_that_bob_waits_for_the_old_voters() -> None:
-    (step,) = steps(scene(11), "entry.wait")
-    assert nodes_with("Bob", scene(11), step + 1) == ["client"]
+    (step,) = steps(scene(12), "entry.wait")
+    assert nodes_with("Bob", scene(12), step + 1) == ["client"]
 
 
 @pytest.mark.parametrize(("number", "is_committed"), [(4, True), (8, False)])
@@ -395,7 +395,7 @@ def test_the_live_scene_shows_a_sale_after_the_recovery() -> None:
     assert steps(scene(5), "entry.can")[-1] > steps(scene(5), "elect.win")[-1]
 
 
-@pytest.mark.parametrize("number", [10, 11])
+@pytest.mark.parametrize("number", [11, 12])
 def test_a_voters_label_is_in_the_middle_of_its_row_unless_the_room_is_taken(number: int) -> None:
     groups = {"n1": "old voter", "n2": "old voter", "n3": "old and new voter", "n4": "new voter", "n5": "new voter"}
     for step, beat in enumerate(scene(number).beats):
@@ -432,11 +432,11 @@ def test_a_readers_words_dont_depend_on_the_wording_of_other_texts() -> None:
 
 
 def test_two_bars_leave_room_for_the_buyer_of_their_entry() -> None:
-    shapes = drawn(scene(11), *steps(scene(11), "entry.wait"))
+    shapes = drawn(scene(12), *steps(scene(12), "entry.wait"))
     assert shapes["client Bob words"].y < shapes["bar n3 0 slot 0"].y < shapes["bar n3 1 slot 0"].y
 
 
-@pytest.mark.parametrize(("number", "buyer", "then"), [(8, "Ann", "elect.win"), (11, "Bob", "log.drop")])
+@pytest.mark.parametrize(("number", "buyer", "then"), [(8, "Ann", "elect.win"), (12, "Bob", "log.drop")])
 def test_a_leader_steps_down_in_a_step_of_its_own(number: int, buyer: str, then: str) -> None:
     (step,) = steps(scene(number), "down.term")
     assert [it.kind for it in scene(number).beats[step - 1 : step + 2]] == ["fault", "down.term", then]
@@ -458,8 +458,8 @@ def test_the_call_for_hands_is_larger_than_a_reason() -> None:
 
 
 def test_a_deleted_list_of_voters_is_crossed_out_too() -> None:
-    (step,) = steps(scene(11), "log.drop")
-    assert [cell.text for name, cell in scene(11).act(step).end.deleted if name == "n3"] == ["old+new", "x=Bob"]
+    (step,) = steps(scene(12), "log.drop")
+    assert [cell.text for name, cell in scene(12).act(step).end.deleted if name == "n3"] == ["old+new", "x=Bob"]
 
 
 def test_a_node_takes_the_leaders_term_before_it_crosses_out_an_entry() -> None:
@@ -491,7 +491,7 @@ def test_a_reader_takes_the_place_of_no_buyer() -> None:
     assert {it.name for end in ends for it in (end.client, *end.waiting) if it} == {"Dan"}
 
 
-@pytest.mark.parametrize(("number", "step"), [(3, 5), (4, 3), (11, 11)])
+@pytest.mark.parametrize(("number", "step"), [(3, 5), (4, 3), (12, 11)])
 def test_a_node_that_the_author_names_is_not_pale(number: int, step: int) -> None:
     assert "n4 and n5" in scene(number).beats[step - 1].reason
     assert not {"n4", "n5"} & {row.name for row in scene(number).act(step - 1).end.rows if row.is_dim}
@@ -503,14 +503,14 @@ def test_a_message_with_a_higher_term_has_the_word_term() -> None:
 
 
 def test_no_vote_request_crosses_the_partition_line_of_the_real_database() -> None:
-    end = scene(12).act(steps(scene(12), "elect.start")[0]).end
+    end = scene(10).act(steps(scene(10), "elect.start")[0]).end
     assert not [it for it in Drawing(DARK).painting(end).shapes() if it.key.startswith("rival")]
 
 
 def test_the_highlighted_column_never_covers_an_entry_that_fades_out() -> None:
-    (step,) = steps(scene(11), "log.drop")
-    for at_ms in range(0, scene(11).duration_ms(step), 50):
-        frame = Drawing(DARK).frame(scene(11).scene(step, at_ms))
+    (step,) = steps(scene(12), "log.drop")
+    for at_ms in range(0, scene(12).duration_ms(step), 50):
+        frame = Drawing(DARK).frame(scene(12).scene(step, at_ms))
         keys = [it.key for it in (*frame.still, *frame.moving) if it.key.startswith(("lit", "n3 entry 2"))]
         assert keys == sorted(keys, key=lambda key: not key.startswith("lit"))
 
@@ -537,10 +537,10 @@ def test_only_the_arrow_of_the_higher_term_leads_to_a_leader_that_steps_down() -
 
 
 def test_the_entry_with_both_lists_shows_its_term() -> None:
-    assert drawn(scene(11), 0)["n3 entry 2 1 term"].text == "term 1"
+    assert drawn(scene(12), 0)["n3 entry 2 1 term"].text == "term 1"
 
 
-@pytest.mark.parametrize("number", [10, 11])
+@pytest.mark.parametrize("number", [11, 12])
 def test_no_message_covers_a_voters_label(number: int) -> None:
     show, drawing = scene(number), Drawing(DARK)
     for step in range(len(show.beats)):
@@ -571,13 +571,13 @@ def test_a_refusal_shows_all_nodes_that_get_the_request_at_the_same_time() -> No
 
 
 def test_a_bar_counts_the_new_voters_when_their_list_is_committed() -> None:
-    act = scene(10).act(steps(scene(10), "conf.new")[0] + 1)
+    act = scene(11).act(steps(scene(11), "conf.new")[0] + 1)
     assert [bar.counted for it in (act.start, act.end) for bar in it.bars] == [("n3",), ("n3", "n4")]
     assert act.end.row("n3").log[-1].state == "committed"
 
 
 def test_the_hall_sees_both_candidates_of_the_real_term_8() -> None:
-    end = scene(12).act(steps(scene(12), "elect.win")[-1] - 1).end
+    end = scene(10).act(steps(scene(10), "elect.win")[-1] - 1).end
     assert [(bar.node, bar.term) for bar in end.bars] == [("n2", 8), ("n3", 8)]
 
 
@@ -589,3 +589,45 @@ def test_the_plan_has_15_seconds_for_each_step_and_a_minute_for_each_question() 
 def test_the_result_of_a_check_is_in_the_row_of_its_follower() -> None:
     shapes = drawn(scene(9), steps(scene(9), "log.drop")[0] - 2)
     assert shapes["check"].y < shapes["n5 disc"].y < shapes["check"].y + shapes["check"].height
+
+
+def words_of(start: str, show: Show, step: int) -> str:
+    """The texts of the shapes whose keys begin with `start`."""
+    return " ".join(it.text for key, it in drawn(show, step).items() if isinstance(it, Text) and key.startswith(start))
+
+
+def step_with(words: str, show: Show) -> int:
+    return next(step for step, beat in enumerate(show.beats) if words in f"{beat.sentence} {beat.reason}")
+
+
+@pytest.mark.parametrize(
+    ("number", "caption", "answer", "compared"),
+    [
+        (4, "have newer logs", "no: my log is newer", ["n2", "n3", "n5"]),
+        (8, "have already voted", "no: already voted", []),
+        (8, "has the newer log", "", ["n2", "n3", "n5"]),
+        (9, "have already voted", "no: already voted", []),
+        (9, "have newer logs", "no: my log is newer", ["n2", "n3", "n5"]),
+    ],
+)
+def test_an_election_shows_why_a_node_refuses_and_which_last_entries_decide(
+    number: int, caption: str, answer: str, compared: list[str]
+) -> None:
+    step = step_with(caption, scene(number))
+    assert words_of("n2 refusal", scene(number), step) == answer
+    assert nodes_with("compared", scene(number), step) == compared
+
+
+def test_the_logs_are_not_pale_in_an_election() -> None:
+    assert drawn(scene(5), steps(scene(5), "elect.win")[0])["n5 entry 1 1"].opacity == 1
+
+
+def test_the_frames_of_two_majorities_share_the_nodes_that_the_caption_names() -> None:
+    step = step_with("n2 and n3 are in both", scene(4))
+    shapes, rows = drawn(scene(4), step), scene(4).act(step).end.rows
+    frames = [it for key, it in shapes.items() if key.startswith("frame") and isinstance(it, Box) and it.line]
+    inside = [[row.name for row in rows if 0 < shapes[f"{row.name} disc"].y - it.y < it.height] for it in frames]
+
+    assert inside == [["n1", "n2", "n3"], ["n2", "n3", "n4"]]
+    assert [row.name for row in rows if row.log] == inside[0]
+    assert sorted(scene(4).act(step - 1).end.bars[0].counted) == inside[1]

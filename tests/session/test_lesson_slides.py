@@ -106,11 +106,10 @@ def test_a_hall_reads_no_sentence_that_only_explains_a_key() -> None:
     assert paragraphs("`x` is 1. `e` starts an election. With `e`, a timer runs out. Win.") == ("`x` is 1. Win.",)
 
 
-def test_logs_that_decide_an_election_are_large_and_bright() -> None:
+def test_logs_that_decide_an_election_are_large() -> None:
     show = next(it for it in parts_of("vote-rule") if it.name == "exam-count-votes").open().show
 
     assert min(it.size for it in texts(View(show.scene(1, 0)))) >= 24
-    assert not any(show.act(it).end.faint_logs for it in range(len(show.beats)))
 
 
 def test_the_answer_comes_directly_after_the_last_thing_that_happens() -> None:

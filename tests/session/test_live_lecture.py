@@ -609,7 +609,7 @@ def test_no_node_loses_its_vote_just_because_a_leader_has_gone(name: str, kind: 
 
 
 def test_the_caption_says_that_a_higher_term_came_in_an_answer() -> None:
-    it = at_step(lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[10], 5)
+    it = at_step(lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[11], 5)
     press(it, "1", "c", "n", "x", "n")
 
     assert scene_of(it).sentence == "n2 answers n3's message with term 3, so n3 steps down."
@@ -713,7 +713,7 @@ def test_the_highlight_of_a_chosen_node_does_not_touch_the_options() -> None:
 
 
 def test_a_candidate_with_another_list_is_not_dashed_and_the_captions_name_its_list() -> None:
-    it = at_step(parts()["11-members-both"], 11)
+    it = at_step(parts()["12-members-both"], 11)
     press(it, "1", "c")
     show = it.player.show
 

@@ -738,7 +738,6 @@ def test_the_logs_are_clear_if_the_caption_of_an_election_names_an_entry() -> No
     scene = scene_of(scenario_at("leader-crash", 8))
 
     assert "`x=6`" in scene.reason
-    assert not scene.after.faint_logs
     assert not any(row.is_dim for row in scene.after.rows)
 
 
@@ -781,6 +780,20 @@ def test_a_lecture_and_each_of_its_scenes_begin_with_a_title_slide() -> None:
     assert it.view().slide == ("Which node leads?", "Scene 2 of 6")
     press(it, "pageup")
     assert it.view().scene.sentence == it.parts[0].rule
+
+
+def test_the_lecture_ends_before_its_extra_scenes_which_the_list_offers() -> None:
+    it = at_step(10, 99)
+    press(it, "pagedown", "pagedown")
+    assert len(it.view().rules) == 9
+
+    press(it, "s")
+    assert it.view().titles[-2:] == ("Extra: New machines", "Extra: Both groups must agree")
+
+    press(it, "1", "1")
+    it.player.go(99)
+    press(it, "pagedown")
+    assert it.view().slide == ("Both groups must agree", "Extra scene")
 
 
 def test_a_scene_without_a_title_slide_shows_its_title_in_its_first_step() -> None:

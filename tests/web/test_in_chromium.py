@@ -584,7 +584,7 @@ def test_the_focus_does_not_move_to_another_node_after_a_crash(visit, how):
 
 
 def test_the_lecture_drops_keys_that_only_move_while_the_next_scene_loads(visit):
-    page = visit("#/present/lecture?scene=11&step=99", reduced_motion="reduce")
+    page = visit("#/present/lecture?scene=9&step=99", reduced_motion="reduce")
     page.evaluate("""() => {
       const { postMessage } = Worker.prototype, late = [];
       Worker.prototype.postMessage = function (message) { late.push(() => this.postMessage(message)); };
@@ -596,7 +596,7 @@ def test_the_lecture_drops_keys_that_only_move_while_the_next_scene_loads(visit)
     page.evaluate("goOn()")
 
     page.wait_for_selector("[data-black]")
-    assert page.url.endswith("?scene=12&step=1")
+    assert page.url.endswith("?scene=10&step=1")
 
 
 def test_back_and_forward_keep_the_open_files_but_a_link_asks_for_new_files(visit):

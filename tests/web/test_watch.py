@@ -263,17 +263,17 @@ def test_a_scene_from_a_link_or_the_list_shows_what_its_sentence_says():
     assert reader.now["moving"]
 
 
-def test_the_number_12_opens_the_real_database_which_shows_its_partition():
+def test_the_number_10_opens_the_real_database_which_shows_its_partition():
     reader = Reader("#/present/lecture?scene=7")
-    for key in ("escape", "1", "2"):
+    for key in ("escape", "1", "0"):
         reader.send({"key": key})
-    assert "scene=12" in reader.now["address"]
-    assert "no connection" in str(Reader("#/present/lecture?scene=12&step=3").now)
-    assert "no connection" not in str(Reader("#/present/lecture?scene=12&step=8").now)
+    assert "scene=10" in reader.now["address"]
+    assert "no connection" in str(Reader("#/present/lecture?scene=10&step=3").now)
+    assert "no connection" not in str(Reader("#/present/lecture?scene=10&step=8").now)
 
 
 def test_the_hall_says_that_a_rule_is_off_without_its_internal_name():
-    text = Reader("#/present/lecture?scene=10&step=3").view.text
+    text = Reader("#/present/lecture?scene=11&step=3").view.text
     assert "modified Raft" in text
     assert "several-at-once" not in text
 
@@ -310,7 +310,7 @@ def test_a_live_scene_asks_its_question_and_is_still_there_after_the_next_scene(
         press(hall, "pagedown")
     assert any("The right answer is B." in it for it in seen)
     assert "Without one, it waits." in seen[-1]
-    assert "Scene 6 of 12" in hall.view.text
+    assert "Scene 6 of 10" in hall.view.text
     press(hall, "pageup")
     assert hall.now["address"] == live
     assert follow(live).view.text == hall.view.text
@@ -376,7 +376,7 @@ def test_the_final_list_of_rules_has_its_own_address():
 
 @pytest.mark.parametrize(("step", "has_label"), [(1, False), (2, False), (3, True)])
 def test_the_label_of_a_modified_run_does_not_give_away_an_answer(step: int, has_label: bool) -> None:
-    assert ("modified Raft" in Reader(f"#/present/lecture?scene=10&step={step}").view.text) == has_label
+    assert ("modified Raft" in Reader(f"#/present/lecture?scene=11&step={step}").view.text) == has_label
 
 
 def test_the_summary_of_figure_8_shows_the_entry_that_it_is_about():
@@ -402,5 +402,5 @@ def test_the_first_click_in_a_presented_scenario_goes_to_the_second_step():
 
 
 def test_the_label_of_a_modified_run_moves_below_the_frame_of_a_rule():
-    before, rule = (str(Reader(f"#/present/lecture?scene=10&step={step}").now) for step in (11, 12))
+    before, rule = (str(Reader(f"#/present/lecture?scene=11&step={step}").now) for step in (11, 12))
     assert ("below-rule" in before, "below-rule" in rule) == (False, True)

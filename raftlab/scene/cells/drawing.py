@@ -96,7 +96,7 @@ class CellDrawing:
             reason = _fitting(scene.reason, width, 1)
         for y, line in enumerate(reason, 1):
             canvas.text(reason_x, y, line, self.palette.muted)
-        if roomy and len(scene.terms) > 1:
+        if roomy and scene.marks:
             self._beats(canvas, scene)
 
     def _beats(self, canvas: Canvas, scene: Scene) -> None:

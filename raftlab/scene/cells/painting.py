@@ -27,7 +27,6 @@ if TYPE_CHECKING:
     from raftlab.scene.story.beat import Question
 
 DIM: Final = 0.42
-FAINT: Final = 0.28
 LEAST_WAY: Final = 10
 """Normally, this many columns stay free between a client's text and its node, so that a request can fly there."""
 SHORTER: Final = {
@@ -70,7 +69,7 @@ class Painting:
     def _columns(self) -> None:
         """Write the index above each column of entries, and highlight the column that the beat is about."""
         picture, places, palette = self.picture, self.places, self.palette
-        if picture.faint_logs or picture.columns == (1,) or not any(row.log or row.snapshot for row in picture.rows):
+        if picture.columns == (1,) or not any(row.log or row.snapshot for row in picture.rows):
             return
         top, bottom = places.ys[0] - (2 if places.high else 1), places.ys[-1] + int(places.high)
         width = places.column - 1
@@ -91,8 +90,6 @@ class Painting:
         if row.role != "follower":
             start = places.fan[0] + 1
             self.canvas.text(start, y, ("· " * BAR)[: places.log_x - 2 - start], palette.faint)
-        if self.picture.faint_logs:
-            palette = self.palette.dim(DIM * FAINT if row.is_dim else FAINT)
         if row.never_ran:
             self.canvas.text(places.log_x, y, tr("not started"), self.palette.muted)
         if row.is_removed:

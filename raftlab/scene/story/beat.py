@@ -28,7 +28,8 @@ class Beat(Struct):
         position: The beat is about the event at this position.
         facts: These values fill the placeholders of the sentence. The picture uses them, too.
         weight: The higher the weight, the more important the beat is.
-        marked: The picture marks the entries with these commands.
+        marked: The picture marks the entries with these commands, and the last entries of these nodes.
+        frames: A lecture's picture has these frames. Each pair is a label and the nodes in the frame.
         has_timers: If true, a lecture's picture shows the election timers.
     """
 
@@ -41,6 +42,7 @@ class Beat(Struct):
     reason: str = ""
     question: Question | None = None
     marked: tuple[str, ...] = ()
+    frames: tuple[tuple[str, tuple[str, ...]], ...] = ()
     has_timers: bool = False
 
     @property

@@ -17,7 +17,7 @@ from raftlab.scene.picture import Picture, Row
 from raftlab.scene.scene import AFTER_A_KEY_MS, Scene, Show
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
-from raftlab.web.elements import Element, button, header, menu, tag
+from raftlab.web.elements import Element, button, header, lecture_links, menu, tag
 from raftlab.web.page import Address, Browser, Page
 from raftlab.web.stage import Stage, caption
 
@@ -80,7 +80,7 @@ class Home(Page):
             tag(
                 "div.home-start",
                 tag("a.button.main", tr("Start the first lesson"), href="#/learn/why-logs"),
-                _lectures(),
+                tag("p", tag("b", tr("Do you teach Raft?")), lecture_links("a", "a")),
             ),
             tag(
                 "section",
@@ -153,20 +153,11 @@ class Home(Page):
 @lru_cache(maxsize=4)  # The drawing reuses its shapes only if it gets the same object again.
 def _plain(picture: Picture) -> Picture:
     """Return the picture without pale nodes. No legend explains them here, and a pale node looks crashed."""
-    return replace(picture.without_pale_nodes(), faint_logs=False)
+    return picture.without_pale_nodes()
 
 
 def _command(number: int) -> Propose:
     return Propose(f"x={number}", client="c1")
-
-
-def _lectures() -> Element:
-    return tag(
-        "p",
-        tag("b", tr("Do you teach Raft?")),
-        tag("a", tr("Lecture (52 minutes)"), href="#/present/lecture"),
-        tag("a", tr("Short version (25 minutes)"), href="#/present/short-lecture"),
-    )
 
 
 def _cards(browser: Browser) -> Element:

@@ -134,7 +134,8 @@ class Lecture(Page):
         notes = []
         for number, part in enumerate(self._parts, 1):
             time = tr("Planned time: {minutes:g} min", minutes=part.minutes) + "\n" if part.minutes else ""
-            notes.append(f"{number}. {part.title}\n{time}{part.notes}\n")
+            title = tr("Extra: {title}", title=part.title) if part.is_extra else part.title
+            notes.append(f"{number}. {title}\n{time}{part.notes}\n")
         self._browser.downloads["raftlab-notes.txt"] = "\n".join(notes)
         self._click()
 

@@ -117,8 +117,7 @@ class RoomPage(Page):
                 aria_label=tr("Picture {number} of {count}", number=place + 1, count=len(scene.terms)),
                 aria_current=place == scene.beat and "step",
             )
-            for place, term in enumerate(scene.terms)
-            if len(scene.terms) > 1  # A single mark would look like a full progress bar.
+            for place, term in enumerate(scene.marks)
         )  # fmt: skip
         # The other buttons move when the text changes. This one must stay under the mouse for a second click.
         previous = (self._button(it, panel) for it in panel.buttons if it.look == "previous")

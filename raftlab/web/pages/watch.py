@@ -9,7 +9,7 @@ from raftlab.core.scenario import TOPICS, Scenario
 from raftlab.language import tr
 from raftlab.scene.colours import term_colour
 from raftlab.session.opening import shipped_scenarios
-from raftlab.web.elements import Element, header, marked, menu, tag
+from raftlab.web.elements import Element, header, lecture_links, marked, menu, tag
 from raftlab.web.page import Address, Browser, Page
 
 _scenarios = cache(shipped_scenarios)
@@ -50,11 +50,7 @@ class Scenarios(Page):
             "div.card",
             tag("h2", tr("Do you teach Raft?")),
             tag("p.muted", tr("raftlab has a whole lecture for your projector. A remote control works, too.")),
-            tag(
-                "div.row",
-                tag("a.button.main", tr("Lecture (52 minutes)"), href="#/present/lecture"),
-                tag("a.button", tr("Short version (25 minutes)"), href="#/present/short-lecture"),
-            ),
+            tag("div.row", lecture_links("a.button.main", "a.button")),
         )
         topics = (_topic(topic, list(group)) for topic, group in groupby(found, lambda it: it.topic))
         body = tag("main", tag("div.opening", start, lecture), topics)
