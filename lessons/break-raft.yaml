@@ -22,7 +22,7 @@ symptoms:
 
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
-  Election Safety: If both leaders get commands, followers can accept entries from both. Then nodes can get different data.
+  Election Safety: Followers refuse a leader with a lower term. But they can accept both of these leaders, and get different data.
   Leader Completeness: The leader can overwrite it, even if a client has heard "done".
   Log Matching: The nodes don't notice the difference, so they can get different data.
   State Machine Safety: The nodes can then have different data, and give different answers.
@@ -254,6 +254,7 @@ experiments:
     predict: n3 is still in term 0, so its election will be in term 1, too. With all rules on, does n2 vote for n3?
     answer: n2 has already voted in term 1, so only n1 wins. With a second vote from n2, term 1 would have two leaders.
     finds: vote-twice
+    damage: [write n3, cut n3, write n1]
     hint: No node restarts. Which candidates get a vote from n2?
   - title: A voter that restarts
     question: n2 votes for n1, and restarts. Can n3 then win term 1, too?
@@ -270,7 +271,8 @@ experiments:
     is_yes: true
     answer: n2 still knows its vote for n1, so n3 loses. If n2 forgot this vote, term 1 would have two leaders.
     finds: forget-vote-at-restart
-    doubt: Two rules can cause this problem. Experiment 2 tells them apart.
+    compare_with: 2
+    damage: [write n3, cut n3, write n1]
     hint: n2 votes twice. Does n2 also vote twice in experiment 2, without a restart?
   - title: A leader that is cut off
     question: n1 misses a new value of `x`. What does n1 tell a client that reads `x`?
@@ -303,6 +305,7 @@ experiments:
     is_yes: true
     answer: n1 sees the higher term 2, and steps down. Now n1 is a follower. If n1 took term 2 but stayed the leader, this term would have two leaders.
     finds: lead-on-in-higher-term
+    damage: [cut n2, write n1]
     hint: n1 has won only term 1. Should n1 be a leader in term 2?
   - title: An entry from an old leader
     question: n3 and the leader have different first entries. Does n3 notice this?

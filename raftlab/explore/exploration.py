@@ -203,12 +203,12 @@ class AllRuns(SearchedRuns):
         elif self.reach:
             yield tr("No run within the limits reaches `{text}` at the end of a step.", text=self.reach.text)
             yield from self._doubts(self.reach)
-            yield from self._needed_limits(self.reach)
+            yield from (advice := list(self._needed_limits(self.reach)))
             if "applied" in self.reach.fields:
                 yield tr("In a search, a node applies an entry as soon as it knows that the entry is committed.")
             if self.limits.elections == "won":
                 yield tr("To include elections that the candidate doesn't win in one round, try `elections=any`.")
-            elif self.limits.step == "round":
+            elif self.limits.step == "round" and not advice:
                 yield tr(
                     "One step includes a node's messages and the answers to them. To check the states in the middle "
                     "of a step, try `step=message`."
@@ -275,7 +275,7 @@ class AllRuns(SearchedRuns):
             )
 
     def _needed_limits(self, reach: Query) -> Iterator[str]:
-        """Yield a warning for each field, command or term of the condition that needs a larger limit."""
+        """Yield a warning for each field, command, index or term of the condition that needs a larger limit."""
         advice = tr("Your condition uses `{field}`, so add `--limit {limit}`.")
         for field in sorted((reach.fields | reach.texts) & _NEEDED.keys()):
             for limit in _NEEDED[field]:
@@ -285,11 +285,11 @@ class AllRuns(SearchedRuns):
         last_command = max((int(it[2:]) for it in reach.texts if re.fullmatch(r"x=[1-9]\d?", it)), default=0)
         if last_command > self.limits.commands:
             yield advice.format(field=f"x={last_command}", limit=f"commands={last_command}")
-        for sign, number in re.findall(r"term *(==|>=|>) *(\d{1,9})", reach.text):
-            lowest_term = int(number) + 1 if sign == ">" else int(number)
-            if lowest_term > self.limits.terms:
-                yield tr("The limit `terms={terms}` allows no higher term than {terms}.", terms=self.limits.terms)
-                return
+        index, comparison = _highest_need("commit|applied|last_index", reach)
+        if max(self.limits.commands, *(node.log.last_index for node in self.model.nodes.nodes)) < index < 100:
+            yield advice.format(field=comparison, limit=f"commands={index}")
+        if _highest_need("term", reach)[0] > self.limits.terms:
+            yield tr("The limit `terms={terms}` allows no higher term than {terms}.", terms=self.limits.terms)
 
     def _needed_clients(self) -> Iterator[str]:
         """Yield a warning if the guarantee is about something that no client does within the limits."""
@@ -314,6 +314,12 @@ class AllRuns(SearchedRuns):
             if getattr(limits, name) and name not in used:
                 limit = f"{name}={getattr(limits, name)}"
                 yield tr("No run uses `{limit}`, because the other limits are too small.", limit=limit)
+
+
+def _highest_need(fields: str, reach: Query) -> tuple[int, str]:
+    """Return the highest value that a condition needs in one of the `fields`, and the comparison: (3, "term > 2")."""
+    found = re.finditer(rf"(?:{fields}) *(==|>=|>) *(\d{{1,9}})", reach.text)
+    return max(((int(it[2]) + (it[1] == ">"), it[0]) for it in found), default=(0, ""))
 
 
 def _typed(name: str) -> str:

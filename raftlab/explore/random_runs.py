@@ -13,7 +13,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core.commands import AnyCommand, ChangeMembers, Crash, Partition, SetClock, SetLink, SetTimer
-from raftlab.core.events import InvariantBroken
+from raftlab.core.events import ClientAsked, InvariantBroken
 from raftlab.core.invariants import Checker
 from raftlab.core.model import LinkModel, Parameters, Scheduled, Workload
 from raftlab.core.origin import RANDOM_RUN
@@ -43,11 +43,13 @@ class Setting(Struct, frozen=True):
     """The setup that tests one rule: a scenario, the faults to choose from, and the guarantee to check.
 
     The sentences in `about` tell the user the settings that the result depends on.
+    `mistake` has the kind of the story's beat that first shows the mistake, and what the node should do instead.
     """
 
     scenario: Scenario
     faults: tuple[AnyCommand, ...]
     about: tuple[str, ...]
+    mistake: tuple[str, str]
     property: str = LIVENESS
 
 
@@ -62,11 +64,17 @@ def _cuts(names: tuple[str, ...]) -> tuple[SetLink, ...]:
 
 
 SETTINGS: Final = {
-    "same-timeout": Setting(_PLAIN, _CRASHES, (tr("In these runs, all nodes start at the same moment."),)),
+    "same-timeout": Setting(
+        _PLAIN,
+        _CRASHES,
+        (tr("In these runs, all nodes start at the same moment."),),
+        mistake=("elect.split", tr("Its timeout should be random.")),
+    ),
     "timeout-below-round-trip": Setting(
         replace(_PLAIN, link=LinkModel(15_000)),
         _CRASHES,
         (tr("In these runs, a message takes 15 to 20 ms. The broken rule uses election timeouts of 15 to 30 ms."),),
+        mistake=("elect.split", tr("Its timeout should be longer.")),
     ),
     "no-pre-vote": Setting(
         replace(_LED, parameters=Parameters(pre_vote=True)),
@@ -78,16 +86,19 @@ SETTINGS: Final = {
             ),
             tr("These runs use the setting `pre-vote: true`."),
         ),
+        mistake=("elect.start", tr("It should use PreVote first.")),
     ),
     "no-check-quorum": Setting(
         replace(_LED, nodes=_FOUR, parameters=Parameters(pre_vote=True, check_quorum=True)),
         _cuts(_FOUR),
         (tr("These runs use 4 nodes, `pre-vote: true` and `check-quorum: true`."),),
+        mistake=("entry.wait", tr("It should have stepped down.")),
     ),
     "listen-to-anybody": Setting(
         replace(_LED, nodes=_FOUR, parameters=Parameters(vote_heeds_leader=True)),
         (*_CRASHES, *(ChangeMembers(voters) for voters in combinations(_FOUR, 3))),
         (tr("These runs use 4 nodes and the setting `vote-heeds-leader: true`."),),
+        mistake=("down.term", tr("It should ignore this vote request.")),
     ),
     "learner-refuses-vote": Setting(
         replace(_LED, learners=("n3",), parameters=Parameters(catch_up_rounds=0)),
@@ -98,6 +109,7 @@ SETTINGS: Final = {
                 "has the leader's log."
             ),
         ),
+        mistake=("elect.no", tr("It should vote anyway.")),
     ),
     "lease-without-drift": Setting(
         replace(
@@ -121,7 +133,8 @@ SETTINGS: Final = {
                 "correct Raft fail."
             ),
         ),
-        "Linearizable Read",
+        property="Linearizable Read",
+        mistake=("broken", tr("Its lease should have ended.")),
     ),
 }
 """This table has the setup for each broken rule that depends on timing."""
@@ -166,8 +179,9 @@ class RandomRuns:
             return Result(False, False, None, None, self.progress(), limits, tuple(sentences))
         timeline, _ = self.play(found)
         if name == LIVENESS:
+            text = tr("A run breaks Liveness. At the end of this run, a client sends the commands `x=1` to `{last}`.")
             sentences = [
-                tr("A run breaks Liveness. At the end of this run, a client sends 30 commands: `x=1` to `x=30`."),
+                text.format(last=[it.text for it in timeline if isinstance(it, ClientAsked)][-1]),
                 tr("With all rules on, the cluster confirms at least 90% of these commands."),
             ]
         else:

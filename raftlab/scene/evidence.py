@@ -68,6 +68,16 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
     return Picture(tuple(rows), tuple(bars), columns, lit, longest=stage.longest)
 
 
+def double_vote_bars(timeline: Timeline, position: int, term: int) -> tuple[Bar, ...]:
+    """Return a bar for each candidate that shares a voter with another candidate of `term`. Mark this voter."""
+    votes, voters = _votes(timeline, position, term), timeline.header.nodes
+    return tuple(
+        Bar(candidate, voters, tuple(yes), term, share_of(len(yes), len(voters), "votes"), twice=twice)
+        for candidate, yes in votes.items()
+        for twice in [it for it in yes if sum(it in others for others in votes.values()) > 1][:1]
+    )
+
+
 def _end(node: Node) -> str:
     """Return the last entry of a node with its term, such as "16 (term 4)"."""
     log = node.log

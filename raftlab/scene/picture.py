@@ -16,7 +16,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PAUSED, UP, Config, original_name
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr, tr_as
-from raftlab.scene.reach import is_voter, members, runs, sides
+from raftlab.scene.reach import is_voter, members, runs, sides, unlisted_by
 from raftlab.scene.short_commands import ShortCommands
 
 if TYPE_CHECKING:
@@ -88,6 +88,7 @@ class Row(Struct, frozen=True):
         time_left: This text beside the log says when the election timer runs out, such as "40 ms".
         commit_index: If this isn't 0, the picture shows that the node knows of the commits up to this index.
         is_stopped: If true, this "crashed" node is down, but the log files show no crash.
+        unlisted_by: This leader's list of voters lacks the node, although the node's own list has it.
         group: In a lecture about a membership change, this text says whether the node is an old or a new voter.
     """
 
@@ -115,6 +116,7 @@ class Row(Struct, frozen=True):
     is_stopped: bool = False
     group: str = ""
     is_passed_candidate: bool = False
+    unlisted_by: str = ""
 
     @property
     def shown_role(self) -> str:
@@ -397,6 +399,7 @@ class Stage:
             last="" if is_shown else last, never_ran=node.never_ran, snapshot_term=log.snapshot_term or 0,
             is_role_unknown=node.role is UNKNOWN and status == "up",
             is_passed_candidate=node.role is CANDIDATE and status == "up" and role == "follower",
+            unlisted_by=unlisted_by(cluster, node),
         )  # fmt: skip
 
     def columns(self, cluster: Cluster, lit: int = 0) -> tuple[int, ...]:

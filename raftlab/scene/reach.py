@@ -96,6 +96,13 @@ def is_voter(cluster: Cluster, node: Node) -> bool:
     return any(node.name in voters_of(config) for config in lists or [common])
 
 
+def unlisted_by(cluster: Cluster, node: Node) -> str:
+    """Return a leader whose list of voters lacks `node`, although the node's own list has it. Otherwise return ""."""
+    if node.config is UNKNOWN or node.name not in voters_of(node.config) or is_voter(cluster, node):
+        return ""
+    return next((it.name for it in cluster.leaders() if node.name not in voters_of(config_of(cluster, it.name))), "")
+
+
 def groups(config: Config) -> list[tuple[str, tuple[str, ...]]]:
     """Return (name, voters) for each group that needs a majority.
 

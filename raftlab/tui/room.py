@@ -95,6 +95,7 @@ class RoomScreen(Acting):
         self._cursors: dict[str, int] = {}
         self._rows: dict[int, int] = {}
         self._saved = room.game.saved()
+        self._refusal = ""  # This text says why the last key did nothing.
 
     def compose(self) -> ComposeResult:
         yield TitleLine(id="title")
@@ -120,6 +121,7 @@ class RoomScreen(Acting):
             return
         self._save_game()
         panel, (width, height) = self.room.panel(), self.size
+        panel = replace(panel, note=self._refusal or panel.note)
         is_wide = width >= _WIDE
         if is_wide and not (panel.player or panel.options or panel.page):  # The right side would be empty.
             panel = replace(panel, text="", news="", page=paragraphs(panel.text, panel.news))
@@ -224,6 +226,8 @@ class RoomScreen(Acting):
             offers = [panel.options[self._cursors.get(panel.id, 0)]]
         if offers:
             self._take(panel, offers[0])
+        elif key == "enter" and any(it.look == "answer" for it in panel.buttons):
+            self.refused(tr("Answer first: press `1` or `2`."))
 
     def on_click(self, event: events.Click) -> None:
         panel, place = self.room.panel(), self._rows.get(event.y + self._list.top)
@@ -239,6 +243,7 @@ class RoomScreen(Acting):
             self._cursors.update(predict=0)
         elif panel.id == "won":
             self._cursors.update(experiments=0, guessing=0)
+        self._refusal = ""
         self.room.take(button)
         self._words.top = self._list.top = 0
         self.update_views()
@@ -247,7 +252,12 @@ class RoomScreen(Acting):
     # -- acting -------------------------------------------------------------------------------------------------------
 
     def hold(self) -> None:
+        self._refusal = ""
         self.room.game.hold()
+        self.update_views()
+
+    def refused(self, words: str) -> None:
+        self._refusal = f"**{words}**"  # A notification would cover the buttons.
         self.update_views()
 
     def cluster(self) -> Cluster:

@@ -35,6 +35,7 @@ _STATES: Final = {
     "last-leader": tr("{name} is the last known leader."),
     "old": tr("{name} is an old leader."),
     "learner": tr("{name} is not a voter."),
+    "unlisted": tr("{name} is a voter in its own list, but not in {leader}'s list."),
     "crashed": tr("{name} is down."),  # Not "crashed": a real node also has this status after a clean stop.
     "paused": tr("{name} is paused."),
     "new": tr("{name} has not started."),
@@ -195,6 +196,8 @@ def description(shown: Picture) -> Element:
 
 def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
     role = "learner" if row.is_learner and row.role == "follower" else row.shown_role
+    if role == "learner" and row.unlisted_by:
+        role = "unlisted"
     if row.is_pre_candidate:
         role = "pre-candidate"
     if role == "leader" and shown.is_from_log_files:
@@ -204,7 +207,7 @@ def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
     if row.is_role_unknown and role == "follower":
         role = "unknown"
     state = role if row.status == "up" else "new" if row.never_ran else row.status
-    yield _STATES[state].format(name=row.name)
+    yield _STATES[state].format(name=row.name, leader=row.unlisted_by)
     if row.is_removed:
         yield tr("{name} was removed from the cluster.", name=row.name)
     if row.term is not None and not shown.without_terms:

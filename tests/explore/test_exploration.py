@@ -489,6 +489,11 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--property linearizable-read --limit terms=1 --limit reads=1 --limit commands=0", 0, "No client sends a"),
         ("--off acknowledge-before-fsync --limit terms=1", 1, "n2 falls back to term 0."),
         ("--off read-before-own-commit --limit nodes=1 --limit restarts=1", 1, "forgets which entries"),
+        ("--off read-before-own-commit --limit nodes=1 --limit restarts=1", 1, "It should first commit an entry of"),
+        ("--limit terms=1 --reach commit==2", 0, "Your condition uses `commit==2`, so add `--limit commands=2`."),
+        ("--limit terms=1 --reach n1.last_index>2", 0, "`--limit commands=3`"),
+        ("--limit terms=1 --reach n1.commit==1", 0, "n2 learns that n1 leads term 1. n1's message to n3 is lost."),
+        ("--off acknowledge-past-message", 1, "n2 and n1 differ at entry 1. But n2 now believes that their"),
         ("--off start-from-torn-disk", 1, "n1 crashes. The crash damages its disk."),
         ("--off quorum-of-the-union", 1, "Entry 1 has both lists"),
         ("--off lease-without-drift", 1, "`clock-drift: 50%`"),
@@ -587,6 +592,13 @@ def test_the_guarantee_chooses_among_variants_that_need_clocks() -> None:
     assert "random run has broken Linearizable Read" in search.result().sentences[0]
 
 
+@pytest.mark.parametrize(("condition", "is_advised"), [("commit==2", False), ("term==2", False), ("not n1.up", True)])
+def test_smaller_steps_are_advised_only_if_no_limit_is_clearly_too_small(condition: str, *, is_advised: bool) -> None:
+    result = finished(explore(limits=Limits(terms=1, commands=1), reach=condition))
+
+    assert ("step=message" in " ".join(result.sentences)) == is_advised
+
+
 def test_a_condition_that_no_run_reaches_names_what_the_search_leaves_out() -> None:
     search = explore(limits=Limits(terms=1, restarts=1), reach="not n1.up")
     search.advance(10_000)
@@ -599,7 +611,8 @@ def test_a_condition_that_no_run_reaches_names_what_the_search_leaves_out() -> N
     ("condition", "limits"),
     [
         ("n1.term == 1 and n1.leads and n1.vote == 'n2'", []),
-        ("n1.term >= 1 and n1.last_index == 5", []),
+        ("n1.term >= 1 and n1.last_index == 5", ["commands=5"]),
+        ("n1.commit == 1 and n1.term == 0", []),
         ("n1.term > 1", ["terms=1"]),
         ("term >= 2", ["terms=1"]),
         ("n1.log_has('x=1') and n1.term == 0", []),

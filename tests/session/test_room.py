@@ -9,6 +9,7 @@ import pytest
 from raftlab.core.commands import Heal, Partition, Propose, Read, Restart, SetTimer
 from raftlab.core.errors import CommandError, RaftlabError
 from raftlab.explore import AllRuns, default_limits, explore
+from raftlab.scene.picture import Picture
 from raftlab.session.experiment import VARIANTS
 from raftlab.session.room import Room, trial
 from raftlab.session.room.content import content
@@ -696,7 +697,7 @@ def test_the_player_can_step_through_the_run_after_a_win() -> None:
     press(room, "n", "1", "left")
     assert room.game.run.player.beat == len(room.game.run.player.show.beats) - 2
     press(room, "enter")
-    assert room.panel().buttons[0].label == "Watch experiment 2 with the rule on"
+    assert room.panel().buttons[0].label == "Watch what two leaders do to the data"
 
 
 @pytest.mark.parametrize("keys", [(), ("7",), ("2", "enter")])
@@ -828,7 +829,10 @@ def test_the_same_run_with_the_rule_on_differs_and_breaks_no_guarantee(variant: 
 @pytest.mark.parametrize("secret", suspects())
 def test_after_a_win_the_experiment_goes_well_with_the_rule_on(secret: str) -> None:
     room = after_experiment(secret, str([it.finds for it in content().experiments].index(secret) + 1))
-    press(room, "n", str(suspects().index(secret) + 1), "enter")
+    press(room, "n", str(suspects().index(secret) + 1))
+    while not room.panel().buttons[0].label.endswith("with the rule on"):
+        press(room, "enter")
+    press(room, "enter")
     assert not room.panel().news
     while not room.panel().news:
         press(room, "enter")
@@ -1173,3 +1177,67 @@ def test_a_problem_in_another_experiment_counts_as_evidence() -> None:
     room.game._guess("lead-on-in-higher-term")
 
     assert "Was it a guess?" not in room.panel().text
+
+
+def last_picture(room: Room) -> Picture:
+    player = room.panel().player
+    assert player is not None
+    return player.show.act(len(player.show.beats) - 1).end
+
+
+def test_experiment_3_leads_to_experiment_2_until_the_player_has_tried_it() -> None:
+    room = after_experiment("forget-vote-at-restart", "3")
+    press(room, "enter")
+    assert room.panel().title.startswith("Experiment 2")
+    for keys in ((), ("escape", "3")):
+        press(room, *keys)
+        while not room.panel().news:
+            go_on(room)
+
+    assert room.panel().buttons[0].label == "Name the rule"
+
+
+@pytest.mark.parametrize(("secret", "key"), [("vote-twice", "2"), ("forget-vote-at-restart", "3")])
+def test_the_picture_of_two_leaders_shows_who_has_voted_for_them(secret: str, key: str) -> None:
+    bars = last_picture(after_experiment(secret, key)).bars
+
+    assert [(it.node, it.counted, it.twice) for it in bars] == [("n1", ("n1", "n2"), "n2"), ("n3", ("n3", "n2"), "n2")]
+
+
+@pytest.mark.parametrize("secret", [it for it in suspects() if content().rules[it].protects == "Election Safety"])
+def test_a_winner_can_watch_how_two_leaders_commit_different_commands(secret: str) -> None:
+    room = after_experiment(secret, str([it.finds for it in content().experiments].index(secret) + 1))
+
+    press(room, "n", str(suspects().index(secret) + 1), "enter")
+
+    assert room.panel().buttons[0].label == "Next"
+    assert room.game.run.broken == "State Machine Safety"
+    assert "has already applied" in story_of(room)[-1]
+
+
+def test_figure_8_ends_with_the_lost_committed_entry_only_if_the_rule_is_off() -> None:
+    room = at_the_end("figure-8", "2")
+    deleted = last_picture(room).deleted
+    press(room, "enter", "enter")
+
+    assert [(name, it.text, it.was_committed) for name, it in deleted] == [("n1", "x=1", True), ("n3", "x=1", True)]
+    assert not last_picture(room).deleted
+
+
+def test_a_description_says_whose_list_lacks_a_voter() -> None:
+    player = at_the_end("membership-2015", "2").panel().player
+    assert player is not None
+    shown = player.show.act(8).end
+
+    assert next(_row_in_words(shown.rows[2], shown)) == "n3 is a voter in its own list, but not in n2's list."
+
+
+@pytest.mark.parametrize(("key", "words"), [("enter", "Answer first"), ("r", "There is no crashed node")])
+async def test_a_small_terminal_says_why_a_key_does_nothing_and_covers_no_button(key: str, words: str) -> None:
+    async with showing(lambda: RoomScreen(game_with("vote-twice")), SMALL) as (app, pilot):
+        await pilot.press("3", "enter", "enter", "enter", key)
+        await pilot.pause()
+        assert all(it in words_on(app) for it in (words, "Predict", "w Raft words"))
+
+        await pilot.press("1")
+        assert words not in words_on(app)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
+from msgspec import Struct
 from msgspec.structs import replace
 
 from raftlab.core import events as e
@@ -35,6 +36,28 @@ _REQUESTS: Final = (m.RequestVote, m.AppendEntries, m.InstallSnapshot)
 _LOGS_DIFFER: Final = tr("{name} refuses {leader}'s message: their logs differ at entry {index}.")
 
 
+class _Style(Struct, frozen=True):
+    """A style says how much a story tells. The defaults are for a run that breaks a guarantee."""
+
+    has_timers: bool = True
+    tells_applying: bool = True
+    tells_every_request: bool = True  # If false, a request that changes nothing gets no beat.
+    tells_every_flying_vote: bool = False  # If false, only a vote that arrives after the last beat gets a note.
+    tells_missed_leader: bool = True  # If true, a lost message to a leader gets its note even in a full line.
+    has_details: bool = False  # If true, the story tells the small changes, and all lost or slow messages.
+
+
+_REACH: Final = _Style(has_details=True)
+"""The condition of `--reach` can ask about any part of a node."""
+_GAME: Final = _Style(
+    has_timers=False,
+    tells_applying=False,  # Otherwise players think that only followers apply entries.
+    tells_every_request=False,
+    tells_every_flying_vote=True,
+    tells_missed_leader=False,  # The picture shows why a message is lost.
+)
+
+
 def is_found(timeline: Timeline, stop: int) -> bool:
     """Return whether a search found all events before `stop`. Later events exist if the user continued the run."""
     if timeline.header.scenario != FOUND_RUN or not stop:
@@ -46,9 +69,8 @@ def is_found(timeline: Timeline, stop: int) -> bool:
 def found_beats(timeline: Timeline, stop: int) -> list[Beat]:
     """Return the beats of the events before `stop`."""
     steps = _steps(timeline, 1, stop)
-    # The condition of `--reach` can ask about any part of a node. So its story also tells the small changes.
     is_reach = timeline.header.found not in ("", *GUARANTEES)
-    beats = _told(steps, has_details=is_reach)
+    beats = _told(steps, _REACH if is_reach else _Style())
     findings = [broken for step in steps for broken in step.all(e.InvariantBroken)]
     if findings or is_reach:
         add_mistakes(steps, beats)
@@ -200,11 +222,8 @@ def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[t
 
 
 def step_beats(timeline: Timeline, start: int, stop: int) -> list[Beat]:
-    """Return beats that only say what the nodes do, and name no broken rule. Assume that no message is late.
-
-    No beat says that a follower applies entries. Otherwise readers think that the leader doesn't apply them.
-    """
-    return _told(_steps(timeline, start, stop), is_game=True)
+    """Return beats for the game. They only say what the nodes do, and name no broken rule."""
+    return _told(_steps(timeline, start, stop), _GAME)
 
 
 def _steps(timeline: Timeline, first: int, stop: int) -> list[NodeStep]:
@@ -215,20 +234,19 @@ def _steps(timeline: Timeline, first: int, stop: int) -> list[NodeStep]:
     return [step for step in steps if not isinstance(step.events[0], e.MessageDropped)]
 
 
-def _told(steps: list[NodeStep], *, is_game: bool = False, has_details: bool = False) -> list[Beat]:
+def _told(steps: list[NodeStep], style: _Style) -> list[Beat]:
     beats: list[Beat] = []
     for step in steps:
-        _tell(step, beats, is_game=is_game, has_details=has_details)
+        _tell(step, beats, style)
     for beat in beats:
         missing = beat.facts.get("missing", ())
         # Without one of these notes, the story can be false. So keep them all, but say each note only once.
         notes = list(dict.fromkeys(beat.facts["notes"]))
-        if beat.facts.get("misses_leader"):  # Otherwise the reader wonders why the old leader doesn't step down.
-            notes.append(missing[0])
-        # In a found run, the next beats show what a vote does. So only a vote that comes after them needs a note.
-        votes = _votes_on_their_way(beat, steps, beat.at_us if is_game else beats[-1].at_us)
+        if style.tells_missed_leader and beat.facts.get("misses_leader"):
+            notes.append(missing[0])  # Otherwise the reader wonders why the old leader doesn't step down.
+        votes = _votes_on_their_way(beat, steps, beat.at_us if style.tells_every_flying_vote else beats[-1].at_us)
         for note in [it for it in (*missing, *votes) if it not in notes]:
-            if not notes or cells(tight(sentences(*notes, note))) <= LONGEST_REASON:
+            if style.has_details or not notes or cells(tight(sentences(*notes, note))) <= LONGEST_REASON:
                 notes.append(note)
         # Lost messages come last. Otherwise "The votes haven't arrived yet" seems to be about a lost message.
         beat.reason = tight(sentences(*sorted(notes, key=lambda note: note in missing)))
@@ -244,31 +262,30 @@ def _votes_on_their_way(beat: Beat, steps: list[NodeStep], at_us: int) -> Iterat
         yield one if len(voters) == 1 else tr("The votes haven't arrived yet.")
 
 
-def _tell(step: NodeStep, beats: list[Beat], *, is_game: bool, has_details: bool) -> None:
+def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
     """Add the beats of a step to `beats`. If the step receives a message from the last beat, extend that beat."""
     first = step.events[0]
     if not isinstance(first, e.MessageReceived):
-        words = _own_step(step, has_timers=not is_game)
+        words = _own_step(step, has_timers=style.has_timers)
         if words:
             sends, leaders = range(step.start, step.last + 1), step.timeline.state(step.start).leaders()
-            if step.all(e.ClientAsked) and not is_game:
+            if step.all(e.ClientAsked):
                 words = (words[0], *_old_leader(step.before, leaders), *words[1:])
-            # In the game, the picture shows why a message is lost.
-            misses_leader = not is_game and any(it.name in step.loses_messages_to() for it in leaders)
+            misses_leader = any(it.name in step.loses_messages_to() for it in leaders)
             beats.append(step.beat(*words, missing=list(_missing(step)), sends=sends, misses_leader=misses_leader))
     else:
-        effects, cause = _effects(step, tells_applying=not is_game), first.cause or 0
-        notes = [*effects, *(_details(step, first.sender) if has_details else ())]
+        effects, cause = _effects(step, tells_applying=style.tells_applying), first.cause or 0
+        notes = [*effects, *(_details(step, first.sender) if style.has_details else ())]
         is_copy = isinstance(step.timeline.event(cause), e.MessageDuplicated)
-        if is_game and (conflict := _conflict(step, first)):
+        if conflict := _conflict(step, first):
             sentence, why = conflict
             beats.append(step.beat(sentence, *(it for it in notes if it != sentence), why, arrivals=[step.start]))
         elif beats and cause in beats[-1].facts.get("sends", ()) and not is_copy and not step.leads_on():
             beats[-1].position, beats[-1].at_us = step.last, step.at_us
             beats[-1].facts["arrivals"].append(step.start)
             beats[-1].facts["notes"] += notes
-        elif notes or is_copy or (isinstance(first.message, _REQUESTS) and not is_game):
-            is_late = not is_game and step.at_us - step.timeline.event(cause).at_us > _LATE_US
+        elif notes or is_copy or (isinstance(first.message, _REQUESTS) and style.tells_every_request):
+            is_late = step.at_us - step.timeline.event(cause).at_us > _LATE_US
             sentence = _arrival(step, first, is_copy=is_copy, is_late=is_late)
             if is_late and isinstance(first.message, m.AppendEntries) and first.message.entries:
                 notes.insert(0, tr("This message has only {entries}.", entries=_named(first.message.entries)))
@@ -278,7 +295,7 @@ def _tell(step: NodeStep, beats: list[Beat], *, is_game: bool, has_details: bool
             beats.append(step.beat(sentence, *notes, arrivals=[step.start]))
     beats += _results(step)
     sent = step.all(e.MessageSent) if beats and beats[-1].kind == "elect.win" and step.all(e.BecameLeader) else []
-    if sent and not is_game and all(is_heartbeat(it.message) and it.fate != "deliver" for it in sent):
+    if sent and all(is_heartbeat(it.message) and it.fate != "deliver" for it in sent):
         beats[-1].facts["missing"] = [tr("Its heartbeats are lost.")]
 
 
@@ -544,10 +561,10 @@ def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
             log = step.timeline.state(step.start).nodes[it.peer].log
             if it.match_index > log.snapshot_index and log.term_at(it.match_index) != new.log.term_at(it.match_index):
                 yield tr(
-                    "{name} now wrongly believes that {peer}'s log matches its own up to entry {match_index}.",
+                    "{name} and {peer} differ at entry {index}. But {name} now believes that their logs match there.",
                     peer=it.peer,
                     name=name,
-                    match_index=it.match_index,
+                    index=it.match_index,
                 )
         return
     if deleted := _deleted(step):
@@ -563,7 +580,7 @@ def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
         entry = message.entries[-1]
         if new.log.term_at(entry.index) == entry.term and new.log.entry(entry.index) not in (entry, None):
             yield tr(
-                "{name} confirms entry {index}, but {name} has a different command in this entry.",
+                "{name} confirms entry {index}, because the terms match. But {name} has a different command there.",
                 name=name,
                 index=entry.index,
             )

@@ -23,21 +23,13 @@ Played = tuple["Node", list[e.Event]]
 """A replayed step gives the node's new state and the events of the step."""
 
 _VARIANTS: Final = {variant.id: variant for rule in RULES for variant in rule.variants}
-_ABOUT_TIMING: Final = {
-    "same-timeout": ("elect.split", tr("Its timeout should be random.")),
-    "timeout-below-round-trip": ("elect.split", tr("Its timeout should be longer.")),
-    "no-pre-vote": ("elect.start", tr("It should use PreVote first.")),
-    "no-check-quorum": ("entry.wait", tr("It should have stepped down.")),
-    "listen-to-anybody": ("down.term", tr("It should ignore this vote request.")),
-    "learner-refuses-vote": ("elect.no", tr("It should vote anyway.")),
-    "lease-without-drift": ("broken", tr("Its lease should have ended.")),
-}
-"""In the random run for each of these variants, the first beat of this kind shows the mistake."""
 
 
 def add_timing_mistake(beats: list[Beat], variant: str) -> None:
     """Add a "makes a mistake" beat to the story of a random run that a search has found for one variant."""
-    kind, correction = _ABOUT_TIMING.get(variant, ("", ""))
+    from raftlab.explore.random_runs import SETTINGS  # We import this late, because other stories need no search.
+
+    kind, correction = SETTINGS[variant].mistake if variant in SETTINGS else ("", "")
     for beat in [it for it in beats if it.kind == kind][:1]:
         name = beat.facts["nodes"][0] if kind == "elect.no" else beat.facts["node"]
         mistake = _beat(beat, name, _corrected(name, correction), variant)
@@ -114,6 +106,7 @@ def _correction(step: NodeStep, right: Node, correct: list[e.Event]) -> str:
         (node.commit_index > right.commit_index, tr("It should not commit entry {index}.", index=node.commit_index)),
         (bool(extra & {e.EntryAppended, e.EntriesAppended}), tr("It should store nothing.")),
         (e.ReadAnswered in extra, tr("It should not answer yet.")),
+        (e.ReadAnswered in real and e.CommitAdvanced in missing, tr("It should first commit an entry of its term.")),
         (_confirmed(step.events) > _confirmed(correct), tr("It should confirm fewer entries.")),
         (_applies_twice(step), tr("It should skip the second copy.")),
     )

@@ -69,7 +69,8 @@ class Experiment(Struct, frozen=True, eq=False):
     the player sees `answer`. `purposes` says what a move is for, and `about` explains the whole experiment.
     In the first hint, `symptom` can replace the general symptom of the guarantee. `harm` can replace its harm.
     Before the last move, the player answers the question in `predict`. `is_yes` is the right answer.
-    If two rules can make the experiment go wrong in the same way, `doubt` says how to tell them apart.
+    If two rules can make the experiment go wrong in the same way, `compare_with` numbers the experiment that tells them
+    apart. If the experiment ends with two leaders in one term, the moves in `damage` show why this is bad.
     The game does the moves of the `preparation` before the player begins.
     """
 
@@ -83,7 +84,8 @@ class Experiment(Struct, frozen=True, eq=False):
     about: str = ""
     symptom: str = ""
     harm: str = ""
-    doubt: str = ""
+    compare_with: int = 0
+    damage: tuple[str, ...] = ()
     predict: str = ""
     is_yes: bool = False
     purposes: dict[str, str] = {}
@@ -124,7 +126,7 @@ def content() -> Content:
     """Load break-raft.yaml, and translate its texts."""
     found = msgspec.yaml.decode(data_path("lessons", "break-raft.yaml").read_bytes())
     of_rules = ("title", "sentence", "why", "with_rule", "mistake", "goes_on", "on_note")
-    texts = (*of_rules, "about", "question", "hint", "answer", "symptom", "harm", "doubt", "predict")
+    texts = (*of_rules, "about", "question", "hint", "answer", "symptom", "harm", "predict")
     stages = [stage for it in found["experiments"] for stage in it.get("preparation", ())]
     for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"], *found["safe"], *stages):
         item |= {key: tr(item[key]) for key in texts if key in item}

@@ -6,6 +6,8 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Final, Literal
 
+from msgspec.structs import replace
+
 from raftlab.core.commands import AnyCommand, Crash, Heal, Partition, Propose, Read, Restart, SetTimer
 from raftlab.core.errors import CommandError
 from raftlab.core.model import Cluster
@@ -144,7 +146,7 @@ class Game:
         return moves[len(given) :] if moves and [it for _, it in moves[: len(given)]] == given else None
 
     def _try(self, experiment: Experiment) -> None:
-        preparation = [command for _, command in moves_of(experiment)[: len(experiment.prepared_moves)]]
+        preparation = _commands(experiment)[: len(experiment.prepared_moves)]
         self._experiment, self.run = experiment, SecretRun(self._secret, preparation, experiment)
         self._verdict = ""  # This text says whether the player's prediction was right.
         self._show(self._running)
@@ -190,6 +192,13 @@ class Game:
             self.run = _whole_run(variant, experiment)
             self.run.player.go(0)
             self._show(self._proof)
+
+    def _watch_damage(self) -> None:
+        experiment = _experiment_for(self._secret)[1]
+        commands = _commands(experiment, *experiment.damage)
+        self.run = SecretRun(self._secret, commands, experiment, only="State Machine Safety")  # not for people
+        # The shorter run has the same beats, and then one beat that names the broken guarantee.
+        self.run.player.go(len(_whole_run(self._secret, experiment).player.show.beats) - 2)
 
     def _switch_on(self) -> None:
         experiment = _experiment_for(self._secret)[1]
@@ -258,58 +267,64 @@ class Game:
         )
 
     def _running(self) -> Panel:
-        player, left, news = self.run.player, self._moves_left(), ""
+        player, left = self.run.player, self._moves_left()
         experiment = _OWN if left is None else self._experiment
-        guess, text, about = self._guess_button(), experiment.question, experiment.about
+        text = experiment.question
         if experiment is not self._experiment:
             text = tr(
                 'Your steps now differ from experiment {number}. To go back, use "Undo step".',
                 number=content().experiments.index(self._experiment) + 1,
             )
-        has_verdict = self.run.broken or left == []
-        if not (has_ended(player) if has_verdict else is_last(player)):
-            buttons = [_next_button(player), guess]
-        elif self.run.broken:
-            stop = tr("The experiment stops at the first problem.")
-            if command := self.run.uncopied:
-                stop = tr(
-                    "The experiment stops at the first problem, before another node stores `{text}`.", text=command
-                )
-            if experiment is not _OWN and content().rules[experiment.finds].protects != self.run.broken:
-                stop = tr("We didn't expect this problem here. The experiment stops before it can answer its question.")
-            question = experiment.doubt or tr("Which node made a mistake? You can go back and look.")
-            news = paragraphs(_explained(self.run.broken, experiment), "" if self._news else sentences(stop, question))
-            buttons = [Button(guess.label, guess.then, "enter n")]
-        elif left and len(left) == 1 and not self._verdict:
-            text = tr("**Predict:** {question}", question=experiment.predict)
-            yes, no = (partial(self._predict, is_yes=it) for it in (True, False))
-            buttons = [Button(tr("Yes"), yes, "1", look="answer"), Button(tr("No"), no, "2", look="answer"), guess]
+        panel = Panel("running", _numbered(experiment), text, note=experiment.about, can_act=not self.run.broken)
+        is_over = self.run.broken or left == []
+        if not (has_ended(player) if is_over else is_last(player)):
+            panel = replace(panel, buttons=[_next_button(player)])
+        elif is_over:
+            panel = self._with_result(panel, experiment)
         elif left:
-            about = experiment.purposes.get(experiment.moves[-len(left)], about)
-            if len(left) == 1:
-                about = sentences(self._verdict, about, tr("Now watch whether these nodes do the same."))
-            buttons = [Button(left[0][0], partial(self.give, left[0][1]), "enter"), guess]
-        elif left is None:
-            buttons = [guess]
-        else:
-            news = tr("**Nothing went wrong.** {answer}", answer=experiment.answer)
-            buttons = [Button(tr("Try another experiment"), self._back_button().then, "enter"), guess]
+            panel = self._with_next_move(panel, left)
+        buttons = list(panel.buttons)
+        if not any("n" in it.key.split() for it in buttons):
+            buttons.append(self._guess_button())
         if len(self.run.commands) > len(self._experiment.prepared_moves):
             buttons += [self._previous_button(), Button(tr("Undo step"), self._undo, "u")]
         elif player.beat:
             buttons.append(self._previous_button())
         buttons += [self._hint_button(), self._back_button()]
-        return Panel(
-            "running",
-            _numbered(experiment),
-            text,
-            paragraphs(news, self._news),
-            buttons,
-            player=player,
-            can_act=not self.run.broken,
-            note="" if news or self._news else about,
-            look="plain" if not news else "bad" if self.run.broken else "good",
-        )
+        news = paragraphs(panel.news, self._news)
+        return replace(panel, buttons=buttons, news=news, note="" if news else panel.note, player=player)
+
+    def _with_next_move(self, panel: Panel, left: list[tuple[str, AnyCommand]]) -> Panel:
+        """Add the button for the next move. Before the last move, first ask for a prediction."""
+        experiment, (label, command) = self._experiment, left[0]
+        if len(left) == 1 and not self._verdict:
+            yes, no = (partial(self._predict, is_yes=it) for it in (True, False))
+            buttons = [Button(tr("Yes"), yes, "1", look="answer"), Button(tr("No"), no, "2", look="answer")]
+            return replace(panel, text=tr("**Predict:** {question}", question=experiment.predict), buttons=buttons)
+        note = experiment.purposes.get(experiment.moves[-len(left)], "")
+        if len(left) == 1:
+            note = sentences(self._verdict, note, tr("Now watch whether these nodes do the same."))
+        return replace(panel, note=note, buttons=[Button(label, partial(self.give, command), "enter")])
+
+    def _with_result(self, panel: Panel, experiment: Experiment) -> Panel:
+        """Add how the experiment has ended, and the button for what the player should do next."""
+        if not self.run.broken:
+            news = tr("**Nothing went wrong.** {answer}", answer=experiment.answer)
+            main = Button(tr("Try another experiment"), self._back_button().then, "enter")
+            return replace(panel, news=news, buttons=[main], look="good")
+        stop = tr("The experiment stops at the first problem.")
+        if command := self.run.uncopied:
+            stop = tr("The experiment stops at the first problem, before another node stores `{text}`.", text=command)
+        if experiment is not _OWN and content().rules[experiment.finds].protects != self.run.broken:
+            stop = tr("We didn't expect this problem here. The experiment stops before it can answer its question.")
+        advice = sentences(stop, tr("Which node made a mistake? You can go back and look."))
+        main = replace(self._guess_button(), key="enter n")
+        if number := experiment.compare_with:
+            advice = tr("Two rules can cause this problem. Experiment {number} tells them apart.", number=number)
+            if (other := content().experiments[number - 1]) not in self._results:
+                main = Button(tr("Try experiment {number}", number=number), partial(self._try, other), "enter")
+        news = paragraphs(_explained(self.run.broken, experiment), "" if self._news else advice)
+        return replace(panel, news=news, buttons=[main], look="bad")
 
     def _guessing(self, before: Callable[[], Panel]) -> Panel:
         options = []
@@ -351,10 +366,15 @@ class Game:
         rule, (number, experiment) = content().rules[self._secret], _experiment_for(self._secret)
         player = self.run.player
         main = Button(tr("Watch experiment {number} with the rule on", number=number), self._switch_on, "enter")
+        shows_damage = experiment.damage and self.run.commands == _commands(experiment, *experiment.damage)
         if not is_last(player):
             main = _next_button(player)
-        if self.run.commands == [command for _, command in moves_of(experiment)]:
+        elif experiment.damage and not shows_damage:
+            main = Button(tr("Watch what two leaders do to the data"), self._watch_damage, "enter")
+        if self.run.commands == _commands(experiment):
             picture = tr("The picture shows experiment {number}.", number=number)
+        elif shows_damage:
+            picture = tr("Experiment {number} goes on, and each leader gets a command.", number=number)
         else:
             picture = tr("The picture shows the last run in which something went wrong.")
         return Panel(
@@ -412,8 +432,12 @@ def _numbered(experiment: Experiment) -> str:
     return tr("Experiment {number}: {title}", number=number, title=experiment.title)
 
 
+def _commands(experiment: Experiment, *more_moves: str) -> list[AnyCommand]:
+    return [command for _, command in moves_of(replace(experiment, moves=experiment.moves + more_moves))]
+
+
 def _whole_run(variant: str, experiment: Experiment) -> SecretRun:
-    return SecretRun(variant, [command for _, command in moves_of(experiment)], experiment)
+    return SecretRun(variant, _commands(experiment), experiment)
 
 
 def _experiment_for(variant: str) -> tuple[int, Experiment]:

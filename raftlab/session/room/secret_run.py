@@ -15,6 +15,7 @@ from raftlab.core.settings import LinkModel, Parameters
 from raftlab.explore import GUARANTEES
 from raftlab.language import tr
 from raftlab.scene.acts import Act
+from raftlab.scene.evidence import double_vote_bars
 from raftlab.scene.scene import Show
 from raftlab.scene.story import Beat
 from raftlab.scene.story.found import broken_beat, step_beats
@@ -44,12 +45,15 @@ class SecretRun:
     `player` starts at the last command. `broken` names the first broken guarantee, or is "".
     If the run has stopped when only the leader had stored the last command, `uncopied` has this command's text.
     The commands must begin with the preparation of the `experiment`. Each of its stages gets only one beat.
+    The run stops at the first broken guarantee. If `only` names a guarantee, the run ignores all others.
 
     Raises:
         CommandError: the last command isn't possible.
     """
 
-    def __init__(self, variant: str, commands: list[AnyCommand], experiment: Experiment | None = None) -> None:
+    def __init__(
+        self, variant: str, commands: list[AnyCommand], experiment: Experiment | None = None, only: str = ""
+    ) -> None:
         if len(commands) > MOST_COMMANDS:
             raise CommandError(
                 tr(
@@ -59,7 +63,7 @@ class SecretRun:
             )
         self.commands, self.broken, self.uncopied = commands, "", ""
         lane = Lane.begin(replace(_CLUSTER, off=(variant,) if variant else ()))
-        timeline, start = lane.timeline, 0
+        timeline, start, checked = lane.timeline, 0, [only] if only else list(GUARANTEES)
         beats, numbered = [], enumerate(commands, 1)
         for stage in (experiment and experiment.preparation) or [_NO_PREPARATION]:
             for number, command in islice(numbered, len(stage.moves)):
@@ -69,7 +73,7 @@ class SecretRun:
             start = len(timeline)
             _give(lane, command, number * _TURN_US)
             events = enumerate(timeline.events(start), start)
-            broken = [(at, it) for at, it in events if isinstance(it, InvariantBroken) and it.invariant in GUARANTEES]
+            broken = [(at, it) for at, it in events if isinstance(it, InvariantBroken) and it.invariant in checked]
             stop = broken[0][0] + 1 if broken else len(timeline)
             told = step_beats(timeline, start, stop)
             if len(told) == 1:  # A win would have its own beat.
@@ -81,11 +85,14 @@ class SecretRun:
                 at, it = broken[0]
                 self.broken, self.uncopied = it.invariant, _uncopied(command, timeline.events(start, stop))
                 beats.append(broken_beat(timeline, at, it))
+                if it.invariant == "Election Safety":  # not for people
+                    term = timeline.state(at).nodes[str(it.node)].current_term
+                    beats[-1].facts["bars"] = double_vote_bars(timeline, at, term)
                 break
         for beat in beats:  # The reason says what the receivers do, so it must not appear before the messages arrive.
             beat.facts["reason_waits"] = bool(beat.facts.get("arrivals"))
         show = Show(timeline, beats=beats)
-        show.add_detail(_without_pale_nodes)
+        show.add_detail(_for_players)
         self.player = Player(lane, show)
         self.player.go(max(0, sum(it.position < start for it in beats) - 1))
         if start:
@@ -115,9 +122,10 @@ def _uncopied(command: AnyCommand, events: list[Event]) -> str:
     return command.text if isinstance(command, Propose) and storing == {command.node} else ""
 
 
-def _without_pale_nodes(act: Act, *_: object) -> Act:
-    """Return the act with all nodes in their full colours. A player could take a pale node for a crashed node."""
-    return replace(act, start=act.start.without_pale_nodes(), end=act.end.without_pale_nodes())
+def _for_players(act: Act, beat: Beat, _: object) -> Act:
+    """Return the act with the beat's own bars, and without pale nodes. Players take a pale node for a crashed one."""
+    end = replace(act.end, bars=beat.facts.get("bars") or act.end.bars)
+    return replace(act, start=act.start.without_pale_nodes(), end=end.without_pale_nodes())
 
 
 def _beat(lane: Lane, sentence: str, reason: str = "") -> Beat:

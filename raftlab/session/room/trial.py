@@ -6,11 +6,16 @@ from functools import partial
 from time import monotonic
 from typing import Final
 
+from msgspec.structs import replace
+
 from raftlab.explore import AllRuns, Exploration, Result, default_limits, explore, needs_clocks
 from raftlab.explore.result import ABOUT_STATES
 from raftlab.explore.two_runs import two_runs, without_mistake
 from raftlab.language import sentences, shown, tr
+from raftlab.scene.acts import Act
+from raftlab.scene.picture import Picture
 from raftlab.scene.scene import Show
+from raftlab.scene.story import Beat
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.session.room.content import content, harm_of
@@ -64,6 +69,7 @@ class Trial:
         if self._rule.goes_on:
             won = [beat for beat in bad.show.beats if beat.kind.endswith(".win")][-1]
             won.reason = sentences(won.reason, self._rule.goes_on)
+            bad.show.add_detail(partial(_with_lost_entries, bad.show.act(bad.show.beats.index(won)).end))
         for beat in bad.show.beats:
             if beat.kind == "found.mistake":
                 beat.reason = self._rule.mistake or beat.reason
@@ -201,6 +207,16 @@ class Trial:
         return paragraphs(
             sentences(prediction, verdict), sentences(tr("**This run shows a different problem.**"), symptom, name)
         )
+
+
+def _with_lost_entries(earlier: Picture, act: Act, beat: Beat, _: object) -> Act:
+    """In the last beat, cross out each committed entry of the `earlier` picture that its node has deleted."""
+    if beat.kind != "broken":
+        return act
+    kept = {(row.name, it.index, it.term) for row in act.end.rows for it in row.log}
+    committed = ((row.name, it) for row in earlier.rows for it in row.log if it.state == "committed")
+    lost = tuple((name, it.crossed_out()) for name, it in committed if (name, it.index, it.term) not in kept)
+    return replace(act, end=replace(act.end, deleted=lost))
 
 
 def _not_tried(search: Exploration) -> str:
