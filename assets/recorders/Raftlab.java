@@ -134,7 +134,8 @@ public final class Raftlab {
     }
 
     private static String name(Object node) {
-        return node == null ? "null" : quoted(join(node instanceof Number ? "S" : "", node));
+        if (node == null || node.toString().equals("-1")) return "null";
+        return quoted(join(node instanceof Number ? "S" : "", node));
     }
 
     private static String quoted(String text) {

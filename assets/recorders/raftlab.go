@@ -14,7 +14,7 @@ package raft
 //	}
 //
 // If log[0] is a real entry, write Last: len(rf.log), and use rf.log[i-1]. If it has index 0, add 1 to Commit.
-// Optional: if you have rf.killed(), add Down: rf.killed(). Then raftlab shows when a node crashes.
+// If your tests crash nodes, add Down: rf.killed(). Then raftlab ignores what a node does after its crash.
 //
 // 2. Change three lines:
 //
@@ -167,8 +167,12 @@ func (m *RaftlabMutex) write() {
 	if m.saved != nil {
 		unsaved = fmt.Sprint(line.unsaved)
 	}
-	fmt.Fprintf(raftlabFile, `{"t":%.6f,"n":%d,"node":"S%d","boot":%d,"term":%d,"role":"%v","vote":"S%v","commit":%d,`+
+	vote := fmt.Sprintf(`"S%v"`, line.vote)
+	if vote == `"S-1"` || vote == `"S<nil>"` {
+		vote = "null"
+	}
+	fmt.Fprintf(raftlabFile, `{"t":%.6f,"n":%d,"node":"S%d","boot":%d,"term":%d,"role":"%v","vote":%s,"commit":%d,`+
 		`"first":%d,"before":%d,"last":%d,"down":%t,"unsaved":%s,"log":%s}`+"\n",
-		float64(time.Now().UnixNano())/1e9, atomic.AddInt64(&raftlabLines, 1), s.Node, m.boot, s.Term, s.Role, line.vote, s.Commit,
+		float64(time.Now().UnixNano())/1e9, atomic.AddInt64(&raftlabLines, 1), s.Node, m.boot, s.Term, s.Role, vote, s.Commit,
 		line.first, s.Before, s.Last, s.Down, unsaved, log)
 }

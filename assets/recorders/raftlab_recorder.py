@@ -90,4 +90,4 @@ class Record:
 
 
 def _name(node):
-    return None if node is None else f"S{node}" if str(node).isdigit() else str(node)
+    return None if node in (None, -1) else f"S{node}" if str(node).isdigit() else str(node)

@@ -206,7 +206,8 @@ def _print(groups: dict[str, list[Run]], pages: list[str]) -> None:
     if only_failed:
         print_failure(shown)
     if shown.answer:
-        print_answer(shown.answer)
+        is_only_recording = not shown.result and sum(map(len, groups.values())) == 1
+        print_answer(shown.answer, with_facts=shown.failed or is_only_recording)
     files = shown.answer.files if shown.answer else ()
     if files and shown.went_wrong and not shown.first:
         say(tr("To see it: {command}", command=shlex.join(["raftlab", "debug", *files])))

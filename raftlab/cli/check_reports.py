@@ -25,6 +25,10 @@ A teacher's script might write such a file in advance, in case the tests never e
 """
 _EVENTS_BEFORE: Final = 60
 """A page shows this many events before the broken rule."""
+_DASHED: Final = tr(
+    "In the pictures, an entry is dashed if its index is above the node's commit index. A crashed node is drawn with "
+    "its last commit index. A restart can reset the commit index."
+)
 
 
 def _test_words(runs: list[Run]) -> str:
@@ -74,17 +78,15 @@ def _explanation(run: Run) -> list[tuple[str, str]]:
     parts = [("p", run.error)]
     if first := run.first:
         rule = first.rule
-        proof = []
-        for step in first.steps:
-            *start, role = step_cells(step)
-            proof.append("   ".join((*start, padded(role, 9), step.text)))
+        proof = ("  ".join(step_cells(it)) + "\n" + it.text for it in first.steps)
         parts += [
             ("h1", shown(first.text)),
             ("p", rule_text(first)),
-            ("pre", "\n".join(proof)),
+            ("pre", "\n\n".join(proof)),
             ("p", sentences(rule.look_at, rule.advice)),
         ]
-    parts += [("p", it) for it in (run.answer.notes if run.answer else ())]
+    if run.answer:
+        parts += [("p", it) for it in (run.answer.facts if run.failed else "", *run.answer.notes)]
     if run.result == "timeout":
         parts.append(("p", tr("The test didn't end in time, so raftlab stopped it.")))
     return [it for it in (*parts, ("pre", run.output if run.failed else "")) if it[1]]
@@ -157,6 +159,8 @@ def _write_page(task: tuple[Path, str, list[Run]]) -> None:
         timeline = open_traces(run.answer.files).timeline
         stop = run.first.event + 1 if run.first else run.answer.events
         show = Show(timeline, start=max(0, stop - _EVENTS_BEFORE), stop=stop)
+        if any(it.log.last_index for it in timeline.state(stop - 1).nodes.values()):
+            text += f"<p><small>{_DASHED}</small></p>"
         text = page(show, student, report=text, opens_at_end=bool(run.first))
     else:
         text = text_page(student, text)

@@ -19,8 +19,8 @@ if TYPE_CHECKING:
     from raftlab.own_raft.answer import Answer, Finding, Step
 
 
-def print_answer(answer: Answer) -> None:
-    """Print the first broken rule with its proof and advice. Then print the extra hints in `answer.notes`."""
+def print_answer(answer: Answer, with_facts: bool) -> None:
+    """Print the first broken rule with its proof and advice. Then print the facts and the extra hints."""
     if first := answer.first:
         rule = first.rule
         _paragraph(shown(first.text), bold=True)
@@ -38,7 +38,7 @@ def print_answer(answer: Answer) -> None:
             _print_votes(first, len(answer.nodes))
         _paragraph(sentences(rule.look_at, rule.advice))
         say()
-    for note in answer.notes:
+    for note in filter(None, (answer.facts if with_facts else "", *answer.notes)):
         _paragraph(note)
         say()
     if first:

@@ -8,8 +8,9 @@ from raftlab.core.events import InvariantBroken
 from raftlab.core.times import format_clock
 from raftlab.diagnose.answer import Diagnosis, Finding, Step
 from raftlab.diagnose.playbook import Action
-from raftlab.language import shown, tr
+from raftlab.language import sentences, shown, tr
 from raftlab.own_raft import timers
+from raftlab.own_raft.facts import facts
 from raftlab.own_raft.rules import RULES
 
 if TYPE_CHECKING:
@@ -53,7 +54,9 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
         return found("timer-not-reset", timers.HEADLINE, unrest.effect, unrest.steps, unrest.steps[1][0], action)
     if not timeline.postings("BecameLeader"):
         return Diagnosis(None, tr("raftlab finds no broken rule in this recording, but no node becomes the leader."))
-    return Diagnosis(True, tr("raftlab finds no broken rule in this recording."))
+    logs = {name: it.log for name, it in timeline.state(len(timeline) - 1).nodes.items()}
+    summary = facts(list(timeline.events(0, len(timeline))), logs)
+    return Diagnosis(True, sentences(tr("raftlab finds no broken rule in this recording."), summary))
 
 
 def _sentence(text: str) -> str:

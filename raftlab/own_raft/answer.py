@@ -17,6 +17,7 @@ from raftlab.importers.imported import without_collector
 from raftlab.importers.source import Source
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft import timers
+from raftlab.own_raft.facts import facts
 from raftlab.own_raft.reader import trace_of
 from raftlab.own_raft.recording import Recording, read_recording
 from raftlab.own_raft.rules import RULES, RuleTexts
@@ -77,7 +78,10 @@ class Finding(Struct, frozen=True):
 
 
 class Answer(Struct, frozen=True):
-    """The result for one cluster. `broken` lists each broken rule once, earliest first. `notes` has extra hints."""
+    """The result for one cluster. `broken` lists each broken rule once, earliest first. `notes` has extra hints.
+
+    If no rule is broken, `facts` says how far the cluster got. `has_unrest` means that elections disturb the leaders.
+    """
 
     files: tuple[str, ...]
     lines: int
@@ -86,6 +90,8 @@ class Answer(Struct, frozen=True):
     broken: tuple[Finding, ...]
     notes: tuple[str, ...]
     clusters: int = 1
+    facts: str = ""
+    has_unrest: bool = False
 
     @property
     def file(self) -> str:
@@ -111,8 +117,18 @@ def check(*paths: Path | str) -> Answer:
     positions = ((at, it) for at, it in enumerate(trace.events) if type(it) is InvariantBroken)
     broken = tuple(_finding(it, *next(positions), recording) for it in recording.violations)
     lines = sum(it.lines for it in recording.files)
-    notes = _notes(recording, trace)
-    return Answer(tuple(recording.texts), lines, len(trace.events), recording.nodes, broken, notes, recording.clusters)
+    unrest = timers.find_unrest(trace.events) if recording.has_clock and not broken else None
+    return Answer(
+        tuple(recording.texts),
+        lines,
+        len(trace.events),
+        recording.nodes,
+        broken,
+        _notes(recording, _timer_hints(unrest, trace) if unrest else ()),
+        recording.clusters,
+        "" if broken else facts(trace.events, {it.node: it.log for it in recording.states}),
+        unrest is not None,
+    )
 
 
 def check_all(paths: Sequence[Path | str]) -> list[Answer]:
@@ -130,7 +146,21 @@ def is_one_cluster(answers: Sequence[Answer | None]) -> bool:
     return len({it.nodes for it in answers if it and len(it.nodes) == 1}) == len(answers) > 1
 
 
-def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
+def _timer_hints(unrest: timers.Unrest, trace: Imported) -> tuple[str, ...]:
+    (won, _), (asked, _), _ = unrest.steps
+    origin = trace.origins[asked]
+    assert origin is not None
+    example = tr(
+        "For example, at {file}:{line}, {node} starts an election while {leader} is the leader.",
+        file=Path(origin.file).name,
+        line=origin.line,
+        node=trace.events[asked].node,
+        leader=trace.events[won].node,
+    )
+    return sentences(timers.HEADLINE, unrest.effect), example, sentences(timers.LOOK_AT, timers.ADVICE)
+
+
+def _notes(recording: Recording, timer_hints: tuple[str, ...]) -> tuple[str, ...]:
     notes = [text for claim, text in _UNCHECKED.items() if claim not in recording.claims][:1]
     if recording.violations and notes == [_UNCHECKED[Claim.MAJORITIES]]:
         notes = []
@@ -163,8 +193,7 @@ def _notes(recording: Recording, trace: Imported) -> tuple[str, ...]:
                 line=recording.states[0].line,
             )
         )
-    if recording.has_clock and not recording.violations and (unrest := timers.find_unrest(trace.events)):
-        notes += [sentences(timers.HEADLINE, unrest.effect), sentences(timers.LOOK_AT, timers.ADVICE)]
+    notes += timer_hints
     if Claim.SAVES not in recording.claims and not recording.violations:
         notes.append(
             tr(
@@ -194,6 +223,14 @@ def _other_causes(first: Violation, recording: Recording) -> Iterator[str]:
         yield tr(
             "If your test restarts {node} here, raftlab has missed the restart. Start the recorder again each time a "
             "node starts.",
+            node=state.node,
+        )
+    lost = {"Persistent State": state.previous, "Saved Before Seen": state}.get(first.invariant)
+    if lost and next((it.restarted for it in states if it.previous is lost), False):
+        yield tr(
+            "The recording doesn't show when {node} crashes. A crashed node can still run for a moment, but can't "
+            "save its changes. To rule out this cause, record the field `down` and check again. "
+            "docs/own-raft.md explains how.",
             node=state.node,
         )
     earlier = takewhile(lambda it: it is not state, states)

@@ -50,7 +50,8 @@ class Run(Struct):
     @property
     def went_wrong(self) -> bool:
         """Return whether the run shows a problem. raftlab keeps the files of such runs."""
-        return bool(self.first or self.failed or self.error or self.restarts_empty)
+        has_unrest = self.answer is not None and self.answer.has_unrest
+        return bool(self.first or self.failed or self.error or self.restarts_empty or has_unrest)
 
     def rank(self) -> tuple[int, ...]:
         """Return a key that sorts the most helpful run first: a short one with a broken rule."""

@@ -45,6 +45,8 @@ def find_unrest(events: Iterable[e.Event]) -> Unrest | None:
             rivals.setdefault(event.term, (position, event))
         elif type(event) is e.NodeRestarted:
             leads.clear()
+        elif type(event) is e.BecameFollower:
+            leads.pop(event.node, None)
         elif type(event) is e.TermAdvanced and (led := leads.pop(event.node, None)) and event.term in rivals:
             (won, leader), (asked, rival) = led, rivals[event.term]
             led_us = rival.at_us - leader.at_us

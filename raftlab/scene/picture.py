@@ -419,7 +419,8 @@ class Stage:
 
 
 def _is_beyond_commit(node: Node, entry: Entry) -> bool:
-    return node.commit_index is not UNKNOWN and entry.index > node.commit_index
+    commit = node.committed_at_crash if node.status is CRASHED else node.commit_index
+    return commit is not UNKNOWN and entry.index > commit
 
 
 def _last_index(cluster: Cluster) -> int:

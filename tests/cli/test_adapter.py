@@ -45,5 +45,5 @@ def test_a_recorder_writes_only_changes_and_only_when_it_is_on(language, tmp_pat
         ("S2", 1, 3, None, [[1, 1, text], [2, 1, text], [3, 2, text]]),
         ("S2", 1, 3, False, [[2, 2, text], [3, 2, text]]),
         ("S2", 2, 3, False, []),
-        ("S3", 2, 2, True, []),
+        (None, 2, 2, True, []),
     ]

@@ -14,7 +14,7 @@ from click.testing import CliRunner
 from raftlab.cli import main
 from raftlab.own_raft.suites import can_run_together, find_tests
 from tests.cli.test_adapter import PROGRAMS
-from tests.own_raft.lines import AGAIN, STORED, recording
+from tests.own_raft.lines import AGAIN, STORED, UNREST, recording
 
 START_S = 1_800_000_000
 
@@ -275,3 +275,22 @@ def test_one_strange_student_does_not_stop_the_pages_of_a_class(result: str, fil
 
     assert json.loads(raftlab("check class -j 1 --html pages --format json").stdout)
     assert len(os.listdir("pages")) == 2
+
+
+def test_a_hint_about_timers_names_a_node_and_a_line_of_a_kept_recording() -> None:
+    Path("run").write_text(recording(UNREST))
+
+    ran = raftlab("check -- sh -c", 'cp run "$RAFTLAB"')
+
+    assert "at sh.1.jsonl:7, b starts an election while a is the leader" in " ".join(ran.stdout.split())
+    assert "raftlab debug raftlab-runs/1/sh.1.jsonl" in ran.stdout
+    assert ran.exit_code == 0
+
+
+@pytest.mark.parametrize("code", [0, 1])
+def test_only_a_failed_test_gets_facts(code: int) -> None:
+    Path("run").write_text(recording(STORED))
+
+    ran = raftlab("check --html page.html -- sh -c", f'cp run "$RAFTLAB"; exit {code}')
+
+    assert ["with a winner" in it for it in (ran.stdout, Path("page.html").read_text())] == [bool(code)] * 2

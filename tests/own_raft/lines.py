@@ -8,6 +8,11 @@ SECOND = f"{STORED}; b term=2 role=candidate vote=b; c term=2 vote=b; b role=lea
 DOUBLE_VOTE = "a term=1 role=candidate vote=a; b term=1 role=candidate vote=b; a role=follower vote=b"
 EMPTY = "boot=5 term=0 role=follower vote=none log="
 AGAIN = f"a {EMPTY}; b {EMPTY}; c {EMPTY}"
+UNREST = ";".join(
+    f"{new} term={term} role=candidate vote={new} ms=300; {old} term={term} role=follower vote={new} ms=1;"
+    f"{new} role=leader"
+    for term, (new, old) in enumerate(["ab", "ba"] * 3, 1)
+)
 
 
 def recording(changes):

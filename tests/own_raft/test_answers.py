@@ -16,7 +16,7 @@ from raftlab.scene.colours import DARK
 from raftlab.scene.moment import Moments
 from raftlab.scene.scene import Show
 from raftlab.session import open_traces
-from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, ELECTED, SECOND, STORED, recording
+from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, ELECTED, SECOND, STORED, UNREST, recording
 from tests.own_raft.recordings import by_timer, from_engine, write
 
 
@@ -270,13 +270,7 @@ def said(path, changes):
 
 
 def test_many_elections_can_also_come_from_the_network(path):
-    elections = (
-        f"{new} term={term} role=candidate vote={new} ms=300; {old} term={term} role=follower vote={new} ms=1;"
-        f"{new} role=leader"
-        for term, (new, old) in enumerate(["ab", "ba"] * 3, 1)
-    )
-
-    for text in (said(path, ";".join(elections)), " ".join(run("diagnose", path).stdout.split())):
+    for text in (said(path, UNREST), " ".join(run("diagnose", path).stdout.split())):
         assert "If your test cuts off nodes" in text
         assert not re.search("connected|not cut off|probably", text)
 
@@ -342,3 +336,41 @@ def test_the_page_names_the_line_of_a_proof_only_once(path):
     run("check", path, "--html", page)
 
     assert "run.jsonl:6</small>" in page.read_text()
+
+
+@pytest.mark.parametrize(("crash", "has_note"), [("", True), ("b down=true;", False)])
+def test_a_loss_without_a_recorded_crash_names_the_field_down(path, crash, has_note):
+    text = said(path, f"{STORED}; {crash} b boot=1 down=false log=")
+
+    assert "b loses entry 1" in text
+    assert ("the field `down`" in text) == has_note
+
+
+def test_a_leader_that_has_stepped_down_is_not_disturbed(path):
+    assert "has a leader" not in said(
+        path, UNREST.replace("role=leader", "role=leader; a role=follower; b role=follower")
+    )
+
+
+@pytest.mark.parametrize(
+    ("changes", "commits"), [(SECOND, "no committed entry"), (f"{SECOND}; a commit=1", "highest commit index is 1")]
+)
+def test_a_recording_without_a_broken_rule_gets_facts(path, changes, commits):
+    for text in (said(path, changes), " ".join(run("diagnose", path).stdout.split())):
+        for part in ("2 elections with a winner", "winner is b, in term 2", commits, "1 on a, 1 on b and 0 on c"):
+            assert part in text
+
+
+def test_the_page_explains_dashed_entries_and_gives_each_sentence_of_a_proof_its_own_line(path):
+    path.write_text(recording(f"{STORED}; b log="))
+    page = path.with_name("bug.html")
+
+    run("check", path, "--html", page)
+
+    assert "entry is dashed" in page.read_text()
+    assert "run.jsonl:9  b  term 1  follower\n" in page.read_text()
+
+
+@pytest.mark.parametrize(("later", "has_note"), [("c boot=1 term=0 unsaved=false", True), ("c vote=a", False)])
+def test_an_unsaved_change_just_before_a_restart_names_the_field_down(path, later, has_note):
+    assert ("the field `down`" in said(path, f"{ELECTED}; c term=1 unsaved=true; {later}")) == has_note

@@ -170,3 +170,8 @@ def test_a_wrong_vote_shows_only_where_each_log_ends(tmp_path, width):
     x = places(scene.after, width, 24).log_x
     ends = [line[x:].strip() for line in canvas.lines()]
     assert [it for it in ends if it] == ["empty log", "last 3 (term 2)", "last 120 (term 1)"]
+
+
+def test_a_crashed_node_shows_what_it_had_committed(tmp_path):
+    picture = last_picture(played(tmp_path, f"{STORED}; a commit=1 log=11; a down=true; b log="), "InvariantBroken")
+    assert [it.state for it in picture.row("a").log] == ["committed", "waiting"]

@@ -52,6 +52,7 @@ BUGS = [
     ("Snapshot Term", f"{STORED}; a commit=1; a first=2 before=7"),
     ("Saved Before Seen", f"{ELECTED}; c term=1 vote=a unsaved=true"),
     ("Persistent State", f"{ELECTED}; b boot=1 term=0"),
+    ("Persistent State", f"{ELECTED}; c term=1; c down=true; c boot=1 down=false term=0"),
     ("Persistent State", f"{ELECTED}; b boot=1 vote=none"),
     ("Persistent State", f"{STORED}; b boot=1 log="),
 ]
@@ -66,6 +67,7 @@ CORRECT = {
     "a leader saves the term before it steps down": f"{SECOND}; a term=2 vote=none; a role=follower",
     "a voter answers before it writes": "a term=1 role=candidate vote=a; a role=leader; b term=1 vote=a ms=0.1",
     "a killed node still confirms": f"{ELECTED}; a log=1; b down=true; b log=1; a commit=1",
+    "a killed node handles a late answer": f"{SECOND}; a term=2 role=follower vote=none; a boot=1 term=1 vote=a",
     "a killed node asks for votes": f"{ELECTED}; b term=2 role=candidate vote=b; b boot=1 term=1 vote=a role=follower",
     "the test takes the disk before the kill": f"{STORED}; b down=true ms=1; b boot=1 down=false log=",
     "a leader saves its entry later": f"{ELECTED}; a log=1; a boot=1 role=follower log=",

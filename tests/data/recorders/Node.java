@@ -16,7 +16,7 @@ public class Node {
         raftlab.record();
         first = 2;
         raftlab.record();
-        last = 2; vote = 3;
+        last = 2; vote = -1;
         raftlab.record();
     }
 }

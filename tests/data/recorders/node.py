@@ -9,5 +9,5 @@ with record:
     log[1] = log[2]
 s.update(first=2, log=log[1:])
 record()
-s.update(vote=3, log=log[1:2])
+s.update(vote=-1, log=log[1:2])
 record()

@@ -10,6 +10,6 @@ fn main() {
     record(s, [0, 1, 2, 2]);
     s.first = 2;
     record(s, [0, 1, 2, 2]);
-    (s.last, s.vote) = (2, Some(3));
+    (s.last, s.vote) = (2, None);
     record(s, [0, 1, 2, 2]);
 }

@@ -19,7 +19,7 @@ func TestSteps(t *testing.T) {
 	s.First = 2
 	mu.Saved()
 	record()
-	s.Last, s.Vote = 2, 3
+	s.Last, s.Vote = 2, -1
 	record()
 }
 

@@ -78,7 +78,7 @@ class Disks:
     def restarted(self, state: State) -> None:
         """Check that a node still has its term, its vote and its log after a restart."""
         old, node, entry = state.previous, state.node, state.deleted
-        if self._lost_nothing_important(state, self.killed_us.pop(node, state.at_us)):
+        if self._lost_nothing_important(state, self.killed_us.pop(node, None)):
             return
         if state.term < old.term:
             self._found.add(
@@ -122,11 +122,14 @@ class Disks:
             index=index,
         )
 
-    def _lost_nothing_important(self, state: State, killed_us: int) -> bool:
-        """Return whether a restarted node has lost only recent changes that no other node relied on."""
+    def _lost_nothing_important(self, state: State, killed_us: int | None) -> bool:
+        """Return whether a restarted node has lost only recent changes that no other node relied on.
+
+        `killed_us` is None if the recording doesn't show the crash.
+        """
         old, lost = state.previous, []
         while _saved(old) != _saved(state):
-            if not old.line or old.restarted or not self._can_be_lost(old, state, 0 < killed_us - old.at_us < _KILL_US):
+            if not old.line or old.restarted or not self._can_be_lost(old, state, killed_us):
                 return False
             if old.has_new_vote:
                 lost.append(old.term)
@@ -135,7 +138,7 @@ class Disks:
             self._elections.votes.pop((term, state.node), None)
         return True
 
-    def _can_be_lost(self, state: State, restart: State, while_killed: bool) -> bool:
+    def _can_be_lost(self, state: State, restart: State, killed_us: int | None) -> bool:
         for entry in state.added[:1]:
             if (
                 entry.index <= self._logs.highest_commit
@@ -149,6 +152,9 @@ class Disks:
             if state.role is CANDIDATE and len(self._elections.voters[state.term, state.node]) == 1:
                 # A node that forgets term 1 restarts with an empty disk. Such a node probably never saves anything.
                 return state.term > 1
+        if killed_us is None and state.vote is None and state.log is state.previous.log:
+            return True  # A killed process can still get a late answer with a higher term. Its disk is gone by then.
+        while_killed = 0 < (killed_us or restart.at_us) - state.at_us < _KILL_US
         # A leader is allowed to send entries before they are on its own disk (dissertation 10.2.1).
         return while_killed or state.role is LEADER or _saved(state) == _saved(state.previous)
 
