@@ -64,6 +64,9 @@ class Moment:
         self.term, self.index = beat.facts.get("term"), beat.facts.get("index", 0)
         self.running = {name for name, node in self.nodes.items() if node.status is UP}
 
+    def end_of_log(self, name: str) -> tuple[int, int]:
+        return self.nodes[name].log.last_term, self.nodes[name].log.last_index
+
     def events(self, kind: str, from_ms: int = -2000, to_ms: int = 0, **fields: object) -> list[Any]:
         found = map(self.timeline.event, self.timeline.postings(kind))
         near = (it for it in found if from_ms <= (it.at_us - self.beat.at_us) / 1000 <= to_ms)
@@ -201,9 +204,10 @@ CLAIMS: dict[str, Callable[..., object]] = {
     r"removes (.*) from": lambda m, who: not names(who) & m.voters(),
     r"There is no leader\.": lambda m: all(m.nodes[it].role is not LEADER for it in m.running),
     r"gets no answers from (.*)": lambda m, who: not names(who) & m.can_answer(),
-    r"has a newer log|have newer logs": lambda m: all(
-        (m.nodes[it].log.last_term, m.nodes[it].log.last_index) > (m.node.log.last_term, m.node.log.last_index)
-        for it in m.beat.facts["nodes"]
+    r"(.*) (?:has a newer log|have newer logs)(.*)": lambda m, who, than: all(
+        m.end_of_log(newer) > m.end_of_log(older)
+        for newer in names(who) or m.beat.facts["nodes"]
+        for older in names(than) or [m.node.name]
     ),
     r"(n\d) knows no leader": lambda m, who: m.nodes[who].leader is None,
     r"(n\d) isn't the leader": lambda m, who: m.nodes[who].role is not LEADER,
