@@ -144,7 +144,10 @@ class Director:
     # -- one method for each kind of beat -------------------------------------------------------------------------
 
     def still(self, beat: Beat) -> Act:
-        """Show the cluster without any movement. Each candidate has a bar with the votes that it has counted."""
+        """Show the cluster without any movement. Each candidate has a bar with the votes that it has counted.
+
+        In a comparison of two clusters, the leader has a bar, too. It counts for the last entry, or else the votes.
+        """
         position = self.after(beat.position)
         picture, cluster = self.show(position, beat.facts.get("lit", 0)), self.state(position)
         bars = list[Bar]()
@@ -154,6 +157,13 @@ class Director:
                 yes = tuple(name for name, granted in votes.items() if granted)
                 bars += _bars(cluster, row.name, yes, row.term or 0, "votes")
         picture = replace(picture, bars=tuple(bars))
+        if beat.facts.get("is_compared") and (leader := cluster.leader()):
+            name, term = leader.name, leader.current_term
+            if leader.log.last_index:
+                picture = self._with_confirmations(picture, position, name, leader.log.last_index)
+            else:
+                yes = tuple(it.name for it in cluster.nodes.values() if (it.voted_for, it.current_term) == (name, term))
+                picture = replace(picture, bars=_bars(cluster, name, yes, term, "votes"))
         return Act(picture, picture)
 
     def proof(self, beat: Beat) -> Act:

@@ -381,6 +381,8 @@ class LessonShow:
         for number, (lane, show) in enumerate(zip(lanes, shows, strict=True)):
             if show is None:
                 continue
+            for beat in show.beats:
+                beat.facts["is_compared"] = len(lanes) > 1 and beat.kind == "own"
             if self.play.lesson.has_simple_commits:
                 show.simplify_commits()
             self._add_detail(show)
@@ -441,9 +443,11 @@ class LessonShow:
             self.play.let_pass(AFTER_US)
             if self.play.verdict is None:
                 self._show_new_terms()
+        if self._now is not None and self.play.verdict is not None:
+            for player in self.players:
+                player.show.show_all_nodes(player.beat)  # The verdict can be about any node.
+                player.finish()  # The line above can make the beat longer.
         if self._is_ahead and self._now is not None and self.play.verdict is not None:
-            self.players[self.front].show.show_all_nodes(self._now.beat)  # The verdict can be about any node.
-            self.players[self.front].finish()  # The line above can make the beat longer.
             # The verdict may mention a commit that no beat has shown. So the last picture must show the newest commit.
             still = self._still(self.play.session.lanes[self.front])
             if _last_committed(still) > _last_committed(self.players[self.front]):

@@ -184,7 +184,7 @@ def texts_in(scene: Scene) -> tuple[set[str], str]:
     ("step", "label", "check", "result"),
     [
         (2, "heartbeat", "entry 4 from term 1?", "No"),
-        (4, "y=e", "entry 4 from term 3?", "No"),
+        (4, "heartbeat", "entry 4 from term 2?", "No"),
         (5, "y=c y=d", "entry 2 from term 1?", "Yes"),
         (9, "x=2", "entry 1 from term 1?", "Yes"),
     ],
@@ -511,15 +511,15 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
 @pytest.mark.parametrize(
     ("lesson", "fact", "before"),
     [
+        ("01-why-logs", "**pale**", "n1 knows that a majority has"),
         ("01-why-logs", "table below the logs", "## break-one"),
         ("02-quorum-math", "`x=2` sets the value `x` to 2", "Both entries are committed"),
-        ("02-quorum-math", "A client has sent `x=5`", "so `x=5` waits"),
         ("04-elections", "The candidate will get a ring", "## two-candidates"),
-        ("04-elections", "n2's timer had 210 ms left", "n2's timer kept running"),
+        ("04-elections", "restarts its timer only when", "When does n2 start its own election?"),
         ("05-split-votes", "In a new term, every node can vote again", "## narrow-or-wide"),
         ("05-split-votes", "every timer takes exactly 300 ms", "choose a better range"),
-        ("06-log-replication", "its entry 4 as the leader of term 2", "What does n3 do with this message?"),
-        ("06-log-replication", "n1 leads term 4", "What does n3 do with this message?"),
+        ("06-log-replication", "`z=p` as the leader of term 1", "What does n3 do with this message?"),
+        ("06-log-replication", "n1 leads term 3", "What does n3 do with this message?"),
     ],
 )
 def test_a_lesson_tells_a_fact_before_it_relies_on_it(lesson: str, fact: str, before: str) -> None:
@@ -552,6 +552,24 @@ def test_three_and_four_nodes_end_with_their_bars() -> None:
     ]
 
 
+@pytest.mark.parametrize(
+    ("name", "step", "labels"),
+    [
+        ("odd-node-sizing", 5, ["2 of 3 confirmed", "2 of 4 confirmed"]),
+        ("split-votes", 4, ["1 of 3 votes", "3 of 3 votes"]),
+    ],
+)
+def test_a_race_ends_with_a_bar_in_each_cluster(name: str, step: int, labels: list[str]) -> None:
+    assert [it.after.bars[0].label for it in last_scenes(name, step)] == labels
+
+
+def test_the_question_about_three_crashes_leaves_the_size_of_its_cluster_open() -> None:
+    show = at("quorum-math", 6)
+
+    assert not show.players
+    assert show.board.sheet.rows[-1][0].text == "? nodes"
+
+
 def test_a_comparison_of_two_clusters_shows_each_commit_in_one_beat() -> None:
     show = at("odd-node-sizing", 1)
     show.solve()
@@ -565,3 +583,18 @@ def test_a_node_with_a_running_timer_is_not_pale() -> None:
     show.finish()
 
     assert [row.is_dim for row in show.scene_with_timers(0).after.rows if row.time_left] == [False] * 4
+
+
+@pytest.mark.parametrize(("name", "step"), [("why-logs", 5), ("odd-node-sizing", 2), ("elections", 6)])
+def test_no_node_is_pale_beside_the_explanation_of_a_step(name: str, step: int) -> None:
+    assert not any(row.is_dim for it in last_scenes(name, step) for row in it.after.rows)
+
+
+@pytest.mark.parametrize("side", [("n1",), *(("n1", it) for it in ("n2", "n3", "n4", "n5"))])
+def test_only_one_node_asks_for_votes_after_a_cut_that_makes_two_leaders(side: tuple[str, ...]) -> None:
+    show = at("elections", 4)
+    show.do(Partition((side, tuple(it for it in ("n2", "n3", "n4", "n5") if it not in side))))
+    show.finish()
+
+    assert show.play.passed
+    assert len(show.play.session.lanes[0].timeline.postings("BecameCandidate")) == 2  # n1 and the new leader

@@ -38,6 +38,7 @@ def test_after_an_early_crash_of_the_leader_the_rule_for_older_terms_is_left_out
         scenes.append(reader.host.page._player.scene())
 
     assert not any("can't commit entry 4 yet" in it.sentence for it in scenes)
+    assert not any("also commits" in it.sentence for it in scenes)
     assert not any("your own" in it.reason for it in scenes)
     assert any("all entries before it are safe" in it.reason for it in scenes)
     assert not any(bar.blocked for it in scenes for bar in it.after.bars)

@@ -65,7 +65,7 @@ def test_a_lost_task_takes_no_commands_until_the_next_try():
 
 @pytest.mark.parametrize("width", [390, 1280])
 def test_the_picture_has_all_entries_and_little_empty_room(width):
-    learner = at("log-replication", Learner("log-replication").play.lesson.steps[3].id, width=width)
+    learner = at("log-replication", "wrong-entries", width=width)
     canvas = next(it.attributes for it in learner.host.page.view().walk() if it.label == "The cluster")
     left, _, room, _ = map(float, canvas["data-area"].split())
     places = {it.key: (it.x - left) / room for it in canvas["draw"]().still if hasattr(it, "text")}

@@ -136,6 +136,9 @@ class Home(Page):
         self._player.act(command)
         self._player.show.simplify_commits()
         self._player.show.hide_terms()
+        for beat in self._player.show.beats:
+            if beat.kind == "entry.commit":  # The usual sentence can also name an entry of an older term.
+                beat.sentence = tr("{node} commits {what}.").format(**beat.facts)
 
     def _play_or_pause(self) -> None:
         self._is_playing, self._alone = not self._is_playing, 0
