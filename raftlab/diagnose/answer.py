@@ -24,7 +24,7 @@ from raftlab.diagnose.advice import (
 )
 from raftlab.diagnose.case import Case, is_handover
 from raftlab.diagnose.chains import find_cases
-from raftlab.diagnose.changes import Change, changes_before, has_returned, is_added_again, is_correction
+from raftlab.diagnose.changes import Change, changes_before, has_returned, is_added_again, is_correction, never_answered
 from raftlab.diagnose.ending import (
     LAST_LEADER,
     LEADS,
@@ -41,7 +41,6 @@ from raftlab.diagnose.ending import (
 from raftlab.diagnose.history import MOMENT, OLD_NEWS, UNNAMED, History
 from raftlab.diagnose.outcome import Outcome, State, outcome_of
 from raftlab.diagnose.playbook import Action, Sentences, System, kinds, system_of
-from raftlab.diagnose.rendering import as_markdown
 from raftlab.diagnose.signs import SECOND, Sign, read_signs
 from raftlab.language import listed, sentences, shown, tr, tr_as, tr_count
 from raftlab.view.clock_words import clock_sentences, span
@@ -216,28 +215,21 @@ def diagnose(
     if timeline.header.has_unreliable_times:
         return _with_time_warning(findings, writer)
     findings = _with_name_notes(findings, writer)
+    group = fill(tr("raftlab treats one Raft group as the cluster: {group}."), {"group": timeline.header.group})
     if findings:
-        findings = (writer.with_leader_check(findings[0]), *findings[1:])
-        remarks = writer.side_facts(findings), writer.remarks(), writer.owners(), writer.zone(findings)
+        findings = (writer.with_leader_check(writer.with_removals(findings[0])), *findings[1:])
+        remarks = group, writer.side_facts(findings), writer.remarks(), writer.owners(), writer.zone(findings)
         cut = tr("The files are incomplete or damaged.") if timeline.cut_short else ""
         ending = writer.last_state(findings)
         endangers_data = writer.ending["is_split"] or writer.lacks_old_data() or writer.lacks_old_majority(findings)
         can_test = history.is_etcd and ending.endswith(_WRITES_UNKNOWN) and not endangers_data
-        found = Diagnosis(
+        return Diagnosis(
             False, findings[0].headline, findings, sentences(*remarks, cut), writer.surely_missing(),
             ending=ending, cannot_write=writer.ending["too_few"] or writer.has_alarm(),
             endangers_data=endangers_data, write_test=_WRITE_TEST if can_test else "",
         )  # fmt: skip
-        return replace(found, remarks=sentences(_group_note(found, timeline.header.group), found.remarks))
     found = writer.without_findings()
-    return replace(found, headline=sentences(found.headline, _group_note(found, timeline.header.group)))
-
-
-def _group_note(diagnosis: Diagnosis, group: str) -> str:
-    """If the answer calls one of several Raft groups "the cluster", return a sentence that says so."""
-    if not group or tr_as("part of a sentence", "the cluster") not in as_markdown(diagnosis).lower():
-        return ""
-    return fill(tr('Here, "the cluster" means only one Raft group: {group}.'), {"group": group})
+    return replace(found, headline=sentences(found.headline, group))
 
 
 def _with_time_warning(findings: tuple[Finding, ...], writer: _Writer) -> Diagnosis:
@@ -644,6 +636,16 @@ class _Writer:
             return (replace(first, do_first=(*first.do_first, Action(text))), *rest)
         start = Action(text, "", tr("A membership change works only if the cluster has a majority."))
         return (replace(first, do_first=(start, *first.do_first)), *rest)
+
+    def with_removals(self, finding: Finding) -> Finding:
+        """If an added voter has never answered, add the advice to remove it. Without this, the repair is incomplete."""
+        missing = (it for it in self.surely_missing() if it in self.ending["unreached"] and is_etcd_id(it))
+        nodes = [it for it in missing if never_answered(self.history, it)]
+        removals = (_action(it, {"new": node}) for node in nodes for it in self.system.advice.get("unused-voter", ()))
+        new = [it for it in removals if not any(it.command in old.command for old in finding.do_first)]
+        if not new or finding.kind == "new-voter-missing":  # This kind has its own advice about the voter.
+            return finding
+        return replace(finding, do_first=_with_endpoints_note([replace(it, note="") for it in finding.do_first] + new))
 
     def with_leader_check(self, finding: Finding) -> Finding:
         """If the files don't show whether the cluster has a leader at the end, add the advice to check this."""

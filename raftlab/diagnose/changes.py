@@ -92,6 +92,12 @@ def is_added_again(history: History, node: str, start_us: int, end_us: int) -> b
     )
 
 
+def never_answered(history: History, node: str) -> bool:
+    """Return whether somebody added the node as a voter, and the files show no connection to it."""
+    added = (it for it in _commands(history) if it.kind == "new-voter" and it.values["node"] == node)
+    return any(_leads(history, it.sign) for it in added) and all(it.peer != node for it in history.all("connected"))
+
+
 def has_returned(history: History, node: str) -> bool:
     """Return whether a removed node was added again. When such a node joins, it logs its old removal."""
     start = history.last("started", node)

@@ -409,6 +409,8 @@ def _without_removed(signs: list[Sign]) -> list[Sign]:
             removed_us = gone[sign.node] + 2 * SECOND
             if any(it.node == sign.peer and sign.at_us < it.at_us <= removed_us for it in starts):
                 return sign.at_us >= gone.get(sign.peer, EVER)
+        if sign.name == "wrong-id":  # A node that applies old entries can try the old ID of a replaced node.
+            return sign.node.startswith(f"{sign.peer}+") and sign.at_us >= gone.get(sign.peer, EVER)
         if sign.name in ("connection-broke", "unreachable"):
             return sign.at_us >= min(gone.get(sign.peer, EVER), gone.get(sign.node, EVER))
         return sign.name in ("ended", "fatal", "error") and sign.at_us >= gone.get(sign.node, EVER)

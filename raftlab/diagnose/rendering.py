@@ -71,7 +71,8 @@ def as_markdown(diagnosis: Diagnosis) -> str:
         parts.append("\n".join(f"{count}. {it.when} {_escaped(it.text)} (`{place}`)" for count, (it, place) in steps))
         parts.append(AFTER_MAIN if number and finding.do_first else "")
         for count, action in enumerate(finding.do_first):
-            words = label(action, count, is_main=not number)
+            head = f"{count + 1}. " if len(finding.do_first) > 1 else ""
+            words = (head + label(action, count, is_main=not number)).rstrip()
             parts.append((f"**{words}** " if words else "") + _escaped(action.text))
             risk, reason = map(_escaped, action.around_command())
             parts += [_once(action.note, noted), risk, indent(action.command, " " * 4), reason]
@@ -79,13 +80,10 @@ def as_markdown(diagnosis: Diagnosis) -> str:
 
 
 def label(action: Action, count: int, *, is_main: bool = True) -> str:
-    """Return a label such as "Then:", or "" if the action needs none. `count` is the number of earlier actions."""
+    """Return a label such as "Otherwise:", or "" if the action needs none. `count` is the number of earlier actions."""
     if not count:
         return tr("Do this first:") if is_main else ""
-    if action.is_fallback:
-        return tr("Otherwise:")
-    # An action with a condition can be one of two choices, so it doesn't always follow the previous action.
-    return "" if action.text.startswith(tr("If")) else tr("Then:")
+    return tr("Otherwise:") if action.is_fallback else ""
 
 
 def labelled(action: Action, count: int, *, is_main: bool = True) -> str:

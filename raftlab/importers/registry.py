@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Final, Protocol, cast
 
 from raftlab.core.errors import SeveralClustersError, TraceError, UnknownFormatError
 from raftlab.importers import shiviz
+from raftlab.importers.archives import is_archive
 from raftlab.importers.etcd import log as etcd_log
 from raftlab.importers.etcd import script as etcd_script
 from raftlab.importers.etcd.names import Names
@@ -151,10 +152,10 @@ def read(
     chosen: list[tuple[Source, Importer | Part]] = []
     for source in sources:
         found = _ALL[KINDS.index(kind)] if kind else _reader_for(source.head)
-        if found is not None and not _is_tar(source):
+        if found is not None and not is_archive(source.head):
             chosen.append((source, found))
-        elif source.found_in_directory and _is_tar(source):
-            unread.append(Unread(source.name, stored("a tar file: unpack it first")))
+        elif source.found_in_directory and is_archive(source.head):
+            unread.append(Unread(source.name, stored("a tar or zip file: unpack it first")))
         elif source.found_in_directory:
             unread.append(Unread(source.name, _unknown_flag(source) or stored("raftlab doesn't know its format")))
         else:
@@ -224,17 +225,11 @@ def _unknown_flag(source: Source) -> str:
     return ""
 
 
-def _is_tar(source: Source) -> bool:
-    return source.binary and source.head[257:262] == b"ustar"
-
-
 def _no_kind(source: Source) -> TraceError:
     if reason := _unknown_flag(source):
         return TraceError(shown(reason), file=source.name)
-    if source.head.startswith(b"PK\x03\x04"):
-        return TraceError(tr("this is a zip file. Unpack it, and use the log files in it"), file=source.name)
-    if _is_tar(source):
-        return TraceError(tr("this is a tar file. Unpack it, and use the log files in it"), file=source.name)
+    if is_archive(source.head):
+        return TraceError(tr("raftlab found no files in this archive. Choose another file"), file=source.name)
     if source.binary:
         return TraceError(tr("raftlab doesn't know this kind of binary file. Use a text file"), file=source.name)
     return UnknownFormatError(

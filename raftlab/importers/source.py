@@ -12,6 +12,7 @@ import re
 import zlib
 from contextlib import suppress
 from filecmp import cmp
+from functools import cache
 from importlib import import_module
 from itertools import chain
 from pathlib import Path
@@ -19,6 +20,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple, cast
 
 from raftlab.core.errors import TraceError
 from raftlab.files import check_unpacked, is_notes
+from raftlab.importers.archives import is_archive, unpack
 from raftlab.language import shown, stored, tr
 
 if TYPE_CHECKING:
@@ -66,8 +68,8 @@ class Source:
         copy: Path | None = None,
     ) -> None:
         self.name = str(path)
-        self.path = copy or Path(path)
-        self.segments = tuple(segments) or (self.path,)
+        self.path = copy or on_disk(Path(path))
+        self.segments = tuple(map(on_disk, segments)) or (self.path,)
         self.found_in_directory = found_in_directory
         self.cut_short = ""
         self.skip_bytes = 0  # Lines before this offset are counted, but not returned.
@@ -226,6 +228,30 @@ def open_unpacked(path: Path) -> BinaryIO:
     return unpacked(path.open("rb"))
 
 
+def on_disk(path: Path) -> Path:
+    """Return the path itself, or the path of a temporary copy if the file is in an archive."""
+    archive = next((it for it in path.parents if os.path.isfile(it)), None)
+    return _members(archive).get(path, path) if archive else path
+
+
+def _members(path: Path) -> dict[Path, Path]:
+    """Map each file in an archive to its copy. Return {} if `path` is no archive."""
+    try:
+        with open_unpacked(path) as file:
+            head = file.read(512)
+    except _DAMAGES:  # `Source` reports this error later.
+        return {}
+    status = path.stat()
+    return _unpack_once(path, status.st_ino, status.st_mtime_ns) if is_archive(head) else {}
+
+
+@cache
+def _unpack_once(archive: Path, inode: int, changed_ns: int) -> dict[Path, Path]:
+    """Unpack an archive. `inode` and `changed_ns` are in the cache key, so raftlab unpacks a changed file again."""
+    with open_unpacked(archive) as content:
+        return unpack(archive, content)
+
+
 def head_of(data: bytes) -> bytes:
     """Return the first unpacked bytes of `data`. Raise TraceError if the data is compressed and damaged."""
     try:
@@ -287,7 +313,7 @@ def gather_sources(paths: Sequence[Path | str], copies: Copies | None = None) ->
             places.setdefault(path.parent, (len(sources), found))
             segments.setdefault(path.parent, []).append(path)
         elif found:
-            reason = reason_to_skip(path)
+            reason = reason_to_skip(on_disk(path))
             if reason:
                 unread.append(Unread(str(path), reason))
             else:
@@ -316,12 +342,13 @@ def _same_bytes(one: Source, other: Source) -> bool:
 
 
 def _files(paths: Sequence[Path | str], copies: Copies) -> Iterator[tuple[Path, bool]]:
-    """Yield each file, and whether it was found in a folder (True) or named by the user (False)."""
+    """Yield each file, and whether it was found in a folder or an archive (True) or named by the user (False)."""
     for name in paths:
         path = Path(name)
         copied = {it for it in copies if path in it.parents}
         if not os.path.isdir(path) and not copied:
-            yield path, False
+            members = sorted(_members(path))
+            yield from [(it, True) for it in members] or [(path, False)]
             continue
         for found in sorted({*files_in(path), *copied}):
             yield found, True

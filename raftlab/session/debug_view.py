@@ -161,25 +161,25 @@ def look(lane: Lane, scan: Scan, workbench: Workbench, down: Sequence[tuple[Even
 
 
 @lru_cache(maxsize=64)
-def line_of(path: str, number: int, stamp: str = "", *, is_from_trace: bool = False) -> str:
+def line_of(path: str, number: int, stamp: str = "", *, is_trusted: bool = False) -> str:
     """Return a line of a log file. If raftlab can't read the line, return a sentence that says why.
 
     The line must have the time `stamp`. A line without a time, such as a panic, gets its time from an earlier line.
-    A trace can name any file, such as a private key. So with `is_from_trace`, raftlab must know the file's format.
+    A trace can name any file, such as a private key. So the file and the line must both look like a log.
+    Set `is_trusted` only if the user has opened this file.
     """
-    from raftlab.importers.registry import detect  # A raftlab trace needs no importer.
-    from raftlab.importers.source import Source
+    from raftlab.importers.source import Source  # A raftlab trace needs no importer.
 
     try:
         check_readable(path, TraceError)
         source = Source(path)
         if source.binary:
             return tr("This line isn't text.")
-        if is_from_trace and not detect(source.head):
-            return tr("raftlab doesn't know the format of this file. To see its lines, open the file itself.")
         lines = _lines(path, source.size, max(0, number - 1) // _LINES_AT_ONCE)
         if number not in lines:
             return tr("The file has no line {number}. Perhaps the file has changed.", number=number)
+        if not (is_trusted or _is_log_line(lines[number], source.head)):
+            return tr("raftlab can't tell whether this is a log line. To see the line, open the file itself.")
         if _has_time(lines[number], (line for _, line in islice(source.lines(), number)), stamp):
             return lines[number].decode("utf-8", "replace").strip()
     except (TraceError, OSError) as error:
@@ -187,6 +187,14 @@ def line_of(path: str, number: int, stamp: str = "", *, is_from_trace: bool = Fa
     except ValueError:  # The name has a zero byte.
         return str(TraceError(tr("there is no such file"), file=path))
     return tr("raftlab can't find the event's time ({stamp}) here. Perhaps the file has changed.", stamp=stamp)
+
+
+def _is_log_line(line: bytes, head: bytes) -> bool:
+    """Return whether the file's `head` has a known format, and the line has a time or a known format."""
+    from raftlab.importers.registry import detect
+    from raftlab.importers.stamps import STAMP
+
+    return bool(detect(head) and (STAMP.search(line.decode("utf-8", "replace")) or detect(line)))
 
 
 def _has_time(line: bytes, earlier: Iterable[bytes], stamp: str) -> bool:

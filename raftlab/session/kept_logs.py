@@ -95,7 +95,7 @@ class KeptLogs:
     def _begin(self, log: Path) -> None:
         if unrotated(log) != log and unrotated(log) in self._first:
             # Copy this file only once, because the next rotation gives its name to another file.
-            with suppress(FileNotFoundError):
+            with suppress(FileNotFoundError, NotADirectoryError):  # A file in an archive needs no copy.
                 self._rotated[log] = Path(shutil.copy2(log, self._free_path()))
                 self._mark_end(self._rotated[log])
         else:

@@ -50,7 +50,7 @@ def test_markdown() -> None:
     assert text.startswith(
         "# Leader n1 lost contact with the majority. Later, n1 returned and made the new leader step down.\n"
     )
-    assert "\n4. 19:50:42 n2 leads term 8. (`n2.log:187`)\n\n**Do this first:** Turn on PreVote" in text
+    assert "\n4. 19:50:42 n2 leads term 8. (`n2.log:187`)\n\n**1. Do this first:** Turn on PreVote" in text
 
 
 @pytest.mark.parametrize("packed", ["", ".gz"])

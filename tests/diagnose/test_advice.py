@@ -35,7 +35,7 @@ def test_each_placeholder_in_a_command_is_explained(source: str, directory: str)
         ("torn-35", "Otherwise: If only n3 has good data"),
         ("torn-35", "its Raft log on disk (the WAL), a record has an impossible length"),
         ("emptymajority-35", "Otherwise: Stop all nodes."),
-        ("torn-35", "Then: The cluster has another problem: data is missing on n1. Look for the old"),
+        ("torn-35", "2. The cluster has another problem: data is missing on n1. Look for the old"),
         ("forcenew-35", "Then start the other nodes with their old data."),
     ],
 )
@@ -116,7 +116,7 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
         ("forcenew-35", "to its cluster one by one. Skip the next steps: they are only for the old cluster."),
         ("forcenew-35", "etcdctl member add NAME --peer-urls=PEER_URL"),
         ("forcenew-35", "before you add the next one.\n  5. If you choose the old cluster"),
-        ("forcenew-35", "6. Then: When the old cluster has a leader, remove n3"),
+        ("forcenew-35", "6. When the old cluster has a leader, remove n3"),
         ("addwrongport-34", "Do this first: Correct the address in n2's `--initial-cluster`"),
         ("forcenew-35", "Risk: you lose the changes that only the other cluster has"),
         ("forcenew-35", "stop n3, and keep a copy"),
@@ -162,7 +162,7 @@ def text_of(outage: str, folder: Path) -> str:
     ("outage", "past"),
     [
         (f"{OLD_SIDE}; {REJOINS}", "c was in its own, separate cluster"),
-        (f"{NEW_SIDE}; 70 b starts 0; 71 b follows c 3", "Then: Remove `--force-new-cluster`"),
+        (f"{NEW_SIDE}; 70 b starts 0; 71 b follows c 3", ". Remove `--force-new-cluster`"),
         (f"healthy; 20 ab is-foreign-to c; {RESTARTS}", "c talked to nodes that had a different cluster ID"),
         (f"healthy; 20 b is-taken-for c; {RESTARTS}", "c's address had the ID of b"),
         (f"healthy; 20 {NO_DNS}; {RESTARTS}", "c could not find"),
@@ -295,7 +295,7 @@ def test_the_time_of_an_election_is_not_the_end_of_a_silent_leaders_file(tmp_pat
 def test_the_advice_is_numbered_and_says_how_to_find_the_leader_before_a_defrag() -> None:
     text = as_text(diagnosed(OUTAGES / "full-35"), 300)
 
-    assert re.search(r"(?s)  1\. Do this first: .*  2\. Then: .*status --cluster -w table.*IS LEADER.*defrag", text)
+    assert re.search(r"(?s)  1\. Do this first: .*  2\. .*status --cluster -w table.*IS LEADER.*defrag", text)
 
 
 def test_if_the_files_show_no_leader_at_the_end_the_advice_is_to_look_for_one(tmp_path: Path) -> None:
@@ -347,7 +347,7 @@ def test_the_check_for_a_leader_needs_no_leader(kind: str) -> None:
     ("name", "pattern"),
     [
         ("addstop-35", r"3\. Otherwise: If there is still no leader.*4\. Otherwise: Do this only if"),
-        ("nofile-34", r"Then: When \w+ has run again for a few minutes, find the client"),
+        ("nofile-34", r"\d\. When \w+ has run again for a few minutes, find the client"),
     ],
 )
 def test_an_action_says_when_to_do_it(name: str, pattern: str) -> None:
@@ -381,3 +381,41 @@ def test_the_address_for_a_connection_test_can_come_from_a_later_error(tmp_path:
     (tmp_path / "a.log").write_text("\n".join(lines) + "\n", encoding="utf-8")
 
     assert "nc -vz 10.0.0.2 2380" in as_text(diagnosed(tmp_path))
+
+
+def test_the_trouble_has_ended_after_all_nodes_have_joined_the_forced_cluster() -> None:
+    """n1 applies old entries, so it tries to reach n3's old ID. n3's warning about this doesn't mean a wrong ID."""
+    found = diagnosed(OUTAGES / "forcerejoined-35")
+
+    assert "The trouble has ended" in found.findings[0].effect
+    assert not found.missing
+
+
+def test_the_advice_warns_that_the_first_added_node_is_needed_for_the_majority() -> None:
+    (add,) = (it for it in diagnosed(OUTAGES / "force-34").findings[0].do_first if "add NAME" in it.command)
+
+    assert "nobody can write until the added node runs" in add.around_command()[0]
+
+
+GHOST = "healthy; 10 abc voters 10 11 12 1311768467294899695"
+NO_ANSWER = "12 a is-refused 1234567890abcdef"
+PORT_TAKEN = "15 b stops; 16 b fails listen tcp 127.0.0.1:2380: bind: address already in use"
+
+
+@pytest.mark.parametrize(
+    ("outage", "is_advised"),
+    [
+        (f"{GHOST}; {NO_ANSWER}; {PORT_TAKEN}", True),
+        (f"{GHOST}; {NO_ANSWER}; 13 abc voters 10 11 12; {PORT_TAKEN}", False),
+        (f"{GHOST}; 11 a connects 1234567890abcdef; {NO_ANSWER}; {PORT_TAKEN}", False),
+        (f"{GHOST}; {PORT_TAKEN}", False),
+    ],
+    ids=["never-answers", "already-removed", "has-answered", "only-its-file-is-missing"],
+)
+def test_the_main_advice_removes_a_voter_that_never_answers(outage: str, is_advised: bool, tmp_path: Path) -> None:
+    write_logs(outage, tmp_path / "x")
+
+    main = diagnosed(tmp_path / "x").findings[0]
+
+    assert "another process" in main.headline
+    assert any(it.command == "etcdctl member remove 1234567890abcdef" for it in main.do_first) is is_advised

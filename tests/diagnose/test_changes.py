@@ -68,9 +68,7 @@ def test_a_finding_names_new_flags_but_no_secret(error: str, tmp_path: Path) -> 
         for it in ("--auto-tls=true", "--max-txn-ops=5", "=http://y`. Before, the value was `http://x`", "(a.log:4)")
     )
     assert "secret" not in text
-    assert (
-        "Ask your team whether this change was a mistake" in text.partition("Do this first:")[2].partition("Then:")[0]
-    )
+    assert "Ask your team whether this change was a mistake" in text.partition("Do this first:")[2].partition(" 2. ")[0]
 
 
 MOVES = "5 c warns data dir = x; 9 c warns data dir = y"

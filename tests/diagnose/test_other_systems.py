@@ -163,5 +163,4 @@ def test_a_leader_that_steps_down_in_the_same_second_is_not_the_last_known_leade
 def test_the_answer_says_which_group_it_calls_the_cluster(line: str, group: str, tmp_path: Path) -> None:
     text = as_text(of_lines(tmp_path, [line]), 500)
 
-    assert "the cluster" in text
-    assert (f'"the cluster" means only one Raft group: {group}' in text) is bool(group)
+    assert (f"treats one Raft group as the cluster: {group}" in text) is bool(group)

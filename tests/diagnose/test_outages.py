@@ -50,7 +50,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("tls-35", "Later, at 07:25:28, n3 starts again."),
         ("update-35", "The files show no later change of this address."),
         ("corrupt-35", "etcdctl member remove ID"),
-        ("forcenew-35", "Then: Choose whose data you keep: the old cluster or n3's cluster.\n"),
+        ("forcenew-35", "3. Choose whose data you keep: the old cluster or n3's cluster.\n"),
         ("majority-35", "From 07:23:03 on, nobody could write for at least 9 s."),
         ("patch-35", "Do this first: Find out who sent the signal to stop n1 and n2"),
         ("corrupt-35", "1  07:25:01  n3 compares hashes (checksums) of the nodes' data, and finds a difference."),

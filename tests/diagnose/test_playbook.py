@@ -42,6 +42,7 @@ def test_all_names_in_the_playbook_exist(source: str) -> None:
         "perhaps-repaired",
         "removed-later",
         "leader-unknown",
+        "unused-voter",
     }
     earlier = {"any", "node"}
     for name, kind in kinds().items():

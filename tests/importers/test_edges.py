@@ -108,10 +108,10 @@ def test_a_search_can_run_in_another_thread() -> None:
         assert pool.submit(search).result() == "found"
 
 
-def test_a_zip_file_must_be_unpacked(tmp_path: Path) -> None:
+def test_a_damaged_zip_file_is_an_error(tmp_path: Path) -> None:
     (tmp_path / "a.zip").write_bytes(b"PK\x03\x04\x00")
 
-    with pytest.raises(TraceError, match="Unpack it"):
+    with pytest.raises(TraceError, match="can't unpack this file"):
         read([tmp_path / "a.zip"])
 
 

@@ -36,7 +36,7 @@ LEADS = "a became leader at term 2"
 def test_only_a_line_with_the_events_time_is_shown(number: int, stamp: str, start: str, tmp_path: Path) -> None:
     (tmp_path / "n1.log").write_text("02:14 starts\npanic\n02:15 starts\n")
 
-    assert line_of(str(tmp_path / "n1.log"), number, stamp).startswith(start)
+    assert line_of(str(tmp_path / "n1.log"), number, stamp, is_trusted=True).startswith(start)
 
 
 @pytest.mark.parametrize(
@@ -54,7 +54,7 @@ def test_the_last_line_of_an_unchanged_file_is_shown(lines: list[str], tmp_path:
     origin = read([tmp_path / "a.log"]).origins[-1]
 
     assert origin
-    assert line_of(origin.file, origin.line, origin.stamp) == lines[-1]
+    assert line_of(origin.file, origin.line, origin.stamp, is_trusted=True) == lines[-1]
 
 
 def test_a_pipe_is_not_opened(tmp_path: Path) -> None:
@@ -79,6 +79,13 @@ def test_a_trace_can_show_only_lines_of_log_files(text: str, is_shown: bool, tmp
     view = SimpleNamespace(timeline=timeline, position=1, event=timeline.event(1))
 
     assert (text in str(DETAILS["line"](view))) is is_shown
+
+
+@pytest.mark.parametrize("first", ["user=me", f"2026-03-09 02:14:00.000000 I | raft: {LEADS}"])
+def test_by_default_only_a_log_line_is_shown(first: str, tmp_path: Path) -> None:
+    (tmp_path / "file").write_text(f"{first}\npassword=secret\n")
+
+    assert "secret" not in line_of(str(tmp_path / "file"), 2)
 
 
 def test_a_log_file_with_your_own_patterns_shows_its_lines() -> None:

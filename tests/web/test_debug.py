@@ -916,7 +916,7 @@ def test_nodes_keep_their_whole_names_if_the_short_names_are_equal():
 def test_only_advice_with_several_actions_has_numbers():
     actions = Action("A."), Action("B."), Action("C.", is_fallback=True)
 
-    assert _advice(*actions).text == "1. Do this firstA.2. Then: B. 3. Otherwise: C. "
+    assert _advice(*actions).text == "1. Do this firstA.2. B. 3. Otherwise: C. "
     assert _advice(actions[0]).text == "Do this firstA."
 
 
@@ -940,11 +940,15 @@ def test_a_risk_comes_before_the_button_that_copies_the_command():
     assert re.search(r"Risk:.*removes all other nodes.*--force-new-cluster\s*Copy", texts(reader, "aside")[0], re.S)
 
 
-def test_a_tar_file_must_be_unpacked(tmp_path):
-    write_logs("healthy", tmp_path / "logs")
+def test_the_steps_name_the_files_in_an_archive(tmp_path):
+    for log in LOGS:
+        (folder := tmp_path / "logs" / log.name[:2]).mkdir(parents=True)
+        shutil.copy(log, folder / "etcd.log.gz")
     archive = shutil.make_archive(str(tmp_path / "logs"), "gztar", tmp_path, "logs")
 
-    assert "this is a tar file. unpack it" in dropped(Path(archive)).view.text.lower()
+    places = texts(dropped(Path(archive)), "cite")
+
+    assert places == [it.replace(".log", "/etcd.log") for it in texts(dropped(*LOGS), "cite")]
 
 
 ADDED = "healthy; 10 abc voters 10 11 12 13"
@@ -1096,7 +1100,7 @@ def test_a_search_for_a_time_goes_to_the_first_event_of_that_second():
     assert texts(reader, "caption")[0].count("23:37:59.") == 1
 
 
-@pytest.mark.parametrize(("name", "error"), [("b.zip", "This is a zip file."), ("empty", "This folder is empty.")])
+@pytest.mark.parametrize(("name", "error"), [("b.zip", "can't unpack this file"), ("empty", "This folder is empty.")])
 def test_an_unreadable_drop_keeps_the_open_diagnosis(tmp_path, name, error):
     (tmp_path / "b.zip").write_bytes(b"PK\x03\x04\0")
     (tmp_path / "empty").mkdir()

@@ -346,6 +346,7 @@ def test_the_debug_page_has_room_for_events_and_their_log_line_and_shows_code_in
 def test_the_tabs_of_the_debugger_are_in_view_and_a_click_shows_the_whole_panel(visit):
     page = visit("#/debug/example", 1440, 600)
     assert page.locator(".panel-names").bounding_box()["y"] < 570
+    assert page.locator(".panel-names").bounding_box()["width"] > 1300, "the tabs are no part of the advice"
 
     page.click("text=All events")
 

@@ -155,6 +155,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Check whether the cluster has a leader now.
       command: *status
       reason: If there is a leader, its row has `true` in the column `IS LEADER`.
+  unused-voter:
+    - text: "Somebody added voter {new}, but no connection to it works. If you don't need {new}, remove it when the cluster has a leader."
+      command: "etcdctl member remove {new}"
+      reason: The cluster counts this voter when it calculates the majority.
   works-again:
     - text: "If {still_stopped} is still down, start it with its old data."
     - text: Check that all nodes are healthy.
@@ -437,7 +441,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Keep {node} running, and add the other nodes to its cluster one by one. Skip the next steps: they are only for the old cluster."
       wipes: true
       command: &add-one etcdctl member add NAME --peer-urls=PEER_URL
-      reason: &start-one "Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that the command printed. If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Wait until the node runs before you add the next one."
+      reason: &start-one "Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that the command printed. If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Wait until the node runs before you add the next one. Risk: if the cluster has only one node, nobody can write until the added node runs. So check the URL first."
     - text: "{?only_one}{?no_side_chosen}If you choose the old cluster, stop {node}, and keep a copy of its data. Then start the other nodes with their old data."
       wipes: true
       reason: "Don't start {node} with its data: the other nodes would stop."

@@ -58,7 +58,9 @@ def _host_of(copy: Stream, streams: Sequence[Stream], names: Names) -> str:
     expected = {found[1] for it in copy.facts if it.form == "note" and (found := _EXPECTED_ID.search(it.args[0]))}
     flags = {flag for it in copy.facts if it.form in _STARTS for flag in it.args}
     here = {it for it in (copy.node, *expected) if f"--initial-advertise-peer-urls={names.urls(it)}" in flags}
-    hosts = (it for it in sorted(expected) if _earlier_run(copy, it, streams) or (it in here and copy.node not in here))
+    if copy.node in here:  # The node has replaced an old id at this address, and other nodes can still try that id.
+        expected -= here
+    hosts = (it for it in sorted(expected) if it in here or _earlier_run(copy, it, streams))
     return next(hosts, "")
 
 

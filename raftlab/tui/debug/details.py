@@ -67,7 +67,8 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
             lines.append((Said(text, "ink", BOLD if step.event == view.position else 0),))
         lines.append(())
         for number, action in enumerate(finding.do_first):
-            advice: list[Line] = [(Said(labelled(action, number), "gold_text", BOLD),)]
+            head = f"{number + 1}. " if len(finding.do_first) > 1 else ""
+            advice: list[Line] = [(Said(head + labelled(action, number), "gold_text", BOLD),)]
             advice += _muted(action.note) if action.note else []
             risk, reason = action.around_command()
             advice += _muted(risk) if risk else []
@@ -171,7 +172,7 @@ def line(view: View) -> list[Line]:
     text = msgspec.json.encode(event).decode()
     if origin is not None:
         facts.append((tr("file"), f"{origin.file}:{origin.line}"))
-        text = line_of(origin.file, origin.line, origin.stamp, is_from_trace=view.timeline.is_from_file)
+        text = line_of(origin.file, origin.line, origin.stamp, is_trusted=not view.timeline.is_from_file)
     return [*((Said(f"{padded(name, 5)}  ", "muted"), Said(value)) for name, value in facts), (), (Said(text),)]
 
 

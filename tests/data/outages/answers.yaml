@@ -250,6 +250,11 @@ forceback-35:
 - etcd refused a membership change, because the cluster could lose its majority.
 addressfixed-35:
 - n2 started with the address 127.0.0.1:24789, but n3 tried to connect to it at 127.0.0.1:24782.
+forcerejoined-35:
+- n2 was started with `--force-new-cluster`, and formed a cluster without the other nodes.
+- Somebody added node n1+, but it didn't answer. So leader n2 lost its majority.
+- etcd refused a membership change, because the cluster could lose its majority.
+- Leader n2 was stopped with a signal, and then restarted.
 forcereadd-35:
 - n1 was started with `--force-new-cluster`, and formed a cluster without the other nodes.
 - etcd refused to add a node. n1 was started anyway, and could not join.

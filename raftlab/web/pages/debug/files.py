@@ -32,6 +32,7 @@ LARGE_BYTES: Final = 50_000_000
 QUIET_S: Final = 0.5
 """The progress display first appears after this many seconds. It is then updated at the same interval."""
 _BYTES_A_MINUTE: Final = 100_000_000
+_COMPRESSED: Final = (".gz", ".tgz", ".zst", ".zip")
 _MOST_NAMES: Final = 5
 _SYSTEMS: Final = tr("raftlab reads the log files of etcd, Consul, Nomad, Vault, TiKV, RabbitMQ, Kafka and Dragonboat.")
 _OWN_RAFT: Final = tr(
@@ -58,6 +59,7 @@ class Debug(Page):
     def __init__(self, browser: Browser, name: str) -> None:
         self._browser, self._name = browser, name
         self._names: dict[str, str] = {}
+        self._found: dict[str, str] = {}  # This has the short names of the log files that raftlab has read.
         self._run: RunView | None = None
         self._replay: Callable[[], None] | None = None  # This function replays the next action from a shared link.
         self._dropped: _Drop | None = None
@@ -132,6 +134,8 @@ class Debug(Page):
         self._take(paths, None)
 
     def _take(self, paths: Sequence[str], drop: _Drop | None) -> None:
+        from raftlab.importers.source import on_disk  # Importing here lets the page open faster.
+
         if not paths:
             return
         # Recordings go to the page "Your own Raft", unless they come with an HTML file from the checker Porcupine.
@@ -141,7 +145,7 @@ class Debug(Page):
         self._name, self._names, self._run, self._replay = "", _names(paths), None, None
         self._dropped = drop
         # Compression shrinks a log file to about a tenth of its size.
-        size = sum(Path(it).stat().st_size * (10 if it.endswith((".gz", ".zst")) else 1) for it in paths)
+        size = sum(on_disk(Path(it)).stat().st_size * (10 if it.endswith(_COMPRESSED) else 1) for it in paths)
         if size < LARGE_BYTES:
             self._read()
         else:
@@ -206,10 +210,11 @@ class Debug(Page):
 
         if not len(opened.timeline):
             raise TraceError(tr("This trace has no events. Open another file"))
+        self._found = _names([it.file for it in opened.files if it.kind != "unknown"])
         self._run = RunView(self._browser, opened, self._place, title)
 
     def _place(self, file: str, line: int) -> str:
-        return f"{self._names.get(file) or screen_text(Path(file).name)}:{line}"
+        return f"{self._names.get(file) or self._found.get(file) or screen_text(Path(file).name)}:{line}"
 
     def _progress(self, part: float) -> None:
         """Show how much of the current file is read."""
@@ -313,6 +318,7 @@ class Debug(Page):
         return tag("div.file-notice", chips(*self._names.values()), headline(title), more)
 
     def _clusters(self, clusters: dict[str, list[str]], skip: float) -> Element:
+        self._found = _names([file for files in clusters.values() for file in files])
         found = diagnose_clusters({name: open_traces(it, skip=skip).timeline for name, it in clusters.items()})
         each = (
             button(tr("Open cluster {name}", name=name), partial(self.take_files, it)) for name, it in clusters.items()

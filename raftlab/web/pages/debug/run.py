@@ -209,7 +209,7 @@ def _goes_on_without_events(opened: Opened) -> bool:
     report = next((it for it in opened.files if last and it.file == last.file), None)
     if not (last and report):
         return False
-    stamps = (STAMP.search(line_of(last.file, number)) for number in (last.line, report.lines))
+    stamps = (STAMP.search(line_of(last.file, number, is_trusted=True)) for number in (last.line, report.lines))
     event_us, end_us = (micros_without_date(it[0]) if it else None for it in stamps)
     return event_us is not None and end_us is not None and end_us - event_us >= _CLEARLY_LONGER_US
 

@@ -217,7 +217,7 @@ class Stepper:
         if level in _LEVELS:
             return _LEVELS[level].format(node=event.node), text
         start = event.text[:10]
-        if reads_line and start[:1].isalpha() and start in line_of(origin.file, origin.line):
+        if reads_line and start[:1].isalpha() and start in line_of(origin.file, origin.line, is_trusted=True):
             words = shorten(re.split(r" \(|; ", event.text)[0], 60, placeholder=" …")
             return tr("{node} logs a message: {words}.", node=event.node, words=words), event.text
         return None
@@ -432,7 +432,7 @@ class Stepper:
         return self._raw(origin.file, origin.line, element)
 
     def _raw(self, file: str, line: int, element: str = "p.raw") -> Child:
-        text = screen_text(line_of(file, line)[:_LONGEST_LINE])
+        text = screen_text(line_of(file, line, is_trusted=self._has_lines)[:_LONGEST_LINE])
         raw = tag(element, tag("b", self._place(file, line)), " ", text, tabindex=0)
         return self._with_hits(raw), _message_note(text)
 
