@@ -1,9 +1,48 @@
-"""List the signals that end raftlab. Before it ends, raftlab stops its processes and cleans up."""
+"""Handle the signals that end raftlab. Before it ends, raftlab stops its processes and cleans up."""
 
 from __future__ import annotations
 
+import os
 import signal
+from collections.abc import Iterator
+from contextlib import contextmanager
+from threading import Thread
 from typing import Final
 
 ENDING_SIGNALS: Final = (signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT)
 """These signals come from `kill`, a closed terminal and Ctrl+\\. Commands handle Ctrl+C separately."""
+
+
+@contextmanager
+def noted_signals(ending: tuple[int, ...] = ENDING_SIGNALS) -> Iterator[list[int]]:
+    """Yield a list that collects Ctrl+C and the signals in `ending`, so that they can't interrupt the block."""
+    received: list[int] = []
+    # Keep ignoring a signal that is already ignored, such as SIGHUP under `nohup`.
+    numbers = [signal.SIGINT, *(it for it in ending if signal.getsignal(it) is not signal.SIG_IGN)]
+    before = {it: signal.signal(it, lambda number, _: received.append(number)) for it in numbers}
+    try:
+        yield received
+    finally:
+        for number, handler in before.items():
+            signal.signal(number, handler)
+
+
+@contextmanager
+def without_signals() -> Iterator[None]:
+    """Delay Ctrl+C and the ending signals until the block ends. If the block fails, raise its error instead."""
+    with noted_signals() as received:
+        yield
+    if received:
+        signal.raise_signal(received[0])
+
+
+def end_with_parent() -> None:
+    """Make this worker process end when its parent process ends, even after `kill -9`."""
+    from multiprocessing import parent_process  # A late import keeps `raftlab --help` fast.
+
+    def wait() -> None:
+        if parent := parent_process():
+            parent.join()
+            os._exit(1)
+
+    Thread(target=wait, daemon=True).start()

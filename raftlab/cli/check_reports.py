@@ -100,11 +100,18 @@ def refuse_other_than_results(path: Path) -> None:
     refuse_other_kind(path, _RESULTS_START)
 
 
+def _earns_point(run: Run, strict: bool) -> bool:
+    """Return whether a run earns its point. If raftlab has no result of the test, it needs a readable recording."""
+    if strict and (run.first or not run.answer):
+        return False
+    return run.result == "passed" if run.result else run.answer is not None
+
+
 def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "") -> None:
     """Write Gradescope's results: one point for each test. `error` says why no test could run."""
     tests: list[dict[str, Any]] = []
     for name, each in by_test(runs).items():
-        lost = any(it.failed or it.result == "skipped" or (strict and (it.first or not it.answer)) for it in each)
+        lost = not all(_earns_point(it, strict) for it in each)
         texts = [_test_words(each), _rule_words(each), *(text for _, text in _explanation(each[0]))]
         status, output = "failed" if lost else "passed", "\n\n".join(filter(None, texts))
         tests.append({"name": name, "score": int(not lost), "max_score": 1, "status": status, "output": output})

@@ -18,6 +18,7 @@ from raftlab.language import tr
 from raftlab.own_raft.results import write_results
 from raftlab.own_raft.runs import OUTPUT, Run, keep, run_tests
 from raftlab.own_raft.suites import can_run_together, find_tests
+from raftlab.signals import without_signals
 
 NOTHING_RECORDED: Final = tr(
     "the tests recorded nothing, so no rule was checked.\n"
@@ -76,9 +77,10 @@ def run_command(
                 raise
             interrupted = True
         finally:
-            if sys.stderr.isatty():
-                say_progress()
-            with locked(Path()):  # Another `raftlab check` must not choose the same numbered folder.
+            # The lock keeps another `raftlab check` from choosing the same numbered folder.
+            with without_signals(), locked(Path()):
+                if sys.stderr.isatty():
+                    say_progress()
                 target = folder or _next_folder()
                 try:
                     keep(runs, target)

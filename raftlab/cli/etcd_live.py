@@ -19,6 +19,7 @@ from raftlab.cli.output import json_time, print_json, say, shown_time
 from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.files import STANDARD_OUTPUT, refuse_input
 from raftlab.language import tr
+from raftlab.signals import without_signals
 
 if TYPE_CHECKING:
     from raftlab.core.events import Event
@@ -70,7 +71,8 @@ def up(
     printed = 0
 
     def timeline() -> Timeline:
-        live.state()
+        with without_signals():  # An interruption would lose the records that raftlab has just read.
+            live.state()
         return live.timeline
 
     def news() -> list[Event]:
@@ -260,6 +262,7 @@ def _recording(trace: str, final_timeline: Callable[[], Timeline]) -> Iterator[C
     try:
         yield save
     finally:
-        save()
-        say(tr("To see this run again: raftlab debug {trace}", trace=shlex.quote(trace)), err=True)
-        say(tr("To look for problems in this run: raftlab diagnose {trace}", trace=shlex.quote(trace)), err=True)
+        with without_signals():  # A second Ctrl+C must not cost the recording.
+            save()
+            say(tr("To see this run again: raftlab debug {trace}", trace=shlex.quote(trace)), err=True)
+            say(tr("To look for problems in this run: raftlab diagnose {trace}", trace=shlex.quote(trace)), err=True)

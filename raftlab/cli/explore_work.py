@@ -16,7 +16,7 @@ import click
 
 from raftlab.cli.output import say, say_progress
 from raftlab.language import tr
-from raftlab.signals import ENDING_SIGNALS
+from raftlab.signals import ENDING_SIGNALS, noted_signals
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -71,7 +71,7 @@ def work(exploration: Exploration, question: Question, means: Means) -> Exceptio
             tr("raftlab tests this broken rule with random runs. So raftlab ignores --jobs, --dask and --checkpoint."),
             err=True,
         )
-    with _noted_signals(is_saving=False) as stops:
+    with noted_signals(ending=()) as stops:
         _advance(exploration, None, means, stops)
     return None
 
@@ -86,7 +86,7 @@ def _continue(exploration: Exploration, search: SharedSearch, question: Question
     path, failure = means.checkpoint, None
     if path and os.path.exists(path):
         checkpoint.load(search, question, path)
-    with _noted_signals(is_saving=path is not None) as stops:
+    with noted_signals(ENDING_SIGNALS if path is not None else ()) as stops:
         try:
             _advance(exploration, search, means, stops)
         except BrokenExecutor:  # A failed task adds no states, so we can still save the search.
@@ -99,20 +99,6 @@ def _continue(exploration: Exploration, search: SharedSearch, question: Question
     if ends := [number for number in stops if number != signal.SIGINT]:
         raise SystemExit(128 + ends[0])
     return failure
-
-
-@contextmanager
-def _noted_signals(*, is_saving: bool) -> Iterator[list[int]]:
-    """Yield a list that collects Ctrl+C, so it can't interrupt the block. With `is_saving`, also the ending signals."""
-    stops: list[int] = []
-    # Keep ignoring a signal that is already ignored, such as SIGHUP under `nohup`.
-    ends = [it for it in ENDING_SIGNALS if is_saving and signal.getsignal(it) is not signal.SIG_IGN]
-    before = {it: signal.signal(it, lambda number, frame: stops.append(number)) for it in (signal.SIGINT, *ends)}
-    try:
-        yield stops
-    finally:
-        for number, handler in before.items():
-            signal.signal(number, handler)
 
 
 @contextmanager

@@ -15,11 +15,10 @@ from collections import deque
 from concurrent.futures import BrokenExecutor, Executor, Future
 from contextlib import suppress
 from functools import partial
-from multiprocessing import get_context, parent_process, resource_tracker
-from threading import Thread
+from multiprocessing import get_context, resource_tracker
 from typing import TYPE_CHECKING, Any, Final
 
-from raftlab.signals import ENDING_SIGNALS
+from raftlab.signals import ENDING_SIGNALS, end_with_parent
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -124,7 +123,7 @@ class _Task(Future[Any]):
 
 
 def _work(tasks: Connection, answers: Connection) -> None:
-    Thread(target=_end_with_parent, daemon=True).start()
+    end_with_parent()
     with (
         suppress(EOFError, BrokenPipeError, pickle.UnpicklingError),
         open(tasks.fileno(), "rb") as reader,
@@ -142,9 +141,3 @@ def _answer(task: Callable[[], Any]) -> bytes:
         return pickle.dumps((task(), None), pickle.HIGHEST_PROTOCOL)
     except Exception as error:
         return pickle.dumps((None, error))
-
-
-def _end_with_parent() -> None:
-    if parent := parent_process():
-        parent.join()
-        os._exit(1)

@@ -21,9 +21,11 @@ POLL_S: Final = 0.5
 
 
 def read_endpoints(text: str, cacert: str | None, cert: str | None, key: str | None) -> list[Endpoint]:
-    """Parse the value of `--endpoints`, and return an `Endpoint` for each URL. Raise EtcdError for bad certificates."""
+    """Parse the value of `--endpoints`, and return an `Endpoint` for each URL. Raise EtcdError for a mistake."""
     tls, scheme = tls_context(cacert, cert, key), "https" if cacert or cert else "http"
     urls = [url.rstrip("/") if "://" in url else f"{scheme}://{url}" for url in text.replace(",", " ").split()]
+    if not urls:
+        raise EtcdError(tr("--endpoints has no address. Name at least one node, such as `--endpoints 10.0.0.1:2379`."))
     return [Endpoint(url, tls) for url in dict.fromkeys(urls)]
 
 

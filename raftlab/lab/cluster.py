@@ -77,7 +77,7 @@ def wait_for(condition: Callable[[], T | None], timeout_s: float = 120, every_s:
 
 
 class NodeExitedError(EtcdError):
-    """An etcd process ended with an error."""
+    """An etcd process ended with an error, or before it had created its data folder."""
 
 
 @dataclass
@@ -192,19 +192,17 @@ class EtcdCluster:
         self.pause(name, paused=False)
 
     def check(self) -> None:
-        """Raise NodeExitedError if a node has ended with an error."""
+        """Raise NodeExitedError if a node has ended with an error, or before it had created its data folder."""
         for node in self.nodes.values():
-            if node.process and (node.process.poll() or 0) > 0 and not node.removed:
+            code = node.process.poll() if node.process and not node.removed else None
+            # A real etcd also ends with code 0, if somebody removes the node with etcdctl.
+            if (code or 0) > 0 or (code == 0 and not node.data_dir.exists()):
                 lines = node.log_file.read_text(errors="replace").strip().splitlines() or [""]
                 line = lines[0] if any(line.startswith("Usage") for line in lines) else lines[-1]
                 raise NodeExitedError(
                     tr("etcd stopped on {node} with this message: {line}", node=node.name, line=line[:400])
                     if line
-                    else tr(
-                        "etcd stopped on {node} with exit code {code} and no message",
-                        node=node.name,
-                        code=node.process.returncode,
-                    )
+                    else tr("etcd stopped on {node} with exit code {code} and no message", node=node.name, code=code)
                 )
 
     # --- leaders and membership --------------------------------------------------------------------------------------

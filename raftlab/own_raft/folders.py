@@ -13,6 +13,7 @@ from raftlab.language import tr
 from raftlab.own_raft.answer import is_one_cluster
 from raftlab.own_raft.results import RESULTS, with_results
 from raftlab.own_raft.runs import Run
+from raftlab.signals import end_with_parent
 
 _ENDINGS: Final = (".jsonl", ".jsonl.gz", ".jsonl.zst", ".ndjson")
 A = TypeVar("A")
@@ -23,11 +24,16 @@ def on_all_cores(function: Callable[[A], B], tasks: Sequence[A], jobs: int) -> l
     """Return `function(task)` for each task, computed in up to `jobs` processes."""
     if (jobs := min(jobs, len(tasks))) <= 1:
         return list(map(function, tasks))
-    pool = futures.ProcessPoolExecutor(jobs, initializer=signal.signal, initargs=(signal.SIGINT, signal.SIG_IGN))
+    pool = futures.ProcessPoolExecutor(jobs, initializer=_start_worker)
     try:
         return list(pool.map(function, tasks))
     finally:
         pool.shutdown(cancel_futures=True)
+
+
+def _start_worker() -> None:
+    signal.signal(signal.SIGINT, signal.SIG_IGN)
+    end_with_parent()
 
 
 def check_class(paths: Sequence[str], jobs: int) -> dict[str, list[Run]]:

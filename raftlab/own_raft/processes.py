@@ -6,20 +6,21 @@ import os
 import signal
 import subprocess
 import time
-from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
-from raftlab.signals import ENDING_SIGNALS
 
 _MOST_OUTPUT_BYTES: Final = 1 << 30
 
 
 class Process:
-    """A running command in a process group of its own. Everything that it prints goes to the file `output`."""
+    """A running command in a process group of its own. Everything that it prints goes to the file `output`.
+
+    Create a `Process` inside `without_signals`. Otherwise Ctrl+C can come before you can call `stop`.
+    """
 
     def __init__(self, command: list[str], output: Path, timeout_s: float, **variables: str) -> None:
         self._deadline, self._output = time.monotonic() + timeout_s, output
@@ -37,6 +38,9 @@ class Process:
                 raise RaftlabError(
                     tr("raftlab can't find the program `{command}`. Check the command after `--`", command=command[0])
                 ) from None
+        # After `kill -9`, raftlab can't call `stop`. But this shell notices that raftlab's pipe has closed.
+        script = f"read line; kill -9 -{self._process.pid}"  # not for people
+        self._guard = subprocess.Popen(["/bin/sh", "-c", script], stdin=subprocess.PIPE, start_new_session=True)
 
     def result(self) -> str | None:
         """Return "passed", "failed" or "timeout", or None while the command still has time."""
@@ -54,22 +58,9 @@ class Process:
         """End all processes of the group. A test's nodes can still be running after the test has ended."""
         with suppress(ProcessLookupError, PermissionError):
             os.killpg(self._process.pid, signal.SIGKILL)
+        with self._guard:
+            self._guard.kill()
         self._process.wait()
-
-
-@contextmanager
-def without_signals() -> Iterator[None]:
-    """Delay Ctrl+C and similar signals until the block ends. Otherwise a new process might never be stopped."""
-    received: list[int] = []
-    numbers = (signal.SIGINT, *ENDING_SIGNALS)
-    before = {it: signal.signal(it, lambda number, _: received.append(number)) for it in numbers}
-    try:
-        yield
-    finally:
-        for number, handler in before.items():
-            signal.signal(number, handler)
-        if received:
-            signal.raise_signal(received[0])
 
 
 def last_lines(output: Path, count: int = 12) -> str:

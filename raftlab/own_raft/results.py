@@ -31,6 +31,8 @@ def with_results(place: Path, recorded: list[Run]) -> list[Run]:
     for path in sorted(place.rglob(RESULTS)):
         try:
             listed = msgspec.json.decode(read_saved_file(path), type=list[Run])
+            if any(it.result not in ("passed", "failed", "timeout", "skipped") for it in listed):
+                raise ValueError
         except (OSError, ValueError, *JSON_ERRORS):
             listed = [Run(str(path), error=tr("raftlab can't read {path}. Run the tests again.", path=str(path)))]
         for run in listed:

@@ -15,8 +15,9 @@ from msgspec import Struct
 
 from raftlab.core.errors import TraceError
 from raftlab.own_raft.answer import Answer, Finding, check
-from raftlab.own_raft.processes import Process, last_lines, without_signals
+from raftlab.own_raft.processes import Process, last_lines
 from raftlab.own_raft.suites import Tests, was_skipped
+from raftlab.signals import without_signals
 
 RECORDING, OUTPUT, PORCUPINE = ".jsonl", ".txt", ".porcupine.html"
 _ENDINGS: Final = (RECORDING, OUTPUT, PORCUPINE)
@@ -72,7 +73,13 @@ class Run(Struct):
         if self.result:
             is_kept = self.went_wrong and (self.answer or self.error)
             found |= {"test": self.test, "result": self.result, "file": self.stem + RECORDING if is_kept else None}
-        return found | ({"error": self.error} if self.error else {})
+        if self.error:
+            found["error"] = self.error
+        # A file's name can have bytes that are not UTF-8. JSON doesn't allow these bytes.
+        return {
+            key: value.encode(errors="backslashreplace").decode() if isinstance(value, str) else value
+            for key, value in found.items()
+        }
 
 
 def run_tests(tests: Tests, times: int, jobs: int, timeout_s: float, scratch: Path) -> Generator[Run, None, None]:

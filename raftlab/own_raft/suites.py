@@ -13,7 +13,8 @@ from typing import Final
 
 from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
-from raftlab.own_raft.processes import Process, last_lines, without_signals
+from raftlab.own_raft.processes import Process, last_lines
+from raftlab.signals import without_signals
 
 Tests = dict[str, list[str]]
 """Maps the name of each test to the command that runs it."""

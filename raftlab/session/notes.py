@@ -1,6 +1,6 @@
 """Keep bookmarks and notes on the events of a trace in a small YAML file.
 
-The file is TRACE.notes.yaml, beside the trace's first file. If raftlab can't write in that folder, it uses the user's
+The file is TRACE.notes.yaml, beside one of the trace's files. If raftlab can't write in that folder, it uses the user's
 data directory. If both files exist, the debugger opens with the notes and texts of both. There is one exception: it
 ignores the file beside the trace if this file is read-only and older. So deleted notes stay deleted.
 A damaged file counts as missing. Saving writes each of the two files that exists and is writable.
@@ -30,7 +30,7 @@ from raftlab.files import change_file, free_name, read_text_file, set_aside, who
 from raftlab.language import tr
 
 if TYPE_CHECKING:
-    from collections.abc import Container, Iterable, Iterator
+    from collections.abc import Container, Iterable, Iterator, Sequence
 
     from raftlab.core.events import Event
     from raftlab.documents.yaml_reader import Reader
@@ -170,7 +170,7 @@ class Notes:
     """Keeps the notes of a trace, and the position at which the debugger shows each note.
 
     Args:
-        trace: the trace's first file. With None, the notes are lost when the user leaves the debugger.
+        trace: a file of the trace. With None, the notes are lost when the user leaves the debugger.
 
     `problem` says why raftlab couldn't read a file of notes. The next save renames such a file. New notes go into
     the file `where`.
@@ -330,6 +330,15 @@ class Notes:
                 "raftlab can't write in {parent}. Your notes are in {where}", parent=path.parent, where=self.where
             )
         apart.news.append(text)
+
+
+def open_notes(paths: Sequence[str]) -> Notes:
+    """Return the notes of the first path that has any. If no path has notes, new notes belong to the first path."""
+    for path in paths:
+        notes = Notes(Path(path))
+        if notes or notes.problem:
+            return notes
+    return Notes(Path(paths[0]))
 
 
 def what_of(event: Event) -> str:

@@ -36,13 +36,13 @@ def debug_traces(opened: Opened, paths: Sequence[str], following: Following | No
 
 def debug_screen(opened: Opened, paths: Sequence[str], following: Following | None = None) -> DebugScreen:
     """Return the debugger's screen for a trace. Pass `following` if the trace is still growing."""
-    from raftlab.session.notes import Notes
+    from raftlab.session.notes import Notes, open_notes
     from raftlab.tui.debug import DebugScreen
 
     names = [Path(path).name for path in paths]
     title = ", ".join(names) if len(names) <= 5 else tr("{name} and {count} more", name=names[0], count=len(names) - 1)
     session = Session([Lane(opened.timeline, title=title)], speed=1.0)
-    notes = Notes(None if "-" in paths else Path(paths[0]))
+    notes = Notes(None) if "-" in paths else open_notes(paths)
     return DebugScreen(session, opened, title, notes, following)
 
 

@@ -294,3 +294,24 @@ def test_only_a_failed_test_gets_facts(code: int) -> None:
     ran = raftlab("check --html page.html -- sh -c", f'cp run "$RAFTLAB"; exit {code}')
 
     assert ["with a winner" in it for it in (ran.stdout, Path("page.html").read_text())] == [bool(code)] * 2
+
+
+@pytest.mark.parametrize("result", ["crashed", ""])
+def test_an_unknown_result_does_not_count_as_passed(result: str) -> None:
+    Path("ada").mkdir()
+    Path("ada/raftlab-results.json").write_text(json.dumps([{"test": "T", "result": result}]))
+
+    ran = raftlab("check ada --gradescope points.json")
+
+    assert (ran.exit_code, "passed" in ran.stdout) == (2, False)
+    assert json.loads(Path("points.json").read_text())["score"] == 0
+
+
+def test_a_folder_name_that_is_not_in_utf8_does_not_stop_the_json_of_a_class() -> None:
+    record("class/ada/a.jsonl", "S1")
+    record("class/b\udcff/a.jsonl", "S1", "S2")
+    Path("class/b\udcff/raftlab-results.json").write_text("damaged")
+
+    found = json.loads(raftlab("check class -j 1 --format json").stdout)
+
+    assert {it["file"] for it in found if it["lines"]} == {"class/ada/a.jsonl", "class/b\\udcff/a.jsonl"}

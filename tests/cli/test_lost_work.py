@@ -1,5 +1,6 @@
 """A wrong file name, a full disk or an endless run must not cost the user's work."""
 
+import signal
 import termios
 from contextlib import suppress
 from pathlib import Path
@@ -10,11 +11,12 @@ from click.testing import CliRunner
 
 from raftlab.cli import main
 from raftlab.cli.check_reports import write_pages
+from raftlab.cli.errors import in_one_message
 from raftlab.cli.etcd_live import _recording
 from raftlab.content import data_path
 from raftlab.core.errors import RaftlabError, ScenarioError
 from raftlab.own_raft.runs import Run
-from raftlab.session import Lane, Session, open_scenario
+from raftlab.session import Lane, Opened, Session, open_scenario
 from raftlab.session.notes import Notes
 from raftlab.tui import starting
 from raftlab.tui.app import RaftlabApp
@@ -161,3 +163,48 @@ def test_a_refused_page_does_not_cost_the_answer():
     recording = data_path("assets", "recorders", "double-vote.jsonl")
 
     assert "Vote Once" in CliRunner().invoke(main, ["check", str(recording), "--html", "a.html"]).output
+
+
+@pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM, signal.SIGHUP])
+def test_a_second_signal_waits_until_the_recording_of_etcd_is_saved(number, capsys):
+    def timeline():
+        signal.raise_signal(number)
+        return Lane.begin(open_scenario("healthy-cluster")).timeline
+
+    with pytest.raises(SystemExit) as raised, in_one_message(), _recording("a.trace", timeline):
+        raise KeyboardInterrupt
+
+    assert (raised.value.code, Path("a.trace").exists()) == (128 + number, True)
+    assert "raftlab debug a.trace" in capsys.readouterr().err
+
+
+def test_a_second_signal_does_not_hide_where_the_spare_recording_is(tmp_path, monkeypatch, capsys):
+    def timeline():
+        signal.raise_signal(signal.SIGINT)
+        return Lane.begin(open_scenario("healthy-cluster")).timeline
+
+    monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
+    with pytest.raises(SystemExit), in_one_message(), _recording("gone/a.trace", timeline):
+        raise KeyboardInterrupt
+
+    assert "Your trace is in" in capsys.readouterr().err
+
+
+def test_ctrl_c_waits_until_the_failed_runs_are_saved(monkeypatch):
+    def move(source, target):
+        signal.raise_signal(signal.SIGINT)
+        Path(target).write_bytes(Path(source).read_bytes())
+
+    monkeypatch.setattr("shutil.move", move)
+    result = CliRunner().invoke(main, "check --test a --test b -o out -- sh -c 'echo rare; false {}'")
+
+    assert (result.exit_code, [it.read_text() for it in Path("out").glob("*.txt")]) == (130, ["rare\n"] * 2)
+
+
+def test_the_notes_appear_if_the_log_files_are_named_in_another_order():
+    opened = Opened(Lane.begin(open_scenario("healthy-cluster")).timeline, [], [])
+    starting.debug_screen(opened, ["n2.log", "n1.log"]).workbench.notes.put(0, 0, "my idea")
+
+    notes = starting.debug_screen(opened, ["n1.log", "n2.log"]).workbench.notes
+
+    assert ([it.text for it in notes], notes.where) == (["my idea"], Path("n2.log.notes.yaml"))

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import shutil
 from pathlib import Path
 
 import pytest
 
-from raftlab.lab.cluster import find_etcd
+from raftlab.lab.attach import read_endpoints
+from raftlab.lab.cluster import EtcdCluster, NodeExitedError, find_etcd
+from raftlab.lab.endpoint import EtcdError
 from raftlab.scene.story import Beat
 from raftlab.scene.story.choose import _whole_elections
 from tests.lab.conftest import etcd_of
@@ -36,3 +39,16 @@ def test_a_win_brings_its_start_and_the_candidate_whose_log_was_behind() -> None
 
     assert _whole_elections(found, found[-1:]) == found[2:]
     assert _whole_elections(found, found[:1]) == found[:2]
+
+
+def test_a_program_that_ends_at_once_without_an_error_is_reported() -> None:
+    with EtcdCluster(1, etcd=Path(shutil.which("true") or "")) as cluster:
+        cluster.nodes["n1"].process.wait()
+        with pytest.raises(NodeExitedError, match="exit code 0"):
+            cluster.leader()
+
+
+@pytest.mark.parametrize("text", ["", " , "])
+def test_endpoints_without_an_address_are_refused(text: str) -> None:
+    with pytest.raises(EtcdError, match="--endpoints has no address"):
+        read_endpoints(text, None, None, None)
