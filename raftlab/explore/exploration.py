@@ -47,8 +47,8 @@ _LEFT_OUT: Final = frozenset({"transfer_to", "catch_up", "id", "commit_at_crash"
 """A search gives no value to these fields of a node, or ignores them when it compares states."""
 _STUCK: Final = {
     "next_index": tr(
-        "In some steps, a leader believes that a follower has more entries than the leader itself. So the leader "
-        "can't build its next message."
+        "In some steps, a leader must send a message, but believes that the follower has more entries than the leader "
+        "itself. The leader can't build this message."
     ),
     "commit_index": tr("In some steps, a node must apply a committed entry, but its log doesn't have this entry."),
     "long_log": tr("In some steps, a node's log gets more entries than all leaders have created."),
@@ -220,13 +220,13 @@ class AllRuns(SearchedRuns):
             )
             if self.limits.restarts and not self.limits.torn:
                 yield tr("In a search, a node that crashes always restarts in the same step.")
+        elif self.guarantee == "Linearizable Read" and self.off and self.limits.reads:
+            yield tr("The search has found no read with an old answer, but this is not a proof.")
+            yield tr(
+                "If two nodes have applied different commands at the same index, this check can miss an old answer."
+            )
         elif self.guarantee:
             yield tr("No run within the limits breaks {guarantee}.", guarantee=shown(self.guarantee))
-            if self.guarantee == "Linearizable Read" and self.off and self.limits.reads:
-                yield tr(
-                    "But if two nodes have applied different commands at the same index, this check can miss an old "
-                    "answer."
-                )
         else:
             yield tr("No run within the limits breaks a guarantee.")
         if self.done:

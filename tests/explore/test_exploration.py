@@ -471,7 +471,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         (
             "--off stand-without-raising-term --property linearizable-read --limit commands=1 --limit reads=1",
             0,
-            "No run",
+            "no read",
         ),
         ("--off match-on-rejection", 1, "n2 sends nothing to n3: it still waits for an answer."),
         ("--property linearizable-read --limit terms=5 --max-seconds 1", 0, "no client reads"),
@@ -516,7 +516,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--off change-before-own-commit", 1, "lacks the list of voters “n1, n2, n4”. n2 committed it as entry 1"),
         ("--off acknowledge-past-message", 1, "the older term 2. No message with this entry has reached another node."),
         ("--off vote-without-comparing --property linearizable-read --limit reads=1", 1, "that `x=1` was done."),
-        ("--off vote-twice --property linearizable-read --limit reads=1", 0, "this check can miss an old answer."),
+        ("--off vote-twice --property linearizable-read --limit reads=1", 0, "old answer, but this is not a proof."),
         (
             "--off stand-without-raising-term --limit commands=1 --limit reads=1 "
             "--reach (n1.commit==1)and(n2.leads)and(n2.reads)and(n2.commit==0)",
@@ -707,5 +707,5 @@ def test_a_search_that_skips_steps_is_not_complete_and_says_why(goal: dict[str, 
     result = search.result()
     assert (result.found, result.complete) == (False, False)
     assert result.sentences[0].startswith("The answer is partial")
-    assert "a follower has more entries than the leader itself" in " ".join(result.sentences)
+    assert "the follower has more entries than the leader itself" in " ".join(result.sentences)
     assert "No run within the limits" not in " ".join(result.sentences)
