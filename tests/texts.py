@@ -40,7 +40,8 @@ DATA = {
     r"|beats(_without)?\.(say|why|ask|options|because|frames\.label))",
     #
     # The diagnosis
-    "raftlab/diagnose/playbook/*.yaml": r"[\w-]+\.(headline|together|effect|steps\.\w+)|advice\.[\w-]+\.(text|reason)",
+    "raftlab/diagnose/playbook/*.yaml": r"[\w-]+\.(headline|together|effect|steps\.\w+)"
+    r"|advice\.[\w-]+\.(text|reason|risk)",
     #
     # Real systems
     "raftlab/lab/etcd_settings.yaml": r"explained\.[\w-]+\.(meaning|versions)",

@@ -18,6 +18,7 @@ from raftlab.core.origin import OWN_RAFT
 from raftlab.language import listed, sentences, tr
 
 if TYPE_CHECKING:
+    from raftlab.diagnose.playbook import Action
     from raftlab.diagnose import Finding
     from raftlab.session import Opened
 
@@ -108,5 +109,12 @@ def _finding(finding: Finding, opened: Opened) -> dict[str, Any]:
             }
             for it in finding.steps
         ],
-        "do_first": [asdict(it) for it in finding.do_first],
+        "do_first": [_json_action(it) for it in finding.do_first],
     }
+
+
+def _json_action(action: Action) -> dict[str, Any]:
+    """Return an action for JSON, where the risk is the end of `reason`."""
+    values = asdict(action)
+    values["reason"] = sentences(action.reason, values.pop("risk"))
+    return values

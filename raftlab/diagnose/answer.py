@@ -40,6 +40,7 @@ from raftlab.diagnose.ending import (
 )
 from raftlab.diagnose.history import MOMENT, OLD_NEWS, UNNAMED, History
 from raftlab.diagnose.outcome import Outcome, State, outcome_of
+from raftlab.diagnose.periods import periods
 from raftlab.diagnose.playbook import Action, Sentences, System, kinds, system_of
 from raftlab.diagnose.signs import SECOND, Sign, read_signs
 from raftlab.language import listed, sentences, shown, tr, tr_as, tr_count
@@ -133,7 +134,7 @@ class Finding(Struct, frozen=True):
     main: int
     do_first: tuple[Action, ...]
     can_be_earlier: bool = False
-    """A node ended at an unknown time before the most important step."""
+    """A node ended or lost its role at an unknown time before the most important step."""
 
 
 class Diagnosis(Struct, frozen=True):
@@ -218,7 +219,8 @@ def diagnose(
     group = fill(tr("raftlab treats one Raft group as the cluster: {group}."), {"group": timeline.header.group})
     if findings:
         findings = (writer.with_leader_check(writer.with_removals(findings[0])), *findings[1:])
-        remarks = group, writer.side_facts(findings), writer.remarks(), writer.owners(), writer.zone(findings)
+        facts = writer.time_without_leader(findings), writer.side_facts(findings)
+        remarks = group, *facts, writer.remarks(), writer.owners(), writer.zone(findings)
         cut = tr("The files are incomplete or damaged.") if timeline.cut_short else ""
         ending = writer.last_state(findings)
         endangers_data = writer.ending["is_split"] or writer.lacks_old_data() or writer.lacks_old_majority(findings)
@@ -281,7 +283,7 @@ def diagnose_clusters(timelines: dict[str, Timeline]) -> Diagnosis:
             text = fill(kind.steps[sign.name], {**sign.values, "node": sign.node, "cluster": cluster})
             steps.append(_Writer(timeline, cluster, history, system).step(text, sign, sign.at_us))
     steps.sort(key=lambda it: it.at_us)
-    actions = tuple(Action(it.text, it.command, it.reason) for it in system.advice["several-clusters"])
+    actions = tuple(Action(it.text, it.command, it.reason, risk=it.risk) for it in system.advice["several-clusters"])
     values = {"count": len(timelines), "clusters": list(timelines)}
     finding = Finding(
         "several-clusters", fill(kind.headline, values), fill(kind.effect, values), tuple(sorted(nodes)),
@@ -344,7 +346,7 @@ def _action(advice: Action, values: dict[str, Any]) -> Action:
     text = fill(advice.text, values)
     code = f"{advice.command} DATA_DIR" if "DATA_DIR" in text else advice.command
     reason = sentences(*(fill(it, values) for it in placeholder_notes(code, words)), fill(advice.reason, values))
-    return Action(text, fill(advice.command, words), reason, advice.is_fallback)
+    return Action(text, fill(advice.command, words), reason, advice.is_fallback, risk=fill(advice.risk, values))
 
 
 def _with_endpoints_note(actions: list[Action]) -> tuple[Action, ...]:
@@ -457,19 +459,22 @@ class _Writer:
         effect = sentences(effect, fill(_QUIET, values))
         if len(cases) > 1:
             again = tr("This kind of trouble happened at least {count:,} times.")
-            first_us = min(it.first.at_us if kind.sign == "higher-term" else it.start_us for it in cases)
+            is_late = kind.sign in ("higher-term", "new-leader")
+            first_us = min(it.first.at_us if is_late else it.start_us for it in cases)
             first = tr("The first time was at {time}.")
             if case.kind == "leader-lost":  # The trouble began at an unknown time before the election.
                 first = "" if self._time(first_us) in effect else tr("The first such election was at {time}.")
             effect = sentences(effect, again.format(count=len(cases)), first.format(time=self._time(first_us)))
-        effect = sentences(effect, self._writes_stop([case]), self._how_it_ended([case]))
+        # A restart has not ended the trouble if a later case follows.
+        last = case if case in ended else cases[-1]
+        effect = sentences(effect, self._writes_stop([case]), self._how_it_ended([last]))
         values |= self._other_repairs(values["to_start"])
         advice = advice_for(case, self.outcomes[case], self.system, lambda it: fill(it.text, values))
         actions = _with_endpoints_note([_action(it, values) for it in advice])
         return Finding(
             case.kind, fill(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
             tuple(ranked), next((it.event for it in ranked), case.first.position), actions,
-            can_be_earlier="unseen" in case.first.values,
+            can_be_earlier="unseen" in case.values,
         )  # fmt: skip
 
     def _other_repairs(self, to_start: list[str]) -> dict[str, Any]:
@@ -590,7 +595,7 @@ class _Writer:
         return fill(text, {"time": self._time(sign.at_us), "node": sign.node}) if sign else ""
 
     def with_lost_majority(self, finding: Finding) -> Finding:
-        """If the cluster lost its majority during trouble with certificates, add this loss and the last restarts."""
+        """If the cluster lost its majority during trouble with certificates, add this loss, stops and restarts."""
         if not (sign := self._loss(finding.kind, finding.from_us, finding.to_us)):
             return finding
         words = kinds()["new-voter-missing"].steps
@@ -599,22 +604,25 @@ class _Writer:
         for down in reversed(self.history.all("down", end_us=sign.at_us)):
             if (back := down.marks.get("back")) and finding.from_us - OLD_NEWS <= back.at_us <= finding.to_us:
                 steps.append(self.step(fill(words["restarted"], {"restarted": back.node}), back, back.at_us))
+            elif down.values["is_signal"] and down.end_us >= sign.at_us:
+                steps.append(self.step(fill(words["stopped"], {"stopped": down.node}), down, down.at_us))
         steps += (it for it in finding.steps if all(it.event != new.event for new in steps))
         kept = sorted(steps[:MOST_STEPS], key=lambda it: (it.at_us, it.event))
         return replace(finding, steps=tuple(kept))
 
     def with_quick_repair(self, findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
         """If a majority needs only the start of nodes that have no trouble, make this start the first advice."""
-        history, down = self.history, {*self.ending["down"]}
+        history, down = self.history, {*self.ending["down"], *self.ending["also_down"]}
         troubled = {node for it in findings if it.kind not in ("majority-lost", "stopped") for node in it.nodes}
         nodes = stopped_by_signal(history, (down & self.voters) - troubled)
         running_then = self.voters.difference(down, troubled, self.missing).union(nodes)
         restores_majority = self.ending["too_few"] and 2 * len(running_then) > len(self.voters)
-        if history.shutdown or not (nodes and restores_majority and troubled and troubled <= down):
+        refused = {node for it in findings if it.kind in _REFUSALS for node in it.nodes}
+        if history.shutdown or not (nodes and restores_majority and troubled and troubled <= down | refused):
             return findings
         text = tr("Start {nodes} with <nodes:its|their> old data.")
-        reason = tr("A signal stopped {nodes}. After this start, a majority is running again.")
-        start = _action(Action(text, "", reason), {"nodes": nodes})
+        reason = tr("A signal stopped {nodes}. After this start, a majority is running, even without {troubled}.")
+        start = _action(Action(text, "", reason), {"nodes": nodes, "troubled": sorted(troubled)})
         return tuple(
             replace(it, do_first=(start, *it.do_first)) if it is findings[0] or it.kind == "majority-lost" else it
             for it in findings
@@ -789,6 +797,30 @@ class _Writer:
         state = sentences(*dict.fromkeys((fill(SENTENCES, ending), fill(SPLIT, ending))))
         changes = leader_changes_in_shutdown(self.history)
         return sentences(state, fill(LAST_LEADER, ending | {"is_first": not state, "changes": changes}), writes)
+
+    def time_without_leader(self, findings: Sequence[Finding]) -> str:
+        """Return when and for how long there was no leader. Only the files of a majority can show this."""
+        has_majority = 2 * len(self.voters.intersection(self.history.files)) > len(self.voters)
+        if not has_majority or findings[0].kind == "many-groups":
+            return ""
+        times = periods(self.history, findings, self.timeline.end_us)
+        gaps = [it for it in times if it.kind == "gap" and it.to_us - it.from_us >= SECOND]
+        # A gap lies between two leaders. An older leader can still run, such as the leader of a separate cluster.
+        leads = [it for it in times if it.kind == "leads"]
+        gaps = [gap for gap in gaps if not any(it.from_us < gap.to_us and gap.from_us < it.to_us for it in leads)]
+        if not gaps:
+            return ""
+        length = self._span(sum(it.to_us - it.from_us for it in gaps))
+        values = {"count": len(gaps), "time": self._time(gaps[0].from_us), "end": self._time(gaps[-1].to_us)}
+        one = tr("The files show no leader for {length}, from {time} to {end}.")
+        if gaps[-1].to_us >= self.history.end_us:
+            one = tr("From {time} on, the files show no leader for at least {length}.")
+        several = tr(
+            "The files show {count} periods without a leader, from {time} to {end}. Together they last at least {length}."
+        )
+        if len(gaps) == 1 and length in findings[0].effect:
+            return ""  # The main finding already says it.
+        return fill(several if len(gaps) > 1 else one, values | {"length": length})
 
     def side_facts(self, findings: Sequence[Finding]) -> str:
         """Return sentences about events that are no finding, such as a leadership transfer or a removed node."""

@@ -158,6 +158,10 @@ def _is_part_of(main: Case, case: Case, stops: int) -> bool:
         return "new_leader" not in case.marks
     if main.kind == "new-voter-missing" and case.kind == "stopped" and main.marks.get("stopped") is case.first:
         return main.values["signalled"] and stops == 1
+    if case.kind == "no-majority" == _INCLUDES.get(main.kind) and main.start_us <= case.start_us <= main.end_us:
+        running = {it for it in case.values.get("silent", ()) if not case.history.period("down", it, case.start_us)}
+        if "gave_up" in case.marks and running == {main.node}:  # Each node that is down has its own finding.
+            return True
     if not {*(main.nodes or [main.values.get("owner", "")]), *main.values.get("new", ())} >= set(case.nodes):
         return False
     if case.node in main.values.get("also", ()):  # This node's trouble is a second cause.

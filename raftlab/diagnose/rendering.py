@@ -51,10 +51,9 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
             below = " " * max(4, len(head))
             add(labelled(action, count, is_main=not number), head)
             add(_once(action.note, noted), below)
-            risk, reason = action.around_command()
-            add(risk, below)
+            add(action.risk, below)
             lines += indent(action.command, below + "  ").splitlines()
-            add(reason, below)
+            add(action.reason, below)
     return "\n".join(lines) or diagnosis.headline
 
 
@@ -74,7 +73,7 @@ def as_markdown(diagnosis: Diagnosis) -> str:
             head = f"{count + 1}. " if len(finding.do_first) > 1 else ""
             words = (head + label(action, count, is_main=not number)).rstrip()
             parts.append((f"**{words}** " if words else "") + _escaped(action.text))
-            risk, reason = map(_escaped, action.around_command())
+            risk, reason = _escaped(action.risk), _escaped(action.reason)
             parts += [_once(action.note, noted), risk, indent(action.command, " " * 4), reason]
     return "\n\n".join(filter(None, parts)) or _escaped(diagnosis.headline)
 

@@ -101,17 +101,16 @@ def command(text: str) -> Element:
 
 def _advice(first: Action, *later: Action, to_main: Child = None) -> Element:
     def how(action: Action) -> Child:
-        risk, reason = action.around_command()
         return (
             bool(action.note) and tag("p.muted", _words(action.note)),
-            bool(risk) and tag("p", tag("b", _words(risk))),
+            bool(action.risk) and tag("p", tag("b", _words(action.risk))),
             bool(action.command) and command(action.command),
-            bool(reason) and tag("p.muted", _words(reason)),
+            bool(action.reason) and tag("p.muted", _words(action.reason)),
         )
 
     def then(number: int, action: Action) -> Child:
         words = tag("b", f"{number}. {label(action, number - 1)}".rstrip()), " ", _words(action.text)
-        if action.command or action.around_command()[0]:
+        if action.command or action.risk:
             return tag("p", words), how(action)
         return tag("p", words, " ", tag("span.muted", _words(action.reason)))
 

@@ -335,7 +335,7 @@ def test_the_steps_join_no_election_to_a_win_in_a_lower_term(tmp_path: Path) -> 
 def test_a_warning_against_restarts_comes_before_each_restart() -> None:
     text = as_text(diagnosed(OUTAGES / "exp-35"), 500)
 
-    assert text.index("Don't restart any node") < text.index("undo the change and restart")
+    assert text.index("Don't restart a running node") < text.index("undo the change and restart")
 
 
 @pytest.mark.parametrize("kind", ["other", "leader-unknown"])
@@ -394,7 +394,7 @@ def test_the_trouble_has_ended_after_all_nodes_have_joined_the_forced_cluster() 
 def test_the_advice_warns_that_the_first_added_node_is_needed_for_the_majority() -> None:
     (add,) = (it for it in diagnosed(OUTAGES / "force-34").findings[0].do_first if "add NAME" in it.command)
 
-    assert "nobody can write until the added node runs" in add.around_command()[0]
+    assert "nobody can write until the added node runs" in add.risk
 
 
 GHOST = "healthy; 10 abc voters 10 11 12 1311768467294899695"

@@ -129,7 +129,7 @@ def test_expired_certificates_show_the_restarts_that_lost_the_majority(tmp_path:
     ]
     assert (
         main.do_first[0].text
-        == "Replace each certificate that has expired. Don't restart any node until you have done this."
+        == "Replace each certificate that has expired. Don't restart a running node until you have done this."
     )
 
 

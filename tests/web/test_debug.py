@@ -1589,3 +1589,12 @@ def test_the_header_says_that_a_file_goes_on_long_after_the_last_event(tmp_path,
     (tmp_path / "a.log").write_text(line % (0, "a1 became leader at term 2") + later)
 
     assert ("no Raft events" in texts(dropped(tmp_path / "a.log"), "header")[0]) is goes_on
+
+
+def test_a_step_down_shows_the_message_of_its_line_and_no_bar_has_a_bare_number():
+    reader = dropped(OUTAGES / "slowvotes-35" / "n1.log.gz")
+
+    reader.use("n1 steps down, because no majority answers.")
+
+    assert texts(reader, "blockquote")[0].endswith('stepped down to follower since quorum is not active"')
+    assert not [it for it in texts(reader, "is-leads") if it.strip().isdigit()]

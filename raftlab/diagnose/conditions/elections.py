@@ -455,8 +455,13 @@ def was_not_planned(case: Case) -> bool:
     )
     case.mark("election", election_before(history, new))
     case.values["absent"] = case.node not in history.files
+    won = history.leaders_around(new)[0]
+    if case.mark("gave_up", history.first("lost-majority", case.node, won.at_us if won else -EVER, new.at_us)):
+        case.start_us = case.marks["gave_up"].at_us
+    else:
+        case.values["unseen"] = True  # The node lost its role at an unknown time before the election ended.
     down = history.period("down", case.node, new.at_us)
-    if new.node == case.node and (won := history.leaders_around(new)[0]):  # The old leader can restart and win again.
+    if new.node == case.node and won:  # The old leader can restart and win again.
         down = history.last("down", case.node, won.at_us, new.at_us)
     if down and down.values["how"] != "unknown":
         return False

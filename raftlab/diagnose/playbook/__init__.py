@@ -11,8 +11,6 @@ import msgspec
 import yaml
 from msgspec import Struct
 
-from raftlab.language import tr
-
 Sentences = str | tuple[str, ...]
 """This is one sentence, or several alternatives. The diagnosis uses the first whose {values} are all known."""
 
@@ -24,10 +22,10 @@ _FILES: Final = {
 
 
 class Action(Struct, frozen=True, forbid_unknown_fields=True):
-    """An action is one thing that the user should do. `reason` says why, and names any risk.
+    """An action is one thing that the user should do. `reason` says why.
 
     If `is_fallback` is true, the user needs this action only if the previous one is impossible or doesn't help.
-    The user must read `note` before the command.
+    The user must read `note` and `risk` before the command.
     """
 
     text: str
@@ -35,11 +33,7 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
     reason: str = ""
     is_fallback: bool = False
     note: str = ""
-
-    def around_command(self) -> tuple[str, str]:
-        """Return the two parts of `reason`: the risk, to show before the command, and the rest, to show after it."""
-        rest, label, risk = self.reason.partition(tr("Risk:"))
-        return label + risk, rest.rstrip()
+    risk: str = ""
 
 
 class Advice(Action, frozen=True):

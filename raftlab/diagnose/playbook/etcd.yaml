@@ -107,7 +107,7 @@ signs:
   tls-internal: ['(-id:|for peer|of member|to dial) {peer}…remote error: (?P<error>tls: internal error)']
   certificate-revoked: ['certificate serial (?P<serial>\w+) revoked']
   name-not-allowed: ['client certificate authentication failed|CommonName authentication failed']
-  certificate-expired: ['(-id:|for peer|of member|to dial) {peer}…(?P<error>certificate has expired)…is after (?P<date>[\d-]+)']
+  certificate-expired: ['(-id:|for peer|of member|to dial) {peer}…(?P<error>certificate has expired)…(time (?P<today>[\d-]+)\S+ )?is after (?=(?P=today)T(?P<expiry>[\d:]+)Z|)(?P<date>[\d-]+)']
   certificate-early: ['(-id:|for peer|of member|to dial) {peer}…(?P<error>not yet valid)…is before (?P<date>[\d-]+)']
   tls-rejected: ['(-id:|for peer|of member|to dial) {peer}…x509: (?P<error>(?P<unknown_ca>certificate signed by unknown)?[^()]*[^() ])']
   own-certificate: ['(-id:|for peer|of member|to dial) {peer}…remote error: (?P<error>tls: [\w ]+)']
@@ -182,7 +182,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl member list -w table
       reason: "Correct a wrong address with `etcdctl member update`. If all addresses are right, {node} probably has a copy of {owner}'s data."
     - text: "{?copy_can_run}If {node} has a copy of {owner}'s data, stop {node}."
-      reason: "Risk: if another node is down, the cluster can lose its majority until that node runs again."
+      risk: "Risk: if another node is down, the cluster can lose its majority until that node runs again."
     - text: "{?owner_can_be_down}If {owner} is down, start it with its old data."
       reason: "If {owner} then stops with the error `tocommit`, restart the leader, and start {owner} again."
     - text: "If {node} has a copy of {owner}'s data, wait until the other nodes have a leader. Then remove {node} from the cluster. Add it again with an empty data directory."
@@ -209,7 +209,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
           --initial-cluster ALL --initial-cluster-token NEW \
           --initial-advertise-peer-urls PEER_URL
-      reason: &from-copy "If you have no recent snapshot, use etcd's database file as FILE, and add `--skip-hash-check`. The database file is `member/snap/db` in the data directory. Take this file from a node with good data. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`. Risk: you lose all changes that are not in FILE."
+      reason: &from-copy "If you have no recent snapshot, use etcd's database file as FILE, and add `--skip-hash-check`. The database file is `member/snap/db` in the data directory. Take this file from a node with good data. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`."
+      risk: &from-copy-risk "Risk: you lose all changes that are not in FILE."
     - text: Set `--initial-cluster-state=existing` on all nodes, so that this can't happen again.
   term-won-twice:
     - text: Stop the nodes that still have the old data, and copy their data directories. Don't delete any data.
@@ -239,17 +240,20 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         command: &force |-
           cp -a DATA_DIR BACKUP_DIR &&
           etcd FLAGS --force-new-cluster
-        reason: &after-force "After this start, remove the flag. Add the other nodes again, each with an empty data directory. Risk: you lose all changes that the started node doesn't have."
+        reason: &after-force "After this start, remove the flag. Add the other nodes again, each with an empty data directory."
+        risk: &after-force-risk "Risk: you lose all changes that the started node doesn't have."
       - text: "{?too_few}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and add `--force-new-cluster`."
         wipes: true
         is_fallback: true
         command: *force
         reason: *after-force
+        risk: *after-force-risk
       - &from-backup
         text: "{?no_survivor}{?no_other_way}If too few nodes have good data, restore the cluster from a backup."
         wipes: true
         command: *restore
         reason: *from-copy
+        risk: *from-copy-risk
       - <<: *from-backup
         text: "{?no_survivor}{?too_few}{?several}If too few nodes have good data, restore the cluster from a backup."
         is_fallback: true
@@ -262,7 +266,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         command: |-
           etcdctl member remove {id} &&
           etcdctl member add {name} --peer-urls={peer_url}
-        reason: "Risk: until {node} runs again, another failure can stop the cluster."
+        risk: "Risk: until {node} runs again, another failure can stop the cluster."
       - text: "{?enough}{?not_needed}{?several}Move {node}'s data directory `{directory}` to another place. Start {node} with an empty directory and `--initial-cluster-state=existing`."
         wipes: true
         reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
@@ -337,7 +341,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: |-
         etcdctl member remove ID &&
         etcdctl member add NAME --peer-urls=PEER_URL
-      reason: "Risk: until this node runs again, another failure can stop the cluster."
+      risk: "Risk: until this node runs again, another failure can stop the cluster."
     - text: Start this node with an empty directory and `--initial-cluster-state=existing`. Then run `etcdctl alarm disarm`.
       wipes: true
       reason: Set `--initial-cluster` to the value that `etcdctl member add` printed.
@@ -353,13 +357,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: The revision is the number in `Status.header.revision`. It grows with each change of the data.
     - text: "{?not_back}Delete the history that is older than this revision."
       command: etcdctl compact REVISION
-      reason: "REVISION is the number from the previous step. Each key keeps its current value. Risk: after this command, you can't read older values."
+      reason: "REVISION is the number from the previous step. Each key keeps its current value."
+      risk: "Risk: after this command, you can't read older values."
     - text: "{?not_back}Look up the client URL of each node, and find the leader."
       command: etcdctl endpoint status --cluster -w table
       reason: The column `ENDPOINT` shows the URLs. The leader has `true` in the column `IS LEADER`.
     - text: "{?not_back}Shrink the database file on one node at a time. Do this on the leader last."
       command: etcdctl defrag --endpoints=ONE_NODE
-      reason: "Risk: a node doesn't answer during its `defrag`."
+      risk: "Risk: a node doesn't answer during its `defrag`."
     - {text: "{?not_back}Remove the alarm.", command: etcdctl alarm disarm}
     - text: Turn on `--auto-compaction-retention`, or raise `--quota-backend-bytes`.
       reason: Give all nodes the same `--quota-backend-bytes`. If one node's database is full, the alarm affects the whole cluster.
@@ -370,7 +375,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Save a snapshot of the node with the best data. Stop all nodes, and restore this snapshot on each node.
       wipes: true
       command: *restore
-      reason: "`--initial-cluster` must list all nodes. Risk: you lose the changes that only the other nodes have."
+      reason: "`--initial-cluster` must list all nodes."
+      risk: "Risk: you lose the changes that only the other nodes have."
     - &watchers
       text: If the cluster now uses restored data, restart all programs that watch keys, such as kube-apiserver.
       reason: If the revision is now lower than before, these programs can miss changes. Next time, restore with `--bump-revision` and `--mark-compacted`.
@@ -381,7 +387,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       is_fallback: true
       wipes: true
       command: *restore
-      reason: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
+      risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
     - *watchers
   different-snapshots:
     - &save-each {text: "Stop the clients, and save a snapshot of each node.", command: etcdctl --endpoints=ONE_NODE snapshot save FILE}
@@ -389,14 +395,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: Stop all nodes. Restore the same snapshot on each node, with a new `--initial-cluster-token`.
       wipes: true
       command: *restore
-      reason: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
+      risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
     - *watchers
   not-restored: [*save-each, *restore-again, *watchers]
   restored-too-few:
     - text: "If the whole cluster is lost, restore the same snapshot on {rest}, too. Then start all nodes."
       wipes: true
       command: *restore
-      reason: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
+      risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
     - text: "If you have already restored all nodes, check that they are running and can reach each other."
       is_fallback: true
   learner-missing:
@@ -408,7 +414,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       is_fallback: true
       wipes: true
       command: *restore
-      reason: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
+      risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
   new-instead-of-join:
     - text: "Stop {node}, and move `{directory}` to another place. Start {node} with `--initial-cluster-state=existing`."
       wipes: true
@@ -437,11 +443,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: While both clusters accept requests, their data becomes more and more different.
     - text: "{?only_one}{?no_side_chosen}Choose whose data you keep: the old cluster or {node}'s cluster."
       wipes: true
-      reason: "Risk: you lose the changes that only the other cluster has, even if it confirmed them to a client."
+      risk: "Risk: you lose the changes that only the other cluster has, even if it confirmed them to a client."
     - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Keep {node} running, and add the other nodes to its cluster one by one. Skip the next steps: they are only for the old cluster."
       wipes: true
       command: &add-one etcdctl member add NAME --peer-urls=PEER_URL
-      reason: &start-one "Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that the command printed. If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Wait until the node runs before you add the next one. Risk: if the cluster has only one node, nobody can write until the added node runs. So check the URL first."
+      reason: &start-one "Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that the command printed. If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Wait until the node runs before you add the next one."
+      risk: &start-one-risk "Risk: if the cluster has only one node, nobody can write until the added node runs. So check the URL first."
     - text: "{?only_one}{?no_side_chosen}If you choose the old cluster, stop {node}, and keep a copy of its data. Then start the other nodes with their old data."
       wipes: true
       reason: "Don't start {node} with its data: the other nodes would stop."
@@ -453,23 +460,23 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "If etcd answers `unhealthy cluster`, wait 10 s and repeat the failed command. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
     - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with this data."
       wipes: true
-      reason: "If {node} starts with this data, the other nodes stop. Remove {node} from their cluster, and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
+      reason: "If {node} starts with this data, the other nodes stop. Remove {node} from their cluster, and add it again. Use `etcdctl member remove` and `etcdctl member add`. Then start {node} with an empty directory and `--initial-cluster-state=existing`."
+      risk: "Risk: you lose the changes that only {node} has, even if {node} confirmed them to a client."
     - text: "{?several_forced}Choose the cluster whose data you want to keep. Stop the other nodes, and add them to this cluster one by one."
       wipes: true
       command: *add-one
       reason: *start-one
+      risk: *start-one-risk
     - text: "{?works_again}Check whether clients have lost writes from around {time} or later."
       reason: Only one cluster's data is left. If only the other cluster had a write, this write is lost, even if it was confirmed.
     - text: "{?same_id}{?no_later_start}Remove `--force-new-cluster` from {node}'s flags."
       reason: With this flag, the node removes all other nodes from its cluster at each restart.
   certificate-expired:
-    - text: Replace each certificate that has expired. Don't restart any node until you have done this.
+    - text: Replace each certificate that has expired. Don't restart a running node until you have done this.
       forbids_restart: true
       command: openssl x509 -noout -dates -in PEER.crt
-      reason: A restart closes the connections that still work. With kubeadm, `kubeadm certs renew all` replaces the certificates.
-    - text: If the errors continue, start each node that is down. Then restart the other nodes one by one. Wait until each node is healthy before you restart the next node.
-    - text: If no certificate has expired, check the dates of the CA file and the clock of every node.
-      is_fallback: true
+      reason: A restart closes the connections that still work. With kubeadm, `kubeadm certs renew all` replaces the certificates. If no certificate has expired, check the dates of the CA file and the clock of every node.
+    - text: Start each node that is still down. If the errors continue, restart the other nodes one by one. Wait until each node is healthy before you restart the next node.
   trusts-nobody: &certificates
     - text: Check the certificate, the CA file and the clock of every node.
       command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
@@ -564,6 +571,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       wipes: true
       command: *restore
       reason: *from-copy
+      risk: *from-copy-risk
   discovery: [{text: Check that the discovery service answers., command: curl -s DISCOVERY_URL, reason: A discovery token works for only one new cluster.}]
   dns: [{text: "Look up the host name on {node}'s machine. If {node} runs in a container, do this in the container.", command: "getent hosts {host}"}]
   wrong-flags:
@@ -614,7 +622,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       is_fallback: true
       wipes: true
       command: *force
-      reason: "Risk: you lose all changes that {node} doesn't have. The flag also removes all other nodes from the cluster. Later, add them again one by one, each with an empty data directory. Next time, use `--learner` when you add a node."
+      risk: "Risk: you lose all changes that {node} doesn't have. The flag also removes all other nodes from the cluster. Later, add them again one by one, each with an empty data directory. Next time, use `--learner` when you add a node."
   late-answers: &measure-delay
     - text: Measure the network delay between the nodes.
       command: ping -c 20 OTHER_NODE
@@ -662,8 +670,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   returning-node:
     - text: Turn on PreVote on all nodes.
       command: --pre-vote=true
-      reason: >-
-        With PreVote, a slow or cut-off node can't disturb a working leader. The flag exists in etcd 3.4 and newer.
+      reason: With PreVote, a slow or cut-off node can't disturb a working leader. The flag exists in etcd 3.4 and newer.
+      risk: >-
         Risk: a restart can stop the cluster if another node is down. So begin only when all nodes are running.
         Restart one node at a time, and wait until it is healthy. Restart the leader last: this causes one short election.
     - text: "{?cause_unknown}Find out why {node} started elections."
@@ -680,9 +688,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: If the node has moved, run `etcdctl member update`. If the addresses match, look for a firewall or a proxy.
     - text: "{?still_searches}If no node leads, `member update` fails. In that case, use the old addresses, or restore all nodes with the new addresses."
       wipes: true
-      reason: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
+      risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
   snapshot-fails: &smaller
-    - {text: "Check the bandwidth, and make the database smaller with `etcdctl compact` and `etcdctl defrag`.", reason: "Risk: a node doesn't answer during its `defrag`."}
+    - {text: "Check the bandwidth, and make the database smaller with `etcdctl compact` and `etcdctl defrag`.", risk: "Risk: a node doesn't answer during its `defrag`."}
   snapshot-slow: *smaller
   learner-not-ready: [{text: "Don't change anything. {node} became a voter at {promoted.time}, so it needs no repair."}, {text: "{?still_learner}Check that the learner is running. Promote it when its `RAFT INDEX` is almost the same as the leader's.", command: etcdctl endpoint status --cluster -w table}]
   member-change-refused:

@@ -37,7 +37,8 @@ advice:
   lookup-fails: *dns
   local-address:
     - text: If the voter still has this address, change it. The other nodes must be able to reach the new address.
-      reason: "The list of voters contains each voter's address. To change an address, remove the voter and add it again. Risk: this works only if the other voters are a majority."
+      reason: "The list of voters contains each voter's address. To change an address, remove the voter and add it again."
+      risk: "Risk: this works only if the other voters are a majority."
   # After a reboot, `journalctl -k` shows only the new boot. `-t kernel` also shows the older ones.
   all-ended: [{text: "Look for one cause that affects all machines: a power failure, a shared host, or a script.", command: last -x reboot; journalctl -t kernel}]
   needed-voter-removed:
@@ -141,6 +142,7 @@ advice:
   leader-lost:
     - text: "{?absent}Also give raftlab the log file of {node}."
     - text: "Check {node}'s network, CPU and disk at {time} and shortly before."
+    - text: "{?gave_up}Check the other nodes, too: {node} got too few answers from them."
   not-a-member: [{text: "If {node} was removed on purpose, stop its process."}]
   many-groups: [{text: "Find out which node led these groups before, and check that node."}]
   clock-difference: [{text: Check the clocks., command: chronyc tracking, reason: Let the time service chrony correct the clocks slowly. A big jump in the time can disturb other programs.}]

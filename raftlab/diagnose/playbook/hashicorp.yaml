@@ -38,12 +38,13 @@ advice:
     - {text: "Check which nodes are running. If a node has stopped, start it with its old data.", command: *list, commands: *lists, reason: *others}
     - text: "If all nodes are running, check {node}'s network, CPU and disk at {time} and shortly before."
     - text: Do this only if a majority is lost for ever. Stop all nodes. On each remaining node, write the same `raft/peers.json`, which lists only these nodes. For the file's format, search your system's manual for `peers.json`.
-      reason: "Risk: you can lose committed entries. Copy the data directories first."
+      risk: "Risk: you can lose committed entries. Copy the data directories first."
   never-joined:
     - text: "Let {node} join the cluster."
       command: consul join ADDRESS
       commands: {nomad: nomad server join ADDRESS, vault: vault operator raft join ADDRESS}
-      reason: "ADDRESS is the address of a node in the cluster. Nomad has `server join`, and Vault has `operator raft join`. Risk: if the new node has `bootstrap_expect`, it can start a second cluster instead."
+      reason: "ADDRESS is the address of a node in the cluster. Nomad has `server join`, and Vault has `operator raft join`."
+      risk: "Risk: if the new node has `bootstrap_expect`, it can start a second cluster instead."
   snapshot-fails:
     - text: Read the log file of the node that should get the snapshot.
       reason: If the leader's log file has the error text `no such file`, the leader's snapshot is missing. In that case, make another node the leader.

@@ -15,6 +15,7 @@
 # until:    This trouble goes on until somebody repairs it. `works-again`: it has ended when its nodes restart and work with
 #           other nodes (outcome.py). `unknown`: the nodes can work and still have it, so no log line proves its end.
 # steps:    Each mark of the case (see case.py) can have a sentence. Put the most important first: at most 4 are shown.
+#           The site shows the time of the first step in front of the headline, so this step must fit the headline.
 #
 # In a list of sentences, the first whose {values} are all known is used. {?value} must be known, but isn't shown.
 # {mark} is the node of a mark. <nodes:is|are> depends on the number of `nodes`.
@@ -303,7 +304,7 @@ forced-new-cluster:
 certificate-expired:
   until: works-again
   about: peer
-  headline: "{node}'s certificate expired on {date}."
+  headline: ["{node}'s certificate expired on {date} at {expiry} UTC.", "{node}'s certificate expired on {date}."]
   together: "{nodes} had certificates that expired on {date}."
   effect: &refuse "This problem affects new connections. Connections that are already open can still work."
   steps: &tls-steps
@@ -1011,12 +1012,12 @@ cut-off:
     - "{node} was cut off from the majority. The other nodes continued with leader {leader}."
   effect: *no-leader
   steps: &search-steps
-    first_try: ["{?one_try}{node} asks for votes. It gets no answer from {silent}.", "{?one_try}{node} asks for votes.", "{node} begins to ask for votes. It asks at least {tries}, and gets no answer from {silent}.", "{node} begins to ask for votes. It asks at least {tries}."]
+    first_try: &asks ["{?one_try}{node} asks for votes. It gets no answer from {silent}.", "{?one_try}{node} asks for votes.", "{node} begins to ask for votes. It asks at least {tries}, and gets no answer from {silent}.", "{node} begins to ask for votes. It asks at least {tries}."]
     gave_up: *gives-up
-    failed: "{node}'s connection to {failed.peer} fails: `{failed.error}`."
+    failed: &connection-fails "{node}'s connection to {failed.peer} fails: `{failed.error}`."
     back: *follows
     new_leader: *leads
-    last_try: "{node} asks for votes again."
+    last_try: &asks-again "{node} asks for votes again."
 new-voter-missing:
   until: works-again
   sign: search
@@ -1057,7 +1058,7 @@ no-majority:
     - "{node} could not reach a majority: {silent} didn't answer."
     - "{node} could not reach a majority."
   effect: *no-leader
-  steps: *search-steps
+  steps: {gave_up: *gives-up, first_try: *asks, failed: *connection-fails, back: *follows, new_leader: *leads, last_try: *asks-again}
 log-behind:
   sign: refused-log
   about: peer
@@ -1290,9 +1291,9 @@ leader-lost:
   each: sign
   when: [was_not_planned, is_after_the_first_start]
   unless: [any]
-  headline: "{node} lost its role as the leader. raftlab can't tell why."
-  effect: "{first} won an election at {time}."
-  steps: {first: ["{first} leads term {term}.", "{first} leads."], election: "{election} starts an election.", step_down: "{node} sees the higher term and steps down."}
+  headline: ["{?gave_up}{node} lost its majority and stepped down.", "{node} lost its role as the leader. raftlab can't tell why."]
+  effect: ["{node} stepped down at {gave_up.time}. {first} won an election at {first.time}.", "{first} won an election at {time}."]
+  steps: {gave_up: *gives-up, first: ["{first} leads term {term}.", "{first} leads."], election: "{election} starts an election.", step_down: "{node} sees the higher term and steps down."}
 many-groups:
   when: [in_many_groups]
   headline:

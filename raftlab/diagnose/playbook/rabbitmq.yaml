@@ -12,4 +12,4 @@ advice:
     - {text: Check that all nodes are running and can reach each other., command: rabbitmq-diagnostics cluster_status}
     - text: When all nodes are running, spread the leaders of the queues evenly over the nodes.
       command: rabbitmq-queues rebalance quorum
-      reason: "Risk: a queue pauses for a short time when its leader changes."
+      risk: "Risk: a queue pauses for a short time when its leader changes."

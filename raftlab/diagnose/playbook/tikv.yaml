@@ -19,7 +19,7 @@ advice:
   leader-missing: *region
   empty-disk: &replace
     - text: Check that each region has a majority without this store. Then remove the store in PD, and add a new, empty store.
-      reason: "Risk: if a region has no majority without this store, you can lose the region's data."
+      risk: "Risk: if a region has no majority without this store, you can lose the region's data."
   old-data: *replace
   stranger:
     - text: Check that `--pd` names the PD nodes of this TiKV cluster. Don't delete TiKV's data.

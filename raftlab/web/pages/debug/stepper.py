@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Callable, Sequence
 from functools import partial
@@ -433,7 +434,8 @@ class Stepper:
 
     def _raw(self, file: str, line: int, element: str = "p.raw") -> Child:
         text = screen_text(line_of(file, line, is_trusted=self._has_lines)[:_LONGEST_LINE])
-        raw = tag(element, tag("b", self._place(file, line)), " ", text, tabindex=0)
+        words = _in_short(text) if element.startswith("blockquote") else text  # The card has room for only 3 lines.
+        raw = tag(element, tag("b", self._place(file, line)), " ", words, tabindex=0)
         return self._with_hits(raw), _message_note(text)
 
     def _row(
@@ -614,6 +616,19 @@ def _snapshot_note(shown: Picture) -> Child:
         )
         notes.append(text.format(index=first))
     return bool(notes) and tag("p.muted.snapshot-note", marked(sentences(*notes)))
+
+
+def _in_short(line: str) -> str:
+    """Return the message and the values of a log line in JSON. Return any other line as it is."""
+    try:
+        fields = json.loads(line)
+        message = fields["msg"]
+    except (ValueError, KeyError, TypeError, RecursionError):
+        return line
+    left_out = "level", "ts", "logger", "caller", "msg"
+    values = ", ".join(f"{key}: {it}" for key, it in fields.items() if key not in left_out)
+    words = f"{message} ({values})" if values else str(message)
+    return tr('This line says, in short: "{words}"', words=screen_text(words))
 
 
 def _message_note(line: str) -> Child:

@@ -240,7 +240,6 @@ class TimeScale:
                     (
                         tr("{node} leads term {term}", node=self._labels[period.node], term=term),
                         tr("term {term}", term=term),
-                        str(term),
                     )
                     if term
                     else (tr("leader"),)
