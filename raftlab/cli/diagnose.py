@@ -18,8 +18,8 @@ from raftlab.core.origin import OWN_RAFT
 from raftlab.language import listed, sentences, tr
 
 if TYPE_CHECKING:
-    from raftlab.diagnose.playbook import Action
     from raftlab.diagnose import Finding
+    from raftlab.diagnose.playbook import Action
     from raftlab.session import Opened
 
 

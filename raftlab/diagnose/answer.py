@@ -816,7 +816,8 @@ class _Writer:
         if gaps[-1].to_us >= self.history.end_us:
             one = tr("From {time} on, the files show no leader for at least {length}.")
         several = tr(
-            "The files show {count} periods without a leader, from {time} to {end}. Together they last at least {length}."
+            "The files show {count} periods without a leader, from {time} to {end}. "
+            "Together they last at least {length}."
         )
         if len(gaps) == 1 and length in findings[0].effect:
             return ""  # The main finding already says it.
