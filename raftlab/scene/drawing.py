@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from raftlab.scene.scene import Flying, Scene
     from raftlab.scene.story import Question
 
-DIM: Final = 0.42
+DIM: Final = 0.55
 _CROWN: Final = (-30, 0, -36, -34, -16, -18, 0, -42, 16, -18, 36, -34, 30, 0, -30, 0)
 _SMALLEST_CROWN: Final = 30
 _TILT: Final = radians(62)

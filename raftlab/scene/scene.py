@@ -218,9 +218,9 @@ class Show:
                 beat.reason = text.format(what=f"`{last.text}`", person=buyer_without_ticket(self.timeline, last))
             elif uninformed := [(name, it) for name, it in filled if name not in informed]:
                 last = max((it for _, it in uninformed), key=lambda it: it.index)
-                text = tr("{what} is committed, so we draw it filled. But {who} can't know about the commit.")
+                text = tr("{what} is committed. But {who} can't know about the commit.")
                 if last.index != beat.facts["index"]:
-                    text = tr("{what} is committed, too, so we draw it filled. But {who} can't know about the commit.")
+                    text = tr("{what} is committed, too. But {who} can't know about the commit.")
                 who = listed(sorted(name for name, it in uninformed if it.index == last.index))
                 beat.reason = text.format(what=f"`{last.text}`", who=who)
 

@@ -27,7 +27,7 @@ from raftlab.scene.story.after_action import (
     who_still_runs,
 )
 from raftlab.scene.story.beat import Beat
-from raftlab.scene.story.gaps import explain_gaps, name_skipped_elections, with_late_entries
+from raftlab.scene.story.gaps import explain_gaps, explain_lost_answers, name_skipped_elections, with_late_entries
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -384,6 +384,8 @@ class Player:
                 # Confirmations that are on their way can still commit an entry. This would contradict the answer.
                 commits = [at for at, it in enumerate(self.show.beats[:2]) if it.kind == "entry.commit"]
                 self.show.ask_after(max(commits, default=0), beat)
+        if is_lecture:
+            explain_lost_answers(lane.timeline, self.show.beats, position)
         self._begin(0, by_key=True)
 
     def undo(self) -> bool:

@@ -106,7 +106,7 @@ class Presenter:
         self._listing = False
         self._chosen = 0
         self._typed = ""
-        self._digits = ""  # These are the typed digits of a scene's number.
+        self._longer_numbers: dict[str, Part] = {}  # After the digit 1 in the list, "0" opens scene 10.
         self._node: str | None = None
         self._cut: int | None = None
         self.shows_rules = False
@@ -168,8 +168,11 @@ class Presenter:
             return
         self._message, self._helping, self._is_back = "", False, False
         self._leaving = self._leaving and key in NEXT
+        longer_numbers, self._longer_numbers = self._longer_numbers, {}
         if self._black:
             self._black = False  # Any key brings the picture back.
+        elif key in longer_numbers:
+            self._open([longer_numbers[key]], 0)
         elif self._listing:
             self._choose(key)
         elif key in BLACK:
@@ -217,7 +220,8 @@ class Presenter:
         elif key == "end":
             self.show_rules()
         elif key in ("escape", "s"):
-            self._listing, self._chosen, self._typed = True, self.at, ""
+            self._listing, self._typed = True, ""
+            self._chosen = self._listed().index(self.part)
         elif key == "a":
             player.play()
         elif key.isascii() and key.isdecimal():
@@ -226,13 +230,19 @@ class Presenter:
             self._act(key)
         elif key == "o" and self.part.without is not None:
             self._open([self.part.without], 0)
-        elif key == "o" and (with_rule := self._with_rule):
-            del self.parts[self.at]  # Otherwise PageDown would lead to the scene without the rule again.
-            self.at = self.parts.index(with_rule)
+        elif key == "o" and self._with_rule:
+            self._switch_rule_on()
         elif key == "o":
             self._message = tr("In this scene, you can't switch a rule off.")
         elif key in ("?", "h"):
             self._helping = True
+
+    def _switch_rule_on(self) -> None:
+        """Return to the step at which the teacher has switched the rule off."""
+        with_rule = self._with_rule
+        assert with_rule is not None
+        del self.parts[self.at]  # Otherwise PageDown would lead to the scene without the rule again.
+        self.at, self._message = self.parts.index(with_rule), tr("The rule is on again.")
 
     def _next(self) -> None:
         """Play the next beat. After the last beat, go to the next scene. After the last scene, show all rules."""
@@ -242,6 +252,8 @@ class Presenter:
             self._leaving, self._message = True, self._last_step_hint()
         elif not self.part.is_live and self.player.leave_actions():
             self._leaving, self._is_back = False, True
+        elif self._with_rule:
+            self._switch_rule_on()
         elif self.at + 1 < len(self.parts) and (self.part.is_extra or not self.parts[self.at + 1].is_extra):
             self.go(self.at + 1)
             if self.part.lecture:
@@ -267,6 +279,8 @@ class Presenter:
             self.shows_rules = False
         elif self.player.back():
             return
+        elif self._with_rule:
+            self._switch_rule_on()
         elif self.part.lecture:
             self.slide = "scene"
         elif self.at:
@@ -295,16 +309,14 @@ class Presenter:
 
     def _listed(self) -> list[Part]:
         """Return the scenes for the list: the lecture's own scenes, or all scenes that match the typed text."""
-        if not self._typed:
-            return self.parts
+        if not self._typed:  # Added scenes come last, so that the planned scenes keep their numbers.
+            return [*self._planned, *(part for part in self.parts if part not in self._planned)]
         others = [part for part in self.others if part not in self.parts]
         return [part for part in (*self.parts, *others) if self._typed in f"{part.title} {part.name}".casefold()]
 
     def _choose(self, key: str) -> None:
         found = self._listed()
-        first = self._chosen // PLACES * PLACES
-        numbers = [str(it + 1) for it in range(first, min(first + PLACES, len(found)))]
-        digits, self._digits = self._digits + key, ""
+        numbered = {str(number): part for number, part in enumerate(found, 1)}
         if key == "escape":
             if self._typed:
                 self._typed = ""
@@ -320,10 +332,9 @@ class Presenter:
             self._chosen = (self._chosen + (1 if key == "pagedown" else -1)) % max(1, len(found))
         elif key in ("enter", "f5") or (key in ("space", *BLACK) and not self._typed):
             self._open(found, self._chosen)  # A remote control has no Enter key.
-        elif digits in numbers or key in numbers:
-            self._open(found, int(digits if digits in numbers else key) - 1)
-        elif any(it.startswith(digits) for it in numbers):
-            self._digits = digits
+        elif key in numbered:
+            self._open(found, int(key) - 1)
+            self._longer_numbers = {number[-1]: part for number, part in numbered.items() if number[:-1] == key}
         elif (len(key) == 1 and key != "?") or key == "space":  # The list always shows its keys.
             self._typed += " " if key == "space" else key
             self._chosen = 0
@@ -337,6 +348,9 @@ class Presenter:
     def _open(self, found: list[Part], number: int) -> None:
         self._listing, self._typed = False, ""
         if number < len(found) and (found[number] is not self.part or self.shows_rules or self.slide):
+            if self._with_rule:
+                self._switch_rule_on()
+                self._message = ""
             if found[number] not in self.parts:
                 self.parts.insert(self.at + 1, found[number])
             self.go(self.parts.index(found[number]))

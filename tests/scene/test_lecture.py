@@ -562,7 +562,7 @@ def test_the_first_pictures_have_no_number_that_nobody_has_explained() -> None:
 
 
 def test_a_caption_says_that_the_colours_of_terms_repeat() -> None:
-    assert any(f"After {len(TERMS)} terms, the colours repeat." in beat.reason for beat in scene(2).beats)
+    assert any(f"After {len(TERMS)} terms, the colours repeat." in beat.reason for beat in scene(10).beats)
 
 
 def test_a_refusal_shows_all_nodes_that_get_the_request_at_the_same_time() -> None:
@@ -631,3 +631,14 @@ def test_the_frames_of_two_majorities_share_the_nodes_that_the_caption_names() -
     assert inside == [["n1", "n2", "n3"], ["n2", "n3", "n4"]]
     assert [row.name for row in rows if row.log] == inside[0]
     assert sorted(scene(4).act(step - 1).end.bars[0].counted) == inside[1]
+
+
+def test_a_partition_line_of_figure_8_disappears_only_when_the_network_is_repaired() -> None:
+    show = scene(8)
+    for step, beat in enumerate(show.beats):
+        if len(show.act(step).end.cuts) < len(show.shown_before(step).cuts):
+            assert "network works again" in beat.sentence
+
+
+def test_both_buyers_of_seat_y_have_clear_entries_when_eva_gets_the_seat() -> None:
+    assert not any(row.is_dim for row in scene(6).act(*steps(scene(6), "entry.can")).end.rows)

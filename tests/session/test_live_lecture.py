@@ -528,7 +528,7 @@ def test_the_caption_names_an_older_entry_that_is_filled_on_a_cut_off_node() -> 
 
     assert (scene_of(it).sentence, scene_of(it).reason) == (
         "n3 commits `You2`.",
-        "Your entry is committed, too, so we draw it filled. But n1 and n4 can't know about the commit.",
+        "Your entry is committed, too. But n1 and n4 can't know about the commit.",
     )
 
 
@@ -551,7 +551,7 @@ def test_the_captions_explain_why_the_old_leader_wins_again() -> None:
 
     said = " ".join(beat.reason for beat in it.player.show.beats)
     assert "n3's vote requests never reached n1 and n2." in said
-    assert "Bob gets no ticket from n1, and must ask again." in said
+    assert "n1 no longer leads, so Bob must ask again." in said
     assert "It hasn't heard of term 3, so it starts only term 2." in said
     assert "Nobody has won terms 3 and 4." in said
     assert "n1 has a newer log than n5" in said
@@ -803,7 +803,7 @@ def test_a_node_that_restarts_does_not_answer_a_request_that_it_has_missed() -> 
 
 
 def test_the_caption_says_why_ann_has_no_ticket_after_your_entry_commits_hers() -> None:
-    scene = scene_of(acted(8, 12, "w.."))
+    scene = scene_of(acted(8, 11, "w.."))
 
     assert scene.after.tickets == ("z=You",)
     assert scene.reason.endswith("also commits `x=Ann`. Nobody has told Ann, who must ask again.")
@@ -821,3 +821,45 @@ def test_the_last_picture_has_no_rule_of_a_later_scene(keys: list[str]) -> None:
     press(it, *keys)
 
     assert it.view().rules == tuple(part.rule for part in it.parts[:9])
+
+
+@pytest.mark.parametrize("start", [1, 10])
+@pytest.mark.parametrize("number", [1, 5, 8, 10, 12])
+@pytest.mark.parametrize("before", ["", "o"])
+def test_a_number_in_the_list_opens_the_scene_with_this_number(start: int, number: int, before: str) -> None:
+    scenes = list(parts().values())
+    it = Presenter(scenes)
+    it.go(3 if before else start - 1)
+    press(it, *before, "s", *str(number))
+
+    assert it.part is scenes[number - 1]
+    assert not it.is_listing
+    assert it.parts == scenes
+
+
+@pytest.mark.parametrize("key", ["pagedown", "pageup"])
+def test_the_run_without_a_rule_ends_at_the_step_where_it_began(key: str) -> None:
+    scenes = list(parts().values())
+    it = Presenter(scenes)
+    it.go(7)
+    it.player.go(5)
+    press(it, "o")
+    press(it, *[key] * (len(it.player.show.beats) if key == "pagedown" else 1))
+
+    assert (it.part.name, it.player.beat, it.parts) == ("not-committed", 5, scenes)
+    assert it.view().message == "The rule is on again."
+
+
+@pytest.mark.parametrize(
+    ("scene", "step", "keys"), [(3, 2, "1c"), (6, 5, "x"), (5, 1, "2c3c4c......2r1c"), (5, 1, "2c3c4c......1c")]
+)
+def test_a_caption_says_why_a_buyer_must_ask_again_and_what_happens_to_the_entry(
+    scene: int, step: int, keys: str
+) -> None:
+    show = acted(scene, step, keys).player.show
+    ((buyer, reason),) = [
+        (it, beat.reason) for at, beat in enumerate(show.beats) for it in show.act(at).end.waiting if it.has_left
+    ]
+
+    assert f"{buyer.node} no longer leads, so {buyer.name} must ask again." in reason
+    assert reason.endswith("Only a later leader can commit or delete the dashed entry.")

@@ -288,17 +288,17 @@ t: 't': [Two] Three Thirty
 h: 'th': [Three] Thirty
 r: 'thr': [Three]
 enter: three 0
-escape: '': One [Three] Two
+escape: '': One Two [Three]
 t: 't': [Three] Two Thirty
 h: 'th': [Three] Thirty
 down: 'th': Three [Thirty]
 enter: thirty 0
-escape: '': One Three [Thirty] Two
-2: three 0
-escape: '': One [Three] Thirty Two
+escape: '': One Two Three [Thirty]
+3: three 0
+escape: '': One Two [Three] Thirty
 9: '9':
-escape: '': [One] Three Thirty Two
-left: '': [One] Three Thirty Two
+escape: '': [One] Two Three Thirty
+left: '': [One] Two Three Thirty
 x: 'x':
 1: 'x1':
 """,

@@ -10,6 +10,7 @@ from raftlab.core.messages import RequestVote
 from raftlab.core.model import CANDIDATE
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, runs
+from raftlab.scene.story.after_action import YOU
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.words import entry_name, is_person, list_or_count
 from raftlab.view.quorum import voters_of
@@ -20,7 +21,7 @@ if TYPE_CHECKING:
 
 
 def explain_gaps(timeline: Timeline, beats: list[Beat], action: int) -> None:
-    """Rewrite the reasons of `beats`, so that they explain each skipped term and each person who stops waiting.
+    """Rewrite the reasons of `beats`, so that they explain each skipped term.
 
     `action` is the position of the last event before the teacher's action.
     """
@@ -29,7 +30,6 @@ def explain_gaps(timeline: Timeline, beats: list[Beat], action: int) -> None:
     wins = {at: _term_at(timeline, at) for at in timeline.postings("BecameLeader")}
     winners = {(timeline.event(at).node, term) for at, term in wins.items()}
     beats[0].reason = beats[0].reason or _lost_requests(timeline, action, winners)
-    before = action
     for beat in beats:
         if beat.is_about("elect.start", "elect.two", "elect.again", "elect.win"):
             won = max((term for at, term in wins.items() if at < beat.position), default=0)
@@ -38,7 +38,15 @@ def explain_gaps(timeline: Timeline, beats: list[Beat], action: int) -> None:
         elif beat.kind == "entry.copy" and not beat.reason:
             beat.reason = tr("A leader also copies its entries from older terms.")
         elif beat.is_about("down.", "fault"):
-            beat.reason = sentences(beat.reason, _left_waiting(timeline, before, beat) or _former_voter(timeline, beat))
+            beat.reason = sentences(beat.reason, _former_voter(timeline, beat))
+
+
+def explain_lost_answers(timeline: Timeline, beats: list[Beat], action: int) -> None:
+    """If a buyer's leader crashes or steps down, make this the reason of the beat. The picture shows this buyer."""
+    before = action
+    for beat in beats:
+        if beat.is_about("down.", "fault"):
+            beat.reason = _left_waiting(timeline, before, beat) or beat.reason
         before = beat.position
 
 
@@ -165,15 +173,19 @@ def _why_it_wins(timeline: Timeline, beat: Beat, won: int) -> str:
 
 
 def _left_waiting(timeline: Timeline, before: int, beat: Beat) -> str:
-    """If a leader crashes or steps down in this beat, name the people who have waited for its commit."""
+    """If a leader crashes or steps down in this beat, say what follows for the first buyer who waits."""
     cluster = timeline.state(beat.position)
     gone = [it for it in beat.facts["who"] if not runs(cluster, it)] if beat.kind == "fault" else [beat.facts["node"]]
     for node in timeline.state(before).leaders():
-        people = [(index, name) for index, (name, _) in node.waiting.items() if is_person(name)]
+        # An automatic client sends only the name of each buyer.
+        waiting = [it for it in node.log if it.index in node.waiting]
+        names = [(it.index, name) for it in waiting for name in (node.waiting[it.index][0], it.text)]
+        people = [(index, name) for index, name in names if is_person(name) and name != YOU]
         if people and node.name in gone and not (beat.kind == "fault" and cluster.nodes[node.name].waiting):
             index, person = people[0]
             committed = [it.log.term_at(index) for it in cluster.nodes.values() if it.commit_index >= index]
             if node.log.term_at(index) in committed:
                 return tr("{person}'s entry is committed. To get the ticket, {person} must ask again.", person=person)
-            return tr("{person} gets no ticket from {node}, and must ask again.", person=person, node=node.name)
+            why = tr("{node} no longer leads, so {person} must ask again.", person=person, node=node.name)
+            return sentences(why, tr("Only a later leader can commit or delete the dashed entry."))
     return ""
