@@ -781,10 +781,10 @@ class Painting:
     def _crown(self, row: Row, x: float, y: float, size: float, tilt: float = 0) -> Path:
         """Draw a crown with its base at (x, y). `size` is the radius of a node that it suits. `tilt` is in radians."""
         theme, turn = self.theme, complex(cos(tilt), sin(tilt)) * size / 62
-        line, fill = (theme.muted, theme.ground) if row.role == "old" else (theme.crown, theme.crown)
+        colour = theme.muted if row.role == "old" else theme.crown
         corners = (complex(*it) * turn for it in zip(_CROWN[::2], _CROWN[1::2], strict=True))
         points = tuple(value for it in corners for value in (x + it.real, y + it.imag))
-        return Path(f"{row.name} crown", 1, points, line, 4, fill=fill)
+        return Path(f"{row.name} crown", 1, points, colour, 4, fill=colour)
 
     def _badge(self, row: Row, x: float, y: float, radius: float) -> list[Shape]:
         """Draw a node's status: a cross after a crash, a square after a stop, or a pause sign."""

@@ -28,7 +28,7 @@ def with_check(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation with the check of the beat's AppendEntries. The result appears when the message arrives."""
     if beat.kind not in ("message", "log.drop", "log.catchup"):
         return act
-    position = timeline.step_start(beat.position)
+    position = timeline.step_start(beat.facts["start"] if beat.kind == "log.drop" else beat.position)
     event = timeline.event(position)
     if not isinstance(event, MessageReceived) or not (asked := check_in(event.message, str(event.node))):
         return act

@@ -32,7 +32,7 @@ from raftlab.scene.picture import Picture, Stage
 from raftlab.scene.reach import reached
 from raftlab.scene.story import recite, tell
 from raftlab.scene.story.beat import LETTERS, Beat, Question
-from raftlab.scene.story.words import WITHOUT_TERM, entry_name
+from raftlab.scene.story.words import RING, WITHOUT_TERM, entry_name
 from raftlab.scene.tickets import buyer_without_ticket, sales_in
 
 if TYPE_CHECKING:
@@ -169,12 +169,12 @@ class Show:
         """Let `detail` change the animation of each beat. See the module `log_details`."""
         self._detail, self._acts, self._landings = detail, {}, {}
 
-    def hide_terms(self) -> None:
+    def hide_terms(self, *, explains_ring: bool = True) -> None:
         """Show no terms in the pictures and sentences, for people who don't know elections yet."""
         self._hides_terms = True
         self._acts.clear()
         self._landings.clear()
-        ring = tr("A ring without a crown marks a candidate: a node that wants to become the leader.")
+        ring = RING if explains_ring else ""
         for number, beat in enumerate(self.beats):
             if beat.kind in WITHOUT_TERM:
                 beat.sentence = WITHOUT_TERM[beat.kind].format(**beat.facts)
@@ -188,8 +188,8 @@ class Show:
             # The story can skip elections. Then nothing has explained the candidate's ring.
             rows = () if beat.is_about("elect.") else self.act(number).end.rows
             if candidate := next((row.name for row in rows if row.role == "candidate"), ""):
-                ring = tr("{node} has a ring but no crown: it tries to become the leader.", node=candidate)
-                beat.reason = beat.reason if ring in beat.reason else sentences(beat.reason, ring)
+                text = tr("{node} has a ring but no crown: it tries to become the leader.", node=candidate)
+                beat.reason = beat.reason if text in beat.reason else sentences(beat.reason, text)
 
     def explain_filled_copies(self) -> None:
         """If a commit fills an entry on a node that has taken no part in it, say why.

@@ -239,8 +239,9 @@ def present(cluster: Cluster) -> dict[str, Node]:
 
 
 def written(cluster: Cluster) -> Iterator[Put]:
-    """Yield the `Put` commands in the last 64 entries of each log. Begin with the longest log's newest entry."""
-    for node in sorted(cluster.nodes.values(), key=lambda node: node.log.last_index, reverse=True):
+    """Yield the `Put` commands in the last 64 entries of each log. Begin with the leader, then the longest log."""
+    leader = cluster.leader()
+    for node in sorted(cluster.nodes.values(), key=lambda node: (node is leader, node.log.last_index), reverse=True):
         operations = (parse(entry.text) for entry in reversed(node.log.tail(64)))
         yield from (it for it in operations if isinstance(it, Put))
 

@@ -13,6 +13,7 @@ from raftlab.core.times import parse_duration
 from raftlab.documents import Document
 from raftlab.documents.settings import PARAMETERS, conflicts, read_words
 from raftlab.language import tr
+from raftlab.view.clock_words import span
 
 if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Parameters
@@ -90,14 +91,16 @@ def parameter_change(parameters: Parameters, word: str, text: str) -> SetParamet
         document.finish()
     except ScenarioError as error:
         if word == "election-timeout":  # The field's label doesn't show the parameter's name.
-            raise CommandError(tr("write the election timeout like 300ms-600ms, with the shorter time first")) from None
+            raise CommandError(
+                tr("Write the election timeout like 300ms-600ms, with the shorter time first.")
+            ) from None
         raise CommandError(error.message) from None
     changed = replace(parameters, **values)
     if word == "election-timeout" and changed.election_timeout_min_us <= changed.heartbeat_interval_us:
         raise CommandError(
             tr(
-                "the shortest timeout must be longer than the time between heartbeats ({interval})",
-                interval=parameter_text(changed, "heartbeat-interval"),
+                "The shortest timeout must be longer than {interval}, the time between heartbeats.",
+                interval=span(changed.heartbeat_interval_us),
             )
         )
     if wrong := conflicts(changed):
@@ -113,7 +116,7 @@ def parameter_change(parameters: Parameters, word: str, text: str) -> SetParamet
     if word in ("election-timeout", "heartbeat-interval") and changed.election_timeout_max_us > longest_us:
         raise CommandError(
             tr(
-                "the election timeout is too long. Choose at most {seconds:g}s ({most} heartbeat intervals)",
+                "The election timeout is too long. Choose at most {seconds:g} s ({most} heartbeat intervals).",
                 most=MOST_HEARTBEATS,
                 seconds=longest_us / 1e6,
             )

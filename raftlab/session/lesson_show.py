@@ -23,6 +23,7 @@ from raftlab.scene.reach import runs
 from raftlab.scene.scene import Flying, Show
 from raftlab.scene.sheet import Box
 from raftlab.scene.story import status
+from raftlab.scene.story.words import RING
 from raftlab.session.board_show import BoardShow
 from raftlab.session.lane import Lane
 from raftlab.session.played_step import fold_in_order
@@ -80,6 +81,7 @@ class LessonShow:
         self._later: list[_Turn] = []  # These beats wait while the picture pauses before a failure.
         self._now: _Turn | None = None  # This beat is playing. The beats in `_queue` come next.
         self._is_ahead = False
+        self._has_explained_ring = False
         self._from: list[int] = []  # The animation of each cluster begins after this position.
         self._since_us = 0
         self._tables: dict[int, tuple[object, Rows]] = {}
@@ -219,7 +221,7 @@ class LessonShow:
 
     def _add_detail(self, show: Show) -> None:
         if self.play.lesson.hides_terms:
-            show.hide_terms()
+            show.hide_terms(explains_ring=not self._has_explained_ring)
         if any(it.kind == "commits" for it in self.play.step.tables):
             show.add_detail(with_commit_indices)
         elif self.play.lesson.shows_checks:
@@ -425,6 +427,7 @@ class LessonShow:
         player = self.players[self.front]
         player.go(self._now.beat)
         player.begin()
+        self._has_explained_ring |= player.show.beats[player.beat].reason == RING
         if self._queue and (other := self._queue[0]).cluster != self.front:
             # An author's beat for a moment belongs to both clusters. Show it in both, so that their clocks agree.
             beat, twin = player.show.beats[player.beat], self.players[other.cluster].show.beats[other.beat]

@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator
 from itertools import groupby
 
+from raftlab.core.widths import UNIT_SPACE
 from raftlab.view.markdown import blocks, spans
 from raftlab.web.elements import Child, Element, marked, tag
 
@@ -35,4 +36,5 @@ def needs_keys(text: str) -> bool:
 
 def inline(line: str) -> list[Child]:
     """Convert the Markdown inside one paragraph, such as **bold** text, into elements."""
-    return [tag(style, marked(text)) if style else text for style, text in spans(line.replace("\n", " "))]
+    line = re.sub(UNIT_SPACE, "\N{NO-BREAK SPACE}", line.replace("\n", " "))
+    return [tag(style, marked(text)) if style else text for style, text in spans(line)]

@@ -16,9 +16,11 @@ from raftlab.scene.acts import look_of
 from raftlab.scene.cells import CellDrawing
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing import Drawing, Painting
+from raftlab.scene.log_details import with_check
 from raftlab.scene.places import WIDE, fitted
 from raftlab.scene.shapes import SOLID, Box, Circle, Text
 from raftlab.scene.story import status
+from raftlab.session.actions import next_value
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
 from raftlab.tutor import Progress
@@ -183,10 +185,10 @@ def texts_in(scene: Scene) -> tuple[set[str], str]:
 @pytest.mark.parametrize(
     ("step", "label", "check", "result"),
     [
-        (2, "heartbeat", "entry 4 from term 1?", "No"),
-        (4, "heartbeat", "entry 4 from term 2?", "No"),
-        (5, "y=c y=d", "entry 2 from term 1?", "Yes"),
-        (9, "x=2", "entry 1 from term 1?", "Yes"),
+        (4, "heartbeat", "entry 5 from term 2?", "No"),
+        (5, "x=5", "entry 4 from term 2?", "No"),
+        (6, "x=3", "entry 2 from term 1?", "Yes"),
+        (10, "x=2", "entry 1 from term 1?", "Yes"),
     ],
 )
 def test_a_question_about_a_message_shows_its_check(step: int, label: str, check: str, result: str) -> None:
@@ -199,10 +201,25 @@ def test_a_question_about_a_message_shows_its_check(step: int, label: str, check
 
 
 def test_the_check_goes_back_until_an_entry_matches() -> None:
-    show = at("log-replication", 3)
-    show.solve()
-    checks = [show.players[0].show.act(it).end.check for it in range(3)]
-    assert [(it.index, it.matches) for it in checks if it] == [(3, False), (2, False), (1, True)]
+    show, checks = at("log-replication", 4), []
+    for _ in range(3):
+        show.solve()
+        story = show.players[0].show
+        checks += [story.act(it).end.check for it in range(len(story.beats))]
+        show.play.next()
+        show.rest()
+    assert [(it.index, it.matches) for it in checks if it] == [(5, False), (4, False), (3, False), (2, True)]
+
+
+def test_a_deletion_shows_the_check_at_the_node_that_deletes() -> None:
+    story = shows.show("tests/data/stories/one-deletes-one-stores.yaml")
+    (drop,) = (place for place, it in enumerate(story.beats) if it.kind == "log.drop")
+
+    assert with_check(story.act(drop), story.beats[drop], story.timeline).end.check.node == "n1"
+
+
+def test_the_suggested_command_continues_the_log_of_the_leader() -> None:
+    assert next_value(at("log-replication", 8).play.session.state()) == "x=3"
 
 
 def test_an_entry_names_its_term_with_a_word() -> None:
@@ -210,14 +227,14 @@ def test_an_entry_names_its_term_with_a_word() -> None:
 
 
 def test_the_picture_shows_who_knows_about_a_commit() -> None:
-    asked, answered = at("log-replication", 8).players[0].scene(), last_scenes("log-replication", 8)[0]
+    asked, answered = at("log-replication", 9).players[0].scene(), last_scenes("log-replication", 9)[0]
 
     assert {"n1 knows: committed up to 5", "n3 knows: committed up to 4"} <= texts_in(asked)[0]
     assert "n3 knows: committed up to 5" in texts_in(answered)[0]
 
 
 def test_a_message_with_a_committed_entry_is_not_dashed() -> None:
-    scene = at("log-replication", 9).players[0].scene()
+    scene = at("log-replication", 10).players[0].scene()
     without_message = replace(scene, flying=())
 
     in_cells = ("".join(CellDrawing(98, 38, DARK).draw(it).lines()).count("┆") for it in (scene, without_message))
@@ -246,7 +263,7 @@ def last_scenes(name: str, step: int) -> list[Scene]:
 
 
 def test_a_heartbeat_that_brings_a_commit_leaves_the_picture() -> None:
-    assert last_scenes("log-replication", 8)[0].flying == ()
+    assert last_scenes("log-replication", 9)[0].flying == ()
 
 
 def test_a_loser_that_the_caption_names_is_not_dimmed() -> None:
@@ -405,7 +422,7 @@ def test_the_timer_of_a_new_candidate_is_at_zero_when_the_sentence_says_that_it_
     assert "n4: 0 ms" in show.tables()[0][1].text
 
 
-@pytest.mark.parametrize(("step", "indices"), [(5, (3, 4, 5)), (6, (3, 4))])
+@pytest.mark.parametrize(("step", "indices"), [(6, (3, 4)), (8, (3, 4))])
 def test_deleted_entries_stay_in_their_columns(step: int, indices: tuple[int, ...]) -> None:
     show = at("log-replication", step)
     show.solve()
@@ -416,7 +433,7 @@ def test_deleted_entries_stay_in_their_columns(step: int, indices: tuple[int, ..
     middles = {it.key: it.x + it.width / 2 for it in frame.still if isinstance(it, Box)}
     columns = {it.key: it.x for it in frame.still if isinstance(it, Text)}
     assert [middles[f"n3 deleted {it}"] for it in indices] == pytest.approx([columns[f"column {it}"] for it in indices])
-    assert "× z=q" in texts_in(scene)[1]
+    assert "× y=4" in texts_in(scene)[1]
 
 
 def test_an_election_before_lesson_4_explains_the_ring_and_names_no_timer() -> None:
@@ -426,6 +443,22 @@ def test_an_election_before_lesson_4_explains_the_ring_and_names_no_timer() -> N
     reasons = " ".join(it.reason for it in show.players[0].show.beats)
     assert "marks a candidate" in reasons
     assert "timer" not in reasons
+
+
+def test_a_lesson_explains_the_ring_in_only_one_election() -> None:
+    show = at("odd-node-sizing", 4)
+    show.solve()
+    show.finish()
+
+    show.replay()
+
+    assert not any("marks a candidate" in it.reason for it in show.players[0].show.beats)
+
+
+def test_a_grey_crown_is_filled() -> None:
+    shapes = Drawing(DARK).nodes(at("elections", 7).players[0].scene()).still
+
+    assert [it.fill for it in shapes if it.key == "n1 crown"] == [DARK.muted]
 
 
 def test_seven_nodes_without_terms_are_circles() -> None:
@@ -518,7 +551,7 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
         ("04-elections", "restarts its timer only when", "When does n2 start its own election?"),
         ("05-split-votes", "In a new term, every node can vote again", "## narrow-or-wide"),
         ("05-split-votes", "every timer takes exactly 300 ms", "choose a better range"),
-        ("06-log-replication", "`z=p` as the leader of term 1", "What does n3 do with this message?"),
+        ("06-log-replication", "still writes `y` to n3", "What does n3 do with this message?"),
         ("06-log-replication", "n1 leads term 3", "What does n3 do with this message?"),
     ],
 )

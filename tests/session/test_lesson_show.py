@@ -320,7 +320,7 @@ def test_the_last_sentence_agrees_with_the_story(lesson: str, step: str, end: st
 def test_a_follower_with_a_longer_log_is_not_called_behind() -> None:
     show = course_step("log-replication", "repair")
 
-    assert show.players[0].scene().sentence == "n1 leads, but the logs have different entries."
+    assert show.players[0].scene().sentence == "n2 leads, but the logs have different entries."
 
 
 def test_after_a_return_a_wrong_answer_is_not_shown_as_a_right_one() -> None:
@@ -349,11 +349,11 @@ def test_a_lesson_can_skip_lost_elections() -> None:
 
 def test_an_early_lesson_explains_an_uncommitted_entry_on_a_majority_without_terms() -> None:
     show = LessonShow(also_allowing("crash", "log-replication", "repair"))
-    show.do(Crash("n1"))
+    show.do(Crash("n2"))
 
     old = next(beat for beat in show.players[0].show.beats if beat.kind == "entry.old")
     assert old.reason == "A new leader commits older entries only together with a new entry. Lesson 11 shows why."
-    assert "n3 sends `z=p` and `z=q` to n2." in [it.sentence for it in show.players[0].show.beats]
+    assert "n3 sends `y=3` and `y=4` to n1." in [it.sentence for it in show.players[0].show.beats]
 
 
 def test_the_table_of_a_solved_task_shows_the_result_of_the_last_beat() -> None:
@@ -367,7 +367,7 @@ def test_the_table_of_a_solved_task_shows_the_result_of_the_last_beat() -> None:
 
 def test_the_last_picture_of_a_solved_task_dims_no_node() -> None:
     show = course_step("log-replication", "repair")
-    show.do(Propose("y=3"))
+    show.do(Propose("x=3"))
     told(show)
 
     assert show.play.passed
@@ -557,7 +557,7 @@ def test_a_deletion_names_the_conflict() -> None:
     show.solve()
 
     (drop,) = (it for it in show.players[0].show.beats if it.kind == "log.drop")
-    assert drop.reason.endswith("n1 leads, and has a different entry 3.")
+    assert drop.reason.endswith("n2 leads, and has a different entry 3.")
 
 
 def test_a_wrong_way_to_two_leaders_runs_to_its_explanation() -> None:
@@ -575,8 +575,8 @@ def test_a_question_about_a_refusal_ends_with_the_refusal() -> None:
     told(show)
 
     picture = show.players[0].scene().after
-    assert (picture.check.index, picture.check.matches) == (4, False)
-    assert picture.row("n3").log[-1].command == "z=p"
+    assert (picture.check.index, picture.check.matches) == (3, False)
+    assert picture.row("n3").log[-1].command == "y=4"
 
 
 @pytest.mark.parametrize(("timeout", "is_right"), [("150ms-300ms", True), ("5000ms-9000ms", False)])

@@ -99,7 +99,7 @@ async def test_the_error_for_a_timeout_uses_the_words_of_its_field() -> None:
         await pilot.press("o", *"soon", "enter")
 
         shown = "".join(row.text for row in app.screen._compositor.render_strips())
-        assert "write the election timeout like 300ms-600ms" in shown
+        assert "Write the election timeout like 300ms-600ms" in shown
 
 
 async def test_after_two_wrong_answers_the_last_line_offers_the_solution() -> None:
@@ -138,7 +138,7 @@ def test_the_caption_says_that_a_leader_is_alone() -> None:
 
 
 def test_a_question_about_what_n3_knows_shows_its_commit_index() -> None:
-    show = screen_at("log-replication", 8).show
+    show = screen_at("log-replication", 9).show
     assert [show.tables()[0][0].text, show.tables()[0][1].text[-5:]] == ["commit index", "n3: 4"]
 
     show.solve()
@@ -147,7 +147,7 @@ def test_a_question_about_what_n3_knows_shows_its_commit_index() -> None:
 
 
 @pytest.mark.parametrize(
-    ("lesson", "step", "allowed"), [("elections", 4, {"partition", "heal"}), ("log-replication", 6, {"propose"})]
+    ("lesson", "step", "allowed"), [("elections", 4, {"partition", "heal"}), ("log-replication", 8, {"propose"})]
 )
 def test_an_early_task_offers_no_spare_commands(lesson: str, step: int, allowed: set[str]) -> None:
     assert screen_at(lesson, step).play.allowed == allowed

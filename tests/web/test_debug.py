@@ -1457,8 +1457,8 @@ def test_the_picture_names_the_nodes_that_it_leaves_out(tmp_path):
 
 
 def test_the_note_explains_the_crown_of_an_old_leader():
-    assert "An empty crown" not in stepper._notes(Picture((Row("n1", "leader"),)), "").text
-    assert "An empty crown" in stepper._notes(Picture((Row("n1", "old"),)), "").text
+    assert "A grey crown" not in stepper._notes(Picture((Row("n1", "leader"),)), "").text
+    assert "A grey crown" in stepper._notes(Picture((Row("n1", "old"),)), "").text
 
 
 def test_a_failed_start_comes_after_the_stop_of_the_old_process():

@@ -423,6 +423,10 @@ def test_the_picture_of_a_check_keeps_its_size_after_the_answer(step):
     assert area_of(learner)[2] == width
 
 
+def test_a_line_does_not_break_between_a_number_and_its_unit():
+    assert "exactly 300\N{NO-BREAK SPACE}ms" in at("split-votes", "own-range").host.page.view().text
+
+
 def test_enter_says_how_to_go_on_in_a_second_try():
     learner = Learner("why-logs")
     while learner.play.step.id != "break-one":

@@ -237,6 +237,7 @@ WITHOUT_TERM: Final = {
     "down.follow": tr("{node} now follows {leader}."),
 }
 """These sentences are for people who don't know terms yet."""
+RING: Final = tr("A ring without a crown marks a candidate: a node that wants to become the leader.")
 
 
 def list_or_count(names: Sequence[str], most: int = 3) -> str:

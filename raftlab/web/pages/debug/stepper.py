@@ -670,7 +670,7 @@ def _notes(shown: Picture, group: str, without_lines: Sequence[str] = ()) -> Chi
     if at_the_left and shown.has_logs:
         notes.append(tr("A dotted line points to what raftlab knows about the node's Raft entries."))
     if any(row.role == "old" for row in shown.rows):
-        notes.append(tr("An empty crown marks an old leader. Another node has won a higher term."))
+        notes.append(tr("A grey crown marks an old leader. Another node has won a higher term."))
     if absent := [it for it in without_lines if it not in drawn]:
         text = tr("The picture leaves out the nodes without log lines: {nodes}.", nodes=listed(absent))
         notes.append(screen_text(text))
