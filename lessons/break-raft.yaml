@@ -22,7 +22,7 @@ symptoms:
 
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
-  Election Safety: Followers refuse a leader with a lower term. But they can accept both of these leaders, and get different data.
+  Election Safety: These two leaders can give the nodes different data.
   Leader Completeness: The leader can overwrite it, even if a client has heard "done".
   Log Matching: The nodes don't notice the difference, so they can get different data.
   State Machine Safety: The nodes can then have different data, and give different answers.
@@ -194,7 +194,7 @@ rules:
     title: Ask before a read
     sentence: A leader answers a read only if a majority still follows it.
     protects: Linearizable Read
-    why: "An old leader can have old data. So a leader first needs a majority's \"yes\". An old leader can't get it: a majority has chosen the new leader, and two majorities share a node."
+    why: "An old leader can have old data. So a leader first asks the nodes: “Do you still follow me?” If a majority has elected a new leader, too few nodes say “yes”."
     with_rule: n1 asks the other nodes before it answers. It learns about term 2, and steps down. So the client gets no old value.
     remarks:
       8: "n1 first sends heartbeats. n2 and n3 refuse them: they are in term 2."
@@ -203,7 +203,7 @@ rules:
     sentence: With PreVote, a node starts an election only if a majority would vote for it.
     protects: Liveness
     why: "A node that can't hear the leader starts elections. Its higher term makes the leader step down. With PreVote, it keeps its term. These nodes lack a second rule that would help: ignore vote requests while you hear a leader."
-    with_rule: n3 asks first, but hears no "yes". So n3 stays in term 1, and n1 stays the leader. n1 commits all 30 commands.
+    with_rule: n3 first asks whether it could win, but hears no answer. So n3 stays in term 1, and n1 stays the leader. n1 commits all 30 commands.
 
 famous:
   double-vote:
@@ -303,20 +303,26 @@ experiments:
       write n2: With all rules on, n1 becomes a follower, because n2's term is higher.
     predict: A client will send `x=1` to n2. Then n2 sends this entry to n1. With all rules on, does n1 become a follower?
     is_yes: true
-    answer: n1 sees the higher term 2, and steps down. Now n1 is a follower. If n1 took term 2 but stayed the leader, this term would have two leaders.
+    answer: n1 sees the higher term 2, and becomes a follower. So n2 is the only leader.
     finds: lead-on-in-higher-term
     damage: [cut n2, write n1]
     hint: n1 has won only term 1. Should n1 be a leader in term 2?
   - title: An entry from an old leader
-    question: n3 and the leader have different first entries. Does n3 notice this?
+    question: n1 and n3 get different first entries. Does n3 notice this?
     # Only a leader that won with entry 1 in its log sends entry 2 alone. So the preparation needs a third election.
     # The old leader is n3, so that n2 gets each message before the run can stop at n3's mistake.
     # Without the crash, "Step down" would decide this election: with that rule off, n2 stays the leader.
     # Each command sets another key. Otherwise the last command would hide the difference in the data.
     preparation:
-      - moves: [elect n3, cut n3, write n3, elect n2, write n2 y=2, crash n2, restart n2, elect n1]
-        sentence: n3 has an entry 1 from term 1 that no other node got.
-        why: n2 led term 2, and gave n1 a different entry 1. Now n1 leads term 3.
+      - moves: [elect n3, cut n3, write n3]
+        sentence: n3 leads term 1, and stores `x=1` as entry 1.
+        why: But n3 is cut off, so no other node gets this entry.
+      - moves: [elect n2, write n2 y=2]
+        sentence: n2 wins term 2, and commits `y=2` as entry 1.
+        why: n1 has `y=2`, too. But n3 still has its own entry 1.
+      - moves: [crash n2, restart n2, elect n1]
+        sentence: n2 restarts, and n1 wins term 3.
+        why: n3 is still cut off, so it has missed both elections.
     moves: [heal all, write n1 z=3]
     purposes:
       heal all: The next step lets n1 reach n3.

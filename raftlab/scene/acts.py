@@ -15,7 +15,7 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import CANDIDATE
+from raftlab.core.model import CANDIDATE, PRE_CANDIDATE
 from raftlab.language import tr, tr_as
 from raftlab.scene.evidence import evidence
 from raftlab.scene.picture import (
@@ -157,6 +157,8 @@ class Director:
                 yes = tuple(name for name, granted in votes.items() if granted)
                 bars += _bars(cluster, row.name, yes, row.term or 0, "votes")
         picture = replace(picture, bars=tuple(bars))
+        if "client_words" in beat.facts and not picture.bars:  # A bar leaves no room for the client.
+            picture = replace(picture, client=_client(beat, beat.facts["client_words"]))
         if beat.facts.get("is_compared") and (leader := cluster.leader()):
             name, term = leader.name, leader.current_term
             if leader.log.last_index:
@@ -236,8 +238,6 @@ class Director:
     def found_still(self, beat: Beat) -> Act:
         """Show one step of a run that a search has found, without an animation."""
         picture = self._with_candidates(self.still(beat).end, beat.position)
-        if "client_words" in beat.facts and not picture.bars:  # A bar leaves no room for the client.
-            picture = replace(picture, client=_client(beat, beat.facts["client_words"]))
         return Act(picture, picture)
 
     def _with_candidates(self, picture: Picture, position: int) -> Picture:
@@ -252,8 +252,8 @@ class Director:
         cluster = self.state(position)
         yes = tuple(name for name, granted in cluster.nodes[node].votes.items() if granted)
         no = tuple(name for name in cluster.nodes[node].votes if name not in yes)
-        bars = _bars(cluster, node, yes, cluster.nodes[node].current_term, "votes")
-        return _with(replace(picture, bars=bars, refused=no), {node: "candidate"})
+        is_pre = cluster.nodes[node].role is PRE_CANDIDATE
+        return _asking(replace(picture, refused=no), cluster, node, yes, is_pre=is_pre)
 
     def _with_reasons(self, picture: Picture, candidate: str) -> Picture:
         """Return the picture with the reason for each refusal. If the logs are the reason, mark their last entries."""
@@ -308,15 +308,15 @@ class Director:
         term = cluster.nodes[node].current_term or 0
         voters = voters_of(config_of(cluster, node))
         others = [name for name in voters if name != node and not cluster.is_cut(node, name)]
-        start = self.show(position, bars=_bars(cluster, node, (node,), term, "votes"))
-        start = _with(start, {node: "candidate"})
+        is_pre = beat.is_about("pre.")
+        start = _asking(self.show(position), cluster, node, (node,), is_pre=is_pre)
         soon = self.state(self._timeline.index_at(beat.at_us + SOON_US)).nodes
         heard = [
             name
             for name in others
             if runs(cluster, name) and (soon[name].current_term or 0) >= term and soon[name].voted_for != name
         ]
-        end = start if beat.kind.startswith("pre.") else _in_term(start, heard, term)
+        end = start if is_pre else _in_term(start, heard, term)
         flights = tuple(Flight("ask", node, name, ASK, term) for name in others)
         return Act(start, _asked(end, flights), flights)
 
@@ -813,8 +813,15 @@ def _bars(
         kind = f"{what}-{title}" if title and what in ("reaches", "confirmed") else title or what
         label = share_of(len(have), len(group), kind, node=node, term=term)
         on_the_way = sum(name in group for name in coming)
-        found.append(Bar(node, group, have, term, label, on_the_way, has_votes=what == "votes"))
+        found.append(Bar(node, group, have, term, label, on_the_way, has_votes=what in ("votes", "pre-votes")))
     return tuple(found)
+
+
+def _asking(picture: Picture, cluster: Cluster, node: str, yes: Collection[str], *, is_pre: bool) -> Picture:
+    """Return the picture with a candidate and its bar. With `is_pre`, the node asks only for pre-votes."""
+    bars = _bars(cluster, node, yes, cluster.nodes[node].current_term or 0, "pre-votes" if is_pre else "votes")
+    picture = _with(replace(picture, bars=bars), {node: "candidate"})
+    return _changed(picture, (node,), lambda row: replace(row, is_pre_candidate=is_pre))
 
 
 def _asked(picture: Picture, requests: Collection[Flight]) -> Picture:

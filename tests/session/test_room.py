@@ -521,7 +521,7 @@ def test_after_a_repair_the_game_says_why_two_leaders_do_not_talk(secret: str, c
 
     room.game.give(command)
 
-    assert any(re.search(r"n1 (sees term 2 and )?steps down\.", it.reason) for it in room.game.run.player.show.beats)
+    assert re.search(r"n1 (sees term 2 and )?steps? down\.", " ".join(story_of(room)))
 
 
 def test_figure_8_needs_no_late_message() -> None:
@@ -610,7 +610,7 @@ async def test_a_win_without_a_bad_run_names_the_experiment_in_the_picture() -> 
     async with showing(lambda: RoomScreen(game_with("append-without-comparing")), SMALL) as (app, pilot):
         await pilot.press("n", "5")
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("experiment 6", "n3 has an entry 1", "L Back to the rules"))
+        assert all(it in words_on(app) for it in ("experiment 6", "n3 leads term 1", "L Back to the rules"))
 
 
 def test_the_game_offers_to_go_back_only_where_the_key_works() -> None:
@@ -712,11 +712,15 @@ def test_leaving_the_guess_returns_to_where_the_player_was(keys: tuple[str, ...]
 
 
 @pytest.mark.parametrize("secret", suspects())
-def test_experiment_6_begins_with_the_finished_situation(secret: str) -> None:
+def test_experiment_6_begins_with_a_picture_for_each_term(secret: str) -> None:
     room = game_with(secret)
     press(room, "6")
 
-    assert room.game.run.player.show.terms == (3,)
+    player = room.game.run.player
+    leaders = [player.show.timeline.state(it.position).leader() for it in player.show.beats]
+    assert (player.beat, player.show.terms) == (0, (1, 2, 3))
+    assert [it.name for it in leaders if it] == ["n3", "n2", "n1"]
+    assert [it.commit_index for it in leaders[:2] if it] == [0, 1]
     assert room.game.cluster().nodes["n3"].log.entry(1).term == 1
     assert room.game.cluster().is_cut("n1", "n3")
     assert [it.log.entry(1).text for it in room.game.cluster().nodes.values()] == ["y=2", "y=2", "x=1"]
@@ -728,10 +732,10 @@ def test_experiment_6_begins_with_the_finished_situation(secret: str) -> None:
 def test_experiment_6_names_the_different_entry_and_commits_only_the_new_entry() -> None:
     beats = after_experiment("vote-twice", "6").game.run.player.show.beats
 
-    assert len(beats) == 6
-    assert beats[3].sentence == "n3 refuses n1's message: their logs differ at entry 1."
-    assert beats[3].reason == "n3 steps down. n1's entry 1 is from term 2, but n3's is from term 1."
-    assert beats[4].sentence == "n1 commits `z=3`."
+    assert len(beats) == 8
+    assert beats[5].sentence == "n3 refuses n1's message: their logs differ at entry 1."
+    assert beats[5].reason == "n3 steps down. n1's entry 1 is from term 2, but n3's is from term 1."
+    assert beats[6].sentence == "n1 commits `z=3`."
 
 
 def test_the_result_says_why_only_one_node_has_the_command() -> None:
@@ -741,9 +745,10 @@ def test_the_result_says_why_only_one_node_has_the_command() -> None:
     assert "another node" not in stored
 
 
-def test_the_finished_picture_of_an_answer_shows_the_client_and_its_value() -> None:
+@pytest.mark.parametrize("from_the_end", [2, 1])
+def test_the_last_pictures_of_an_old_answer_show_the_client_and_its_value(from_the_end: int) -> None:
     player = after_experiment("read-at-once", "4").game.run.player
-    player.go(len(player.show.beats) - 2)
+    player.go(len(player.show.beats) - from_the_end)
 
     client = player.scene().after.client
 
@@ -877,10 +882,30 @@ def test_the_story_of_a_false_confirmation_says_that_the_log_of_the_leader_is_em
     assert "n1 confirms entry 1, although n2's log is empty." in story
 
 
-def test_the_last_hint_offers_one_rule_or_the_other() -> None:
-    room = after_experiment("vote-twice", "2")
-    press(room, "h", "h")
-    assert "**Vote only once** or the rule **Remember the vote**" in room.panel().news
+@pytest.mark.parametrize(
+    ("secret", "key", "keys", "offered"),
+    [
+        ("vote-twice", "3", "h h h", ["Vote only once", "Remember the vote"]),
+        ("vote-twice", "3", "n 2 h h h", ["Vote only once"]),
+        ("vote-twice", "2", "h h", ["Vote only once"]),
+        ("read-at-once", "6", "h h h h", ["Vote only once", "Ask before a read"]),
+    ],
+)
+def test_the_last_hint_offers_no_rule_that_the_player_has_excluded(
+    secret: str, key: str, keys: str, offered: list[str]
+) -> None:
+    room = after_experiment(secret, key)
+    press(room, *keys.split())
+    assert re.findall(r"rule \*\*(.+?)\*\*", room.panel().news) == offered
+
+
+def test_the_last_hint_offers_no_rule_that_an_own_experiment_has_excluded() -> None:
+    room = game_with("vote-twice")
+    press(room, "7")
+    for it in (Partition((("n1",), ("n2", "n3"))), SetTimer("n3", 0), Heal(), SetTimer("n1", 0)):
+        room.game.give(it)
+    press(room, "h", "h", "h")
+    assert "Only the rule **Vote only once**" in room.panel().news
 
 
 def test_no_timer_runs_out_in_the_game() -> None:
@@ -978,8 +1003,8 @@ def test_the_rule_of_2015_says_that_the_last_vote_is_still_on_its_way() -> None:
     assert "when n3's vote arrives" in content().rules["change-before-own-commit"].with_rule
 
 
-def test_experiment_3_says_that_two_rules_can_cause_its_problem() -> None:
-    doubted = [it for it in suspects() if "Two rules can cause this" in after_experiment(it, "3").panel().news]
+def test_experiment_3_asks_whether_the_restart_causes_its_problem() -> None:
+    doubted = [it for it in suspects() if "Is the restart the cause?" in after_experiment(it, "3").panel().news]
 
     assert doubted == ["vote-twice", "forget-vote-at-restart"]
 
@@ -1185,8 +1210,11 @@ def last_picture(room: Room) -> Picture:
     return player.show.act(len(player.show.beats) - 1).end
 
 
-def test_experiment_3_leads_to_experiment_2_until_the_player_has_tried_it() -> None:
-    room = after_experiment("forget-vote-at-restart", "3")
+@pytest.mark.parametrize(
+    ("secret", "result"), [("forget-vote-at-restart", "went well"), ("vote-twice", "same problem")]
+)
+def test_experiment_3_leads_to_experiment_2_and_then_tells_its_result(secret: str, result: str) -> None:
+    room = after_experiment(secret, "3")
     press(room, "enter")
     assert room.panel().title.startswith("Experiment 2")
     for keys in ((), ("escape", "3")):
@@ -1195,6 +1223,7 @@ def test_experiment_3_leads_to_experiment_2_until_the_player_has_tried_it() -> N
             go_on(room)
 
     assert room.panel().buttons[0].label == "Name the rule"
+    assert result in room.panel().news
 
 
 @pytest.mark.parametrize(("secret", "key"), [("vote-twice", "2"), ("forget-vote-at-restart", "3")])
@@ -1213,11 +1242,15 @@ def test_a_winner_can_watch_how_two_leaders_commit_different_commands(secret: st
     assert room.panel().buttons[0].label == "Next"
     assert room.game.run.broken == "State Machine Safety"
     assert "has already applied" in story_of(room)[-1]
+    assert story_of(room)[-1].startswith(content().symptoms["State Machine Safety"])
 
 
 def test_figure_8_ends_with_the_lost_committed_entry_only_if_the_rule_is_off() -> None:
     room = at_the_end("figure-8", "2")
+    player = room.panel().player
+    assert player is not None
     deleted = last_picture(room).deleted
+    assert player.show.act(player.beat).start.deleted == deleted  # A fast reader doesn't wait for an animation.
     press(room, "enter", "enter")
 
     assert [(name, it.text, it.was_committed) for name, it in deleted] == [("n1", "x=1", True), ("n3", "x=1", True)]
@@ -1241,3 +1274,41 @@ async def test_a_small_terminal_says_why_a_key_does_nothing_and_covers_no_button
 
         await pilot.press("1")
         assert words not in words_on(app)
+
+
+def test_the_headline_of_experiment_5_says_that_the_old_leader_steps_down() -> None:
+    beat = after_experiment("vote-twice", "5").game.run.player.show.beats[-2]
+
+    assert beat.facts["lead_in"] == "n2 gets `x=1` from a client, and stores it."
+    assert beat.sentence == "n2's message makes n1 step down."
+    assert beat.reason.startswith("n2 has a higher term. n1 stores")
+
+
+def test_the_site_asks_for_an_answer_if_the_reader_presses_enter_at_a_prediction() -> None:
+    reader = Reader("#/break/game")
+    for label in ("A voter that restarts", "Crash n2", "Restart n2", "Cut off only n1"):
+        assert "enter" not in reader.now["keys"]
+        reader.use(label)
+    assert "enter" in reader.now["keys"]
+
+    reader.send({"key": "enter"})
+
+    assert "Answer first" in reader.view.text
+    reader.use("Yes")
+    assert "Answer first" not in reader.view.text
+
+
+def test_the_site_draws_no_switch_that_the_reader_cannot_use() -> None:
+    assert not [it for it in Reader("#/break/figure-8").view.walk() if it.attributes.get("data-look") == "switch"]
+
+
+def test_the_picture_of_a_pre_vote_round_shows_no_election() -> None:
+    room = at_the_end("no-pre-vote", "1")
+    press(room, "enter", "enter")
+    player = room.panel().player
+    assert player is not None
+
+    rounds = [player.show.act(at).end for at, it in enumerate(player.show.beats) if it.is_about("pre.")]
+
+    assert {bar.label for it in rounds for bar in it.bars} == {"1 of 3 pre-votes"}
+    assert {next(_row_in_words(it.rows[2], it)) for it in rounds} == {"n3 is a pre-candidate."}

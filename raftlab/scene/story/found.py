@@ -94,8 +94,11 @@ def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) ->
     """Return the beat that explains how an invariant broke. It names no revision, as the picture shows none."""
     found: list[tuple[Entry, str]] = []
     reason = tr("{sentence}.", sentence=shown(broken.text))
+    facts: dict[str, object] = {"node": broken.node}
     if broken.invariant == "Linearizable Read":
         reason = _old_answer(timeline, position)
+        for read in [it for it in timeline.events(0, position + 1) if isinstance(it, e.ReadAnswered)][-1:]:
+            facts = {"node": read.node, "client_words": _client_words(read)}
     elif broken.invariant == "At Most Once":  # The checker's text names the client, but the story doesn't.
         reason = tr("The client has repeated one request, and {name} applies it twice.", name=broken.node)
     elif broken.invariant == "Leader Completeness":  # A lost command is easier to understand than other entries.
@@ -105,7 +108,7 @@ def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) ->
     elif broken.invariant == "State Machine Safety":
         found = list(_applied_differences(timeline, position))
     lit, reason = next(((entry.index, sentence) for entry, sentence in found), (0, reason))
-    facts = {"node": broken.node, "lit": lit}
+    facts["lit"] = lit
     return Beat("broken", position, timeline.time_of(position), facts, 99, broken_sentence(broken), reason)
 
 
@@ -707,14 +710,17 @@ def _results(step: NodeStep) -> Iterator[Beat]:
         yield step.beat(tr("{node} steps down. It isn't a voter any more.", node=name), kind="found.still")
     for read in step.all(e.ReadAnswered):
         sentence = tr("{name} answers the client: `{key}={value}`.", name=name, key=read.key, value=read.value)
-        gets = tr("gets {key}={value}", key=read.key, value=read.value)
         yield step.beat(
             sentence
             if read.value
             else tr("{name} answers that the key `{key}` doesn't exist.", name=name, key=read.key),
             kind="found.still",
-            client_words=gets if read.value else tr("has the answer"),
+            client_words=_client_words(read),
         )
+
+
+def _client_words(read: e.ReadAnswered) -> str:
+    return tr("gets {key}={value}", key=read.key, value=read.value) if read.value else tr("has the answer")
 
 
 def _commits_and_lists(step: NodeStep) -> Iterator[Beat]:

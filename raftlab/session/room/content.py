@@ -69,8 +69,8 @@ class Experiment(Struct, frozen=True, eq=False):
     the player sees `answer`. `purposes` says what a move is for, and `about` explains the whole experiment.
     In the first hint, `symptom` can replace the general symptom of the guarantee. `harm` can replace its harm.
     Before the last move, the player answers the question in `predict`. `is_yes` is the right answer.
-    If two rules can make the experiment go wrong in the same way, `compare_with` numbers the experiment that tells them
-    apart. If the experiment ends with two leaders in one term, the moves in `damage` show why this is bad.
+    If a node restarts in the experiment, `compare_with` can number the same experiment without the restart.
+    If the experiment ends with two leaders in one term, the moves in `damage` show why this is bad.
     The game does the moves of the `preparation` before the player begins.
     """
 

@@ -162,8 +162,6 @@ class Game:
     def _hint(self) -> None:
         number, experiment = _experiment_for(self._secret)
         guarantee = content().rules[self._secret].protects
-        pair = suspects().index(self._secret) // 2 * 2
-        one, other = (content().rules[name].title for name in suspects()[pair : pair + 2])
         symptom = experiment.symptom or content().symptoms[guarantee]
         hints = (
             tr("**Hint:** Look for the following problem. {symptom}", symptom=symptom),
@@ -171,11 +169,31 @@ class Game:
             if any(self._results.values())
             else tr("**Hint:** Try experiment {number}.", number=number),
             tr("**Hint:** Watch the end of experiment {number}. {hint}", number=number, hint=experiment.hint),
-            tr("**Hint:** Either the rule **{one}** or the rule **{other}** is off.", one=one, other=other),
         )
         first_useful = 2 if self._results.get(experiment) else int(guarantee in self._results.values())
-        position = max(self._hints % len(hints), first_useful)
-        self._news, self._hints = hints[position], position + 1
+        position = max(self._hints % (len(hints) + 1), first_useful)
+        self._news, self._hints = hints[position] if position < len(hints) else self._last_hint(), position + 1
+
+    def _last_hint(self) -> str:
+        """Offer the secret rule and one other rule that the player hasn't excluded yet."""
+        names = suspects()
+        start = names.index(self._secret) // 2 * 2  # Two rules share a hint, so it doesn't tell which one is off.
+        others = [it for it in names[start:] + names[:start] if it != self._secret]
+        rival = next(filter(self._is_possible, others), None)
+        titles = [content().rules[it].title for it in names if it in (self._secret, rival)]
+        if rival is None:
+            return tr("**Hint:** Only the rule **{title}** is still possible.", title=titles[0])
+        return tr("**Hint:** Either the rule **{one}** or the rule **{other}** is off.", one=titles[0], other=titles[1])
+
+    def _is_possible(self, variant: str) -> bool:
+        """Return whether `variant` fits the player's guesses, finished experiments and last bad run."""
+        runs = [(_commands(it), seen) for it, seen in self._results.items() if it is not _OWN]
+        if self._bad_run:
+            runs.append((self._bad_run.commands, self._bad_run.broken))
+        try:
+            return variant not in self._wrong and all(SecretRun(variant, it).broken == seen for it, seen in runs)
+        except CommandError:
+            return False
 
     def _guess(self, variant: str) -> None:
         if variant != self._secret:
@@ -197,6 +215,7 @@ class Game:
         experiment = _experiment_for(self._secret)[1]
         commands = _commands(experiment, *experiment.damage)
         self.run = SecretRun(self._secret, commands, experiment, only="State Machine Safety")  # not for people
+        self.run.player.show.beats[-1].sentence = _symptom(self.run.broken)  # No text here explains a guarantee's name.
         # The shorter run has the same beats, and then one beat that names the broken guarantee.
         self.run.player.go(len(_whole_run(self._secret, experiment).player.show.beats) - 2)
 
@@ -320,9 +339,13 @@ class Game:
         advice = sentences(stop, tr("Which node made a mistake? You can go back and look."))
         main = replace(self._guess_button(), key="enter n")
         if number := experiment.compare_with:
-            advice = tr("Two rules can cause this problem. Experiment {number} tells them apart.", number=number)
             if (other := content().experiments[number - 1]) not in self._results:
+                advice = tr("Is the restart the cause? Experiment {number} has no restart, so try it.", number=number)
                 main = Button(tr("Try experiment {number}", number=number), partial(self._try, other), "enter")
+            elif self._results[other]:
+                advice = tr("Experiment {number} had no restart, but it had the same problem.", number=number)
+            else:
+                advice = tr("Experiment {number} had no restart, and it went well.", number=number)
         news = paragraphs(_explained(self.run.broken, experiment), "" if self._news else advice)
         return replace(panel, news=news, buttons=[main], look="bad")
 

@@ -13,7 +13,7 @@ from raftlab.core.events import BecameCandidate, EntriesAppended, EntryAppended,
 from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
 from raftlab.explore import GUARANTEES
-from raftlab.language import tr
+from raftlab.language import sentences, tr
 from raftlab.scene.acts import Act
 from raftlab.scene.evidence import double_vote_bars
 from raftlab.scene.scene import Show
@@ -78,6 +78,8 @@ class SecretRun:
             told = step_beats(timeline, start, stop)
             if len(told) == 1:  # A win would have its own beat.
                 _tell_lost_election(told[0], timeline.events(start, stop))
+            if told and isinstance(command, Propose) and not broken:
+                _tell_step_down(told[0])
             beats += told or [_beat(lane, _quiet_words(command), _quiet_reason(command))]
             if not broken:
                 beats += [_beat(lane, *words) for words in dict.fromkeys(unanswered_reads(timeline, start))]
@@ -114,6 +116,18 @@ def _tell_lost_election(beat: Beat, events: list[Event]) -> None:
         if isinstance(it, BecameCandidate):
             beat.facts["lead_in"] = beat.sentence
             beat.sentence = tr("{name} starts an election in term {term}, but doesn't win.", name=it.node, term=it.term)
+
+
+def _tell_step_down(beat: Beat) -> None:
+    """If a leader's message makes an old leader step down, say this in the sentence after the message arrives."""
+    sender = beat.facts["node"]
+    for name in NODES:
+        if (note := tr("{name} steps down.", name=name)) in beat.reason:
+            beat.facts["lead_in"] = beat.sentence
+            beat.sentence = tr("{sender}'s message makes {name} step down.", sender=sender, name=name)
+            other_notes = map(str.strip, beat.reason.split(note))
+            beat.reason = sentences(tr("{name} has a higher term.", name=sender), *other_notes)
+            return
 
 
 def _uncopied(command: AnyCommand, events: list[Event]) -> str:

@@ -216,7 +216,7 @@ def _with_lost_entries(earlier: Picture, act: Act, beat: Beat, _: object) -> Act
     kept = {(row.name, it.index, it.term) for row in act.end.rows for it in row.log}
     committed = ((row.name, it) for row in earlier.rows for it in row.log if it.state == "committed")
     lost = tuple((name, it.crossed_out()) for name, it in committed if (name, it.index, it.term) not in kept)
-    return replace(act, end=replace(act.end, deleted=lost))
+    return replace(act, start=replace(act.start, deleted=lost), end=replace(act.end, deleted=lost))
 
 
 def _not_tried(search: Exploration) -> str:

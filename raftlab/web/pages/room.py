@@ -45,6 +45,13 @@ class RoomPage(Page):
     def __init__(self, browser: Browser, room: Room) -> None:
         self.room, self._browser, self._stage = room, browser, Stage(browser, fits=True)
         self._acting = _GameActing(room.game.cluster, room.game.give, room.game.hold)
+        self._reminder = ""
+
+    def keys(self) -> tuple[str, ...]:
+        return ("enter",) if any(it.look == "answer" for it in self.room.panel().buttons) else ()
+
+    def press(self, key: str) -> None:
+        self._reminder = tr("Answer first: press `1` or `2`.")
 
     def is_moving(self) -> bool:
         return self.room.is_moving()
@@ -54,6 +61,7 @@ class RoomPage(Page):
 
     def _take(self, button: Button) -> None:
         self._acting.close()
+        self._reminder = ""
         self.room.take(button)
 
     def view(self) -> Element:
@@ -62,10 +70,10 @@ class RoomPage(Page):
         panel = self.room.panel()
         has_main = any("enter" in it.key for it in panel.buttons)
         title = tag("h1", panel.title, tabindex=-1, data_focus=not has_main and panel.id)
-        intro = (title, panel.switch and _switch(*panel.switch), prose(panel.text))
+        intro = (title, panel.switch and _rule(*panel.switch), prose(panel.text))
         buttons = tag("div.row", (self._button(it, panel) for it in panel.buttons if it.look != "previous"))
         if panel.id != "entrance":
-            result = prose(paragraphs(panel.news, panel.harm))
+            result = prose(paragraphs(self._reminder if self.keys() else "", panel.news, panel.harm))
             news = tag("div.news", result, role="status", data_reveal=panel.news or None, data_look=panel.look)
             own = panel.can_act and (tag("h2", tr("Try it yourself")), self._acting.view())
             onward = tag("div.onward", buttons, tag("div.note", prose(panel.note)), news, own)
@@ -125,7 +133,7 @@ class RoomPage(Page):
         return tag("div.card.playing", caption(scene), tag("div.floor", picture), bar)
 
 
-def _switch(sentence: str, is_on: bool) -> Element:
+def _rule(sentence: str, is_on: bool) -> Element:
     state = tr("This rule is on") if is_on else tr("This rule is off")
     rule = tag("span", tr("The rule: {sentence}", sentence=sentence))
-    return tag("div.tile", tag("i"), tag("b", state), " ", rule, data_look="switch", data_off=not is_on)
+    return tag("div.rule-state", tag("b", state), " ", rule, data_off=not is_on)
