@@ -12,7 +12,8 @@ SHARED: Final = ("etcd-version", "heartbeat-interval", "election-timeout", "quot
 ON_COMMAND_LINE: Final = (
     *LIMITS, "cert-file", "trusted-ca-file", "client-cert-auth", "client-crl-file", "auto-tls", "peer-cert-file",
     "peer-trusted-ca-file", "peer-client-cert-auth", "peer-crl-file", "peer-auto-tls", "peer-cert-allowed-cn",
-    "peer-cert-allowed-hostname", "auth-token-ttl", "strict-reconfig-check", "unsafe-no-fsync",
+    "peer-cert-allowed-hostname", "auth-token-ttl", "strict-reconfig-check", "unsafe-no-fsync", "key-file",
+    "peer-key-file",
 )  # fmt: skip
 """These flags appear only in log files that contain etcd's command line."""
 

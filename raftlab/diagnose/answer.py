@@ -383,6 +383,15 @@ def _repeats_start(step: Step, changes: list[Change], kept: list[Step]) -> bool:
     )
 
 
+def _how_to_undo(node: str, changes: list[Change]) -> str:
+    """Return the advice to undo all new TLS flags of a node. A certificate works only with its own key."""
+    flags = sorted(it.values["flag"] for it in changes if it.is_new_flag and it.node == node)
+    names = [f"`--{it}`" for it in flags if _TLS_FLAG.search(it)]
+    if len(names) < 2:
+        return tr("If it was a mistake, undo the change and restart the node.")
+    return tr("If it was a mistake, undo the changes of {flags} together. Then restart the node.", flags=listed(names))
+
+
 def _times(count: int) -> str:
     return tr_count("once", "{count:,} times", count) if count else ""
 
@@ -498,7 +507,9 @@ class _Writer:
             return tr("raftlab found no sign that this trouble has ended.")
         if last.works_again:
             time = self._time(max(it.sign.at_us for it in outcomes if it.sign))
-            text = tr("The trouble has ended: at {time}, the cluster has a leader and includes {nodes}.")
+            text = tr("The trouble has ended: at {time}, {nodes} <nodes:works|work> with other nodes again.")
+            if cases[-1].first.name == "search":  # This node only noticed the trouble.
+                text = tr("The trouble has ended: at {time}, the cluster has a leader again.")
             return fill(text, {"time": time, "nodes": sorted({node for it in outcomes for node in it.nodes})})
         return self._possible_repair(cases[-1], last.sign, last.nodes) if last.sign else ""
 
@@ -552,7 +563,7 @@ class _Writer:
             place = 0
             if _TLS_FLAG.search(suspected[0].values.get("flag", "")):
                 place = self._first_place_for_a_restart(finding)
-                text = sentences(text, tr("If it was a mistake, undo the change and restart the node."))
+                text = sentences(text, _how_to_undo(suspected[0].node, changes))
             more = (tr("Also ask about this change: {change}", change=it) for it in suspects[1:])
             reason = sentences(*more, tr("The files don't prove that a change caused the trouble."))
             # Without a majority, nobody can undo a membership change. So the start of the missing nodes comes first.
@@ -928,6 +939,9 @@ class _Writer:
         values |= raft_address(case, values["peer_url"])
         rest = {*case.voters} - {case.node}
         values["is_needed"] = bool(rest) and not too_few and 2 * len(rest.intersection(running)) <= len(rest)
+        is_left_out = self.ending["has_majority"] and self.ending["searching"] == [case.node]
+        goes_on = self.outcomes[case].state is State.NO_SIGN_OF_AN_END
+        values["is_shut_out"] = is_left_out and goes_on and len(rest) in (2, 3) and rest <= {*case.others}
         values["not_needed"] = not values["is_needed"]
         if back := case.marks.get("back"):
             values["added_again"] = is_added_again(history, case.node, case.first.at_us, back.at_us)

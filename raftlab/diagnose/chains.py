@@ -154,6 +154,8 @@ def _is_part_of(main: Case, case: Case, stops: int) -> bool:
         return main.start_us <= case.first.at_us <= main.end_us and not case.values.get("away")
     if main.kind == "short-timeout" and case.kind == "returning-node" and case.first == main.marks.get("old_leader"):
         return not case.values.get("away")
+    if main.kind == "late-answers" and case.kind == "many-elections":
+        return main.start_us - OLD_NEWS <= case.start_us and case.end_us <= main.end_us + OLD_NEWS
     if main.kind == "log-behind" and case.kind == "unreachable" and main.marks.get("failure") in case.signs:
         return "new_leader" not in case.marks
     if main.kind == "new-voter-missing" and case.kind == "stopped" and main.marks.get("stopped") is case.first:

@@ -39,7 +39,7 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
         add(finding.effect)
         add("" if number else sentences(diagnosis.ending, diagnosis.remarks))
         if number >= _IN_FULL:
-            add(tr("See {places}.", places=", ".join(_places(finding))))
+            add(tr("See {places}.", places=", ".join(dict.fromkeys(_places(finding)))))
             continue
         lines.append("")
         for count, (step, place) in enumerate(zip(finding.steps, _places(finding), strict=True), 1):

@@ -246,7 +246,7 @@ def test_the_last_good_node_is_used_even_if_it_is_down(tmp_path: Path) -> None:
 def test_a_forced_cluster_has_ended_if_its_node_is_back_with_a_new_id() -> None:
     text = as_text(diagnosed(OUTAGES / "forcereadd-35"), 500)
 
-    assert "The trouble has ended: at 06:53:18, the cluster has a leader and includes n1." in text
+    assert "The trouble has ended: at 06:53:18, n1 works with other nodes again." in text
     assert "no sign" not in text
     assert "empty director" not in text
 
@@ -335,7 +335,7 @@ def test_the_steps_join_no_election_to_a_win_in_a_lower_term(tmp_path: Path) -> 
 def test_a_warning_against_restarts_comes_before_each_restart() -> None:
     text = as_text(diagnosed(OUTAGES / "exp-35"), 500)
 
-    assert text.index("Don't restart a running node") < text.index("undo the change and restart")
+    assert text.index("Don't restart a running node") < text.index("Then restart the node")
 
 
 @pytest.mark.parametrize("kind", ["other", "leader-unknown"])

@@ -97,7 +97,7 @@ def test_a_finding_does_not_take_the_leader_from_another_time(outage: str, false
             "n3 logs no failed connection at that time. From 04:57:47 on, n2 had no leader for at least 32.4 s.",
         ),
         ("bridge-34", "Test the connection between n1 and n2, in both directions."),
-        ("bridge-34/n2.log.gz", "It asks at least 21 times, and gets no answer from n1 and n3."),
+        ("bridge-34/n2.log.gz", "asks for votes at least 21 times, and gets no answer from n1 and n3."),
         ("addtypo-35", "n1 stepped down at "),
     ],
 )

@@ -205,6 +205,6 @@ def test_a_node_can_lead_before_its_file_begins(tmp_path: Path, beginning: str, 
 @pytest.mark.parametrize("name", ["delayed-34", "delayedprevote-34"])
 def test_the_picture_of_a_new_candidate_shows_its_own_vote(name: str) -> None:
     timeline = open_traces([str(Path(__file__).parents[1] / "data" / "outages" / name)]).timeline
-    (step,) = [it for it in diagnose(timeline, "trace").findings[0].steps if "begins to ask" in it.text]
+    (step,) = [it for it in diagnose(timeline, "trace").findings[0].steps if "votes at least" in it.text]
 
     assert isinstance(timeline.event(shown_at(step, history_of(timeline), timeline)), VoteCounted)

@@ -223,7 +223,7 @@ def test_a_pre_vote_and_its_election_count_once(tmp_path: Path) -> None:
     roles = ("pre-candidate", 0), ("candidate", 1)
     lines = [f"I | raft: {A} became {role} at term {term + more}" for term in (2, 3, 4) for role, more in roles]
 
-    assert "It asks at least 3 times" in as_markdown(of_lines(tmp_path, *lines))
+    assert "asks for votes at least 3 times" in as_markdown(of_lines(tmp_path, *lines))
 
 
 def election(term: int, *refusing: str) -> list[str]:

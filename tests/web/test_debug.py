@@ -834,6 +834,16 @@ def test_all_lost_elections_look_alike_if_one_has_no_room_for_its_number(terms, 
     assert "tried to become the leader (the colour changes with each term)" in view.text
 
 
+def test_the_legend_explains_white_circles_beside_coloured_ones():
+    assert "PreVote, or an unknown term" in texts(dropped(*sorted((OUTAGES / "latency-35").iterdir())), "legend")[0]
+
+
+def test_a_step_that_explains_a_warning_is_the_title_of_the_picture():
+    reader = dropped(*sorted((OUTAGES / "exp-35").iterdir()))
+
+    assert texts(reader, "sentence")[0].startswith("n1 refuses n3's certificate")
+
+
 def test_the_line_of_a_node_with_a_new_id_begins_when_it_is_added():
     reader = dropped(*sorted((OUTAGES / "forcegrown-35").iterdir()))
 

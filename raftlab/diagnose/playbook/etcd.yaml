@@ -624,6 +624,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: *force
       risk: "Risk: you lose all changes that {node} doesn't have. The flag also removes all other nodes from the cluster. Later, add them again one by one, each with an empty data directory. Next time, use `--learner` when you add a node."
   late-answers: &measure-delay
+    - text: "{?back}In your monitoring system, look at the network delay from shortly before {time} until {end}."
+      reason: "The elections have ended, so perhaps the network is fast again. A test shows only the current delay."
     - text: Measure the network delay between the nodes.
       command: ping -c 20 OTHER_NODE
       reason: "`--election-timeout` should be at least 10 times as long as a round trip between two nodes."

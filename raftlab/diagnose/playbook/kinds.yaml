@@ -306,7 +306,10 @@ certificate-expired:
   about: peer
   headline: ["{node}'s certificate expired on {date} at {expiry} UTC.", "{node}'s certificate expired on {date}."]
   together: "{nodes} had certificates that expired on {date}."
-  effect: &refuse "This problem affects new connections. Connections that are already open can still work."
+  effect: &refuse
+    - "{?is_shut_out}{node} is cut off from the other nodes. If one more node fails, nobody can write."
+    - "{?start}The files show this at {time}."
+    - "This problem affects new connections. Connections that are already open can still work."
   steps: &tls-steps
     first: "{first} refuses {peer}'s certificate: `{error}`."
     start: *restarts
@@ -927,7 +930,8 @@ late-answers:
     - "From {time} until at least {end}, {node} finds no leader."
   steps:
     late: "{node} ignores {late.peer}'s answer: {node} is already in a higher term."
-    first_try: "{node} begins to ask for votes. It asks at least {tries}."
+    last_step_down: "{last_step_down} steps down, because no majority answers."
+    first_try: "From this time on, {node} asks for votes at least {tries}."
     gave_up: &gives-up "{node} steps down, because no majority answers."
     back: &follows ["{?leads_itself}{node} is now the leader.", "{node} has a leader again: {back.peer}."]
     last_try: "{node} asks for votes again."
@@ -945,7 +949,7 @@ returning-node:
   effect: ["At {first.time} the cluster lost its leader. Nobody could write for {leaderless}.", "{first} lost its role as the leader at {first.time}."]
   steps:
     first: ["{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
-    asks: "{node} begins to ask for votes."
+    asks: "{node} asks for votes."
     heard: "{heard} ignores {node}'s request, because the cluster has a leader. But {node} keeps its higher term."
     slow_begins: "{node} begins to handle a slow request. The log file shows this request when it ends, at {slow.time}. Perhaps {node} was slow, or it got no messages from the leader."
     gave_up: *gives-up
@@ -1012,7 +1016,7 @@ cut-off:
     - "{node} was cut off from the majority. The other nodes continued with leader {leader}."
   effect: *no-leader
   steps: &search-steps
-    first_try: &asks ["{?one_try}{node} asks for votes. It gets no answer from {silent}.", "{?one_try}{node} asks for votes.", "{node} begins to ask for votes. It asks at least {tries}, and gets no answer from {silent}.", "{node} begins to ask for votes. It asks at least {tries}."]
+    first_try: &asks ["{?one_try}{node} asks for votes. It gets no answer from {silent}.", "{?one_try}{node} asks for votes.", "From this time on, {node} asks for votes at least {tries}, and gets no answer from {silent}.", "From this time on, {node} asks for votes at least {tries}."]
     gave_up: *gives-up
     failed: &connection-fails "{node}'s connection to {failed.peer} fails: `{failed.error}`."
     back: *follows

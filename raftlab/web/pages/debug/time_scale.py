@@ -150,6 +150,8 @@ class TimeScale:
             # With only one colour, a follower in the picture could look like a leader.
             fills["leads"] = f"--fill:linear-gradient(90deg, {term_colour(led[-2])} 50%, {term_colour(led[-1])} 0)"
         signs = (tag(f"span.is-{it}", words[it], style=fills.get(it)) for it in kinds)
+        has_white = "lost" in fills and any(not it.term for it, _ in circles)
+        white = has_white and tag("span.is-lost", tr("tried to become the leader (PreVote, or an unknown term)"))
         missing = not all(self._lanes.values()) and tag("span.is-missing", tr("no log file"))
         more = tr_count("{count} more node isn't shown", "{count} more nodes aren't shown", self._left_out)
         zooms = (
@@ -160,7 +162,8 @@ class TimeScale:
                 (tr("Show all"), self._whole_us, "0"),
             )
         )
-        legend = tag("div.legend", signs, missing, self._left_out > 0 and tag("span", more), tag("div.row", zooms))
+        left_out = self._left_out > 0 and tag("span", more)
+        legend = tag("div.legend", signs, white, missing, left_out, tag("div.row", zooms))
         return tag("section.card.time-scale", drawing, self._hidden(), legend)
 
     def _hidden(self) -> Child:

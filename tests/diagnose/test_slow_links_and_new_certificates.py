@@ -1,0 +1,54 @@
+"""The answer is true and complete if the network is slow for a while, or if a node restarts with a wrong key pair."""
+
+import json
+from pathlib import Path
+
+from raftlab.diagnose import as_text
+from tests.diagnose.test_outages import OUTAGES, diagnosed
+from tests.diagnose.test_short_outages import write_logs
+
+
+def test_failed_elections_during_a_delay_are_one_finding_that_begins_with_the_step_down(tmp_path: Path) -> None:
+    rounds = "{0} bc asks {0}; {0}.1 a asks {0}; {0}.2 a hears-no b {0}; {0}.5 b hears-late c {0}"
+    tries = "; ".join(map(rounds.format, (23, 25, 27, 29)))
+    outage = f"healthy; 20 b pre-asks 2; 20.1 b follows a 2; 20.2 a gives-up 2; {tries}; 31 a leads 29"
+    write_logs(f"{outage}; 31 bc follows a 29", tmp_path / "logs")
+
+    (finding,) = diagnosed(tmp_path / "logs").findings
+
+    assert finding.kind == "late-answers"
+    assert finding.steps[0].text == "a steps down, because no majority answers."
+    assert not any("begins" in it.text for it in finding.steps)  # b has also asked at second 20.
+    assert "monitoring" in finding.do_first[0].text
+
+
+def test_a_certificate_and_its_key_are_undone_together(tmp_path: Path) -> None:
+    lines: list[dict[str, object]] = [
+        {"msg": "Running: ", "args": ["etcd", "--peer-cert-file", f"{it}.crt", "--peer-key-file", f"{it}.key"]}
+        for it in ("good", "bad")
+    ]
+    lines.append({"msg": "boom", "level": "fatal", "local-member-id": "a"})
+    rows = ({"level": "info", "ts": f"2024-05-01T10:00:0{at}Z", **it} for at, it in enumerate(lines))
+    (tmp_path / "a.log").write_text("".join(json.dumps(it, separators=(",", ":")) + "\n" for it in rows))
+
+    first = diagnosed(tmp_path).findings[0].do_first[0]
+
+    assert "`--peer-cert-file` and `--peer-key-file` together" in first.text
+    assert "good.key" in first.reason
+
+
+def test_a_restarted_node_has_no_open_connections() -> None:
+    assert "already open" not in diagnosed(OUTAGES / "exp-35").findings[0].effect
+
+
+def test_a_node_that_all_others_refuse_leaves_no_reserve(tmp_path: Path) -> None:
+    refusal = "gets-error c x509: certificate signed by unknown authority"
+    asks = "; ".join(f"{at} c pre-asks 2" for at in (21, 23, 25, 27))
+    for nodes in ("a", "ab"):
+        write_logs(f"healthy; 20 {nodes} {refusal}; {asks}", tmp_path / nodes)
+
+        assert ("If one more node fails" in as_text(diagnosed(tmp_path / nodes), 500)) == (nodes == "ab")
+
+
+def test_the_end_of_a_lost_majority_names_no_single_node() -> None:
+    assert diagnosed(OUTAGES / "addlate-35").findings[0].effect.endswith("the cluster has a leader again.")
