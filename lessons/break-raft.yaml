@@ -16,7 +16,7 @@ symptoms:
   Election Safety: One term gets two leaders.
   Leader Completeness: A new leader is missing a committed entry.
   Log Matching: Two logs have the same entry, but differ before this entry.
-  State Machine Safety: Two nodes apply different commands at the same index.
+  State Machine Safety: Two nodes apply different commands as the same entry.
   Linearizable Read: A client reads an old value.
   Liveness: The data stays correct, but many commands fail.
 
@@ -255,7 +255,7 @@ experiments:
     answer: n2 has already voted in term 1, so only n1 wins. With a second vote from n2, term 1 would have two leaders.
     finds: vote-twice
     damage: [write n3, cut n3, write n1]
-    hint: No node restarts. Which candidates get a vote from n2?
+    hint: No node has restarted. Which candidates get a vote from n2?
   - title: A voter that restarts
     question: n2 votes for n1, and restarts. Can n3 then win term 1, too?
     preparation:
@@ -321,8 +321,8 @@ experiments:
         sentence: n2 wins term 2, and commits `y=2` as entry 1.
         why: n1 has `y=2`, too. But n3 still has its own entry 1.
       - moves: [crash n2, restart n2, elect n1]
-        sentence: n2 restarts, and n1 wins term 3.
-        why: n3 is still cut off, so it has missed both elections.
+        sentence: n2 restarts as a follower, and n1 wins term 3.
+        why: The experiment needs a new leader, because a new leader assumes that n3 has `y=2`.
     moves: [heal all, write n1 z=3]
     purposes:
       heal all: The next step lets n1 reach n3.

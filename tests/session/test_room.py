@@ -191,7 +191,12 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
             "append-without-comparing",
             "can't explain the problem that experiment 6 has shown",
         ),
-        ("vote-twice", "2", "forget-vote-at-restart", "can't explain why experiment 2 went wrong. No node restarts"),
+        (
+            "vote-twice",
+            "2",
+            "forget-vote-at-restart",
+            "can't explain why experiment 2 went wrong. In this experiment, no node has restarted",
+        ),
         ("vote-twice", "2", "read-at-once", "No client reads"),
         ("read-at-once", "4", "vote-twice", "each term has only one candidate"),
         ("read-at-once", "4", "lead-on-in-higher-term", "No leader sees a higher term"),
@@ -225,7 +230,7 @@ def test_the_reason_against_a_guess_is_true_in_each_experiment_that_goes_wrong(s
         leaders = {(it.current_term, it.name) for nodes in states for it in nodes if it.role.value == "leader"}
         voters = {it.name: it for it in states[-1]}
         facts = {
-            "No node restarts": not any(isinstance(it, Restart) for it in run.commands),
+            "no node has restarted": not any(isinstance(it, Restart) for it in run.commands),
             "No client reads": not any(isinstance(it, Read) for it in run.commands),
             "only one candidate": len(dict(candidates)) == len(candidates),
             "No leader sees": all(voters[name].current_term == term for term, name in leaders),
@@ -439,7 +444,7 @@ async def test_experiment_6_explains_its_moves_its_end_and_the_damage_in_a_small
         assert all(it in words_on(app) for it in ("first problem", "esc Experiments"))
         await pilot.press("n", "5")
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("It says: A follower", "repairs the log.", "L Back to the rules"))
+        assert all(it in words_on(app) for it in ("It says: A follower", "repairs the log.", "L Leave the game"))
 
 
 def test_the_site_marks_the_sentence_of_a_switch_as_the_rule() -> None:
@@ -610,7 +615,7 @@ async def test_a_win_without_a_bad_run_names_the_experiment_in_the_picture() -> 
     async with showing(lambda: RoomScreen(game_with("append-without-comparing")), SMALL) as (app, pilot):
         await pilot.press("n", "5")
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("experiment 6", "n3 leads term 1", "L Back to the rules"))
+        assert all(it in words_on(app) for it in ("experiment 6", "n3 leads term 1", "L Leave the game"))
 
 
 def test_the_game_offers_to_go_back_only_where_the_key_works() -> None:
@@ -634,7 +639,7 @@ def test_an_experiment_says_the_purpose_of_a_move_before_the_move(number: int) -
             seen[(experiment.prepared_moves + experiment.moves)[len(room.game.run.commands)]] = panel.note
         go_on(room)
 
-    verdict, last = "**You are right.**" if experiment.is_yes else "**That's not right.**", experiment.moves[-1]
+    verdict, last = "**You are right.**" if experiment.is_yes else "**Not quite.**", experiment.moves[-1]
     warning = "Now watch whether these nodes do the same."
     assert seen == experiment.purposes | {last: f"{verdict} {experiment.purposes[last]} {warning}"}
     assert "because" in experiment.purposes[last]
@@ -897,6 +902,7 @@ def test_the_last_hint_offers_no_rule_that_the_player_has_excluded(
     room = after_experiment(secret, key)
     press(room, *keys.split())
     assert re.findall(r"rule \*\*(.+?)\*\*", room.panel().news) == offered
+    assert room.panel().news.endswith("This is the last hint.")
 
 
 def test_the_last_hint_offers_no_rule_that_an_own_experiment_has_excluded() -> None:
@@ -1243,6 +1249,8 @@ def test_a_winner_can_watch_how_two_leaders_commit_different_commands(secret: st
     assert room.game.run.broken == "State Machine Safety"
     assert "has already applied" in story_of(room)[-1]
     assert story_of(room)[-1].startswith(content().symptoms["State Machine Safety"])
+    assert "confirms `x=2`, because its own entry 1 has the same term" in room.game.run.player.show.beats[-3].sentence
+    assert last_picture(room).marked == ("x=1", "x=2")
 
 
 def test_figure_8_ends_with_the_lost_committed_entry_only_if_the_rule_is_off() -> None:
@@ -1277,11 +1285,20 @@ async def test_a_small_terminal_says_why_a_key_does_nothing_and_covers_no_button
 
 
 def test_the_headline_of_experiment_5_says_that_the_old_leader_steps_down() -> None:
-    beat = after_experiment("vote-twice", "5").game.run.player.show.beats[-2]
+    show = after_experiment("vote-twice", "5").game.run.player.show
+    number = len(show.beats) - 2
 
-    assert beat.facts["lead_in"] == "n2 gets `x=1` from a client, and stores it."
-    assert beat.sentence == "n2's message makes n1 step down."
-    assert beat.reason.startswith("n2 has a higher term. n1 stores")
+    assert show.beats[number - 1].sentence == "n2 gets `x=1` from a client, and stores it."
+    assert show.act(number - 1).end.rows[0].role == "old"
+    assert show.scene(number, 0).sentence == "n2's message makes n1 step down."  # A fast reader doesn't wait.
+    assert show.beats[number].reason.startswith("n2 has a higher term. n1 stores")
+
+
+def test_a_read_without_an_answer_shows_the_waiting_client() -> None:
+    client = last_picture(after_experiment("vote-twice", "4")).client
+
+    assert client is not None
+    assert (client.node, client.words) == ("n1", "waits")
 
 
 def test_the_site_asks_for_an_answer_if_the_reader_presses_enter_at_a_prediction() -> None:

@@ -174,7 +174,7 @@ def _applied_differences(timeline: Timeline, position: int) -> Iterator[tuple[En
             if own != theirs:
                 sentence = tr(
                     "{name} applies {own} (term {term}) as entry {index}. But {other} has already applied {theirs} "
-                    "(term {first_term}) at this index.",
+                    "(term {first_term}) as entry {index}.",
                     name=new.name,
                     own=_content(own),
                     term=own.term,
@@ -280,7 +280,7 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
         effects, cause = _effects(step, tells_applying=style.tells_applying), first.cause or 0
         notes = [*effects, *(_details(step, first.sender) if style.has_details else ())]
         is_copy = isinstance(step.timeline.event(cause), e.MessageDuplicated)
-        if conflict := _conflict(step, first):
+        if conflict := _conflict(step, first) or _unnoticed_conflict(step, first.message):
             sentence, why = conflict
             beats.append(step.beat(sentence, *(it for it in notes if it != sentence), why, arrivals=[step.start]))
         elif beats and cause in beats[-1].facts.get("sends", ()) and not is_copy and not step.leads_on():
@@ -313,6 +313,18 @@ def _conflict(step: NodeStep, event: e.MessageReceived) -> tuple[str, str] | Non
     facts = {"name": step.name, "leader": event.sender, "index": own.index}
     why = tr("{leader}'s entry {index} is from term {term}, but {name}'s is from term {own_term}.")
     return _LOGS_DIFFER.format(**facts), why.format(term=message.prev_log_term, own_term=own.term, **facts)
+
+
+def _unnoticed_conflict(step: NodeStep, message: m.Message | None) -> tuple[str, str] | None:
+    """Return a sentence and its reason if a node confirms an entry, but keeps another entry of the same term."""
+    if not (isinstance(message, m.AppendEntries) and message.entries) or step.all(e.AppendRefused):
+        return None
+    sent = message.entries[-1]
+    if (own := step.after.log.entry(sent.index)) is None or own == sent or own.term != sent.term:
+        return None
+    sentence = tr("{name} confirms {what}, because its own entry {index} has the same term.")
+    why = tr("A follower compares only terms, not commands. So {name} keeps {own}.", name=step.name, own=_content(own))
+    return sentence.format(name=step.name, what=_content(sent), index=sent.index), why
 
 
 def _old_leader(node: Node, leaders: Iterable[Node]) -> Iterator[str]:
@@ -579,14 +591,6 @@ def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
             if entry.kind == "normal"
             else tr("{name} stores {what}.", name=name, what=what)
         )
-    if isinstance(message, m.AppendEntries) and message.entries and not step.all(e.AppendRefused):
-        entry = message.entries[-1]
-        if new.log.term_at(entry.index) == entry.term and new.log.entry(entry.index) not in (entry, None):
-            yield tr(
-                "{name} confirms entry {index}, because the terms match. But {name} has a different command there.",
-                name=name,
-                index=entry.index,
-            )
     for answer in [it.message for it in step.all(e.MessageSent) if isinstance(it.message, m.AppendEntriesReply)]:
         sent_index = message.prev_log_index + len(message.entries) if isinstance(message, m.AppendEntries) else None
         if answer.success and sent_index is not None and answer.match_index > max(sent_index, new.commit_index):

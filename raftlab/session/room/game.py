@@ -31,7 +31,7 @@ MOVES: Final[dict[str, tuple[str, Callable[[str, str], AnyCommand]]]] = {
 }
 _HARMLESS: Final = {
     "vote-twice": tr("In this experiment, each term has only one candidate."),
-    "forget-vote-at-restart": tr("No node restarts in this experiment."),
+    "forget-vote-at-restart": tr("In this experiment, no node has restarted, so none forgot a vote."),
     "lead-on-in-higher-term": tr("No leader sees a higher term in this experiment."),
     "vote-without-comparing": tr("In this experiment, no node votes for a candidate whose log is behind."),
     "append-without-comparing": tr("In this experiment, no follower stores an entry after a wrong entry."),
@@ -49,7 +49,7 @@ _OWN: Final = Experiment(
         "client never repeats a request."
     ),
 )
-_LEAVE: Final = Button(tr("Back to the rules"), "", "L")  # Not `escape`: players could press that key by accident.
+_LEAVE: Final = Button(tr("Leave the game"), "", "L")  # Not `escape`: players could press that key by accident.
 
 
 def suspects() -> list[str]:
@@ -153,7 +153,7 @@ class Game:
 
     def _predict(self, *, is_yes: bool) -> None:
         is_right = is_yes == self._experiment.is_yes
-        self._verdict, self._news = tr("**You are right.**") if is_right else tr("**That's not right.**"), ""
+        self._verdict, self._news = tr("**You are right.**") if is_right else tr("**Not quite.**"), ""
 
     def _undo(self) -> None:
         self.run = SecretRun(self._secret, self.run.commands[:-1], self._experiment)
@@ -172,7 +172,9 @@ class Game:
         )
         first_useful = 2 if self._results.get(experiment) else int(guarantee in self._results.values())
         position = max(self._hints % (len(hints) + 1), first_useful)
-        self._news, self._hints = hints[position] if position < len(hints) else self._last_hint(), position + 1
+        self._hints = position + 1
+        has_more = position < len(hints)
+        self._news = hints[position] if has_more else sentences(self._last_hint(), tr("This is the last hint."))
 
     def _last_hint(self) -> str:
         """Offer the secret rule and one other rule that the player hasn't excluded yet."""
@@ -215,7 +217,9 @@ class Game:
         experiment = _experiment_for(self._secret)[1]
         commands = _commands(experiment, *experiment.damage)
         self.run = SecretRun(self._secret, commands, experiment, only="State Machine Safety")  # not for people
-        self.run.player.show.beats[-1].sentence = _symptom(self.run.broken)  # No text here explains a guarantee's name.
+        last = self.run.player.show.beats[-1]
+        last.sentence = _symptom(self.run.broken)  # No text here explains a guarantee's name.
+        last.marked = tuple(it.text for it in commands if isinstance(it, Propose))
         # The shorter run has the same beats, and then one beat that names the broken guarantee.
         self.run.player.go(len(_whole_run(self._secret, experiment).player.show.beats) - 2)
 

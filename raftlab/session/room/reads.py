@@ -16,10 +16,10 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 
-def unanswered_reads(timeline: Timeline, start: int) -> Iterator[tuple[str, str]]:
+def unanswered_reads(timeline: Timeline, start: int) -> Iterator[tuple[str, ...]]:
     """Yield a sentence and a reason for each read that gets no value during an action.
 
-    The events of the action go from `start` to the end of the timeline.
+    If the read still waits, also yield its node. The events of the action go from `start` to the end of the timeline.
     """
     events = timeline.events(start)
     before, after = timeline.state(start - 1).nodes, timeline.state(len(timeline) - 1).nodes
@@ -33,7 +33,8 @@ def unanswered_reads(timeline: Timeline, start: int) -> Iterator[tuple[str, str]
         ):
             yield tr("{name} refuses the waiting read.", name=name), tr("Its term has changed since the read arrived.")
         if isinstance(event, e.ReadStarted) and event.origin is None and event.context in after[name].reads:
-            yield tr("{name} can't answer the read yet.", name=name), _why_waiting(after, name, event.context, events)
+            why = _why_waiting(after, name, event.context, events)
+            yield tr("{name} can't answer the read yet.", name=name), why, name
 
 
 def _why_waiting(nodes: dict[str, Node], name: str, context: str, events: list[e.Event]) -> str:

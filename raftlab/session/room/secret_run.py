@@ -13,7 +13,7 @@ from raftlab.core.events import BecameCandidate, EntriesAppended, EntryAppended,
 from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
 from raftlab.explore import GUARANTEES
-from raftlab.language import sentences, tr
+from raftlab.language import sentences, tr, tr_as
 from raftlab.scene.acts import Act
 from raftlab.scene.evidence import double_vote_bars
 from raftlab.scene.scene import Show
@@ -79,7 +79,7 @@ class SecretRun:
             if len(told) == 1:  # A win would have its own beat.
                 _tell_lost_election(told[0], timeline.events(start, stop))
             if told and isinstance(command, Propose) and not broken:
-                _tell_step_down(told[0])
+                told[:1] = _with_step_down(told[0], timeline.time_of(start))
             beats += told or [_beat(lane, _quiet_words(command), _quiet_reason(command))]
             if not broken:
                 beats += [_beat(lane, *words) for words in dict.fromkeys(unanswered_reads(timeline, start))]
@@ -118,16 +118,17 @@ def _tell_lost_election(beat: Beat, events: list[Event]) -> None:
             beat.sentence = tr("{name} starts an election in term {term}, but doesn't win.", name=it.node, term=it.term)
 
 
-def _tell_step_down(beat: Beat) -> None:
-    """If a leader's message makes an old leader step down, say this in the sentence after the message arrives."""
+def _with_step_down(beat: Beat, start_us: int) -> list[Beat]:
+    """Return the beat of a client's command. If an old leader steps down in this beat, split the beat in two."""
     sender = beat.facts["node"]
     for name in NODES:
         if (note := tr("{name} steps down.", name=name)) in beat.reason:
-            beat.facts["lead_in"] = beat.sentence
+            storing = Beat("own", beat.facts["sends"][-1], start_us, {}, 0, beat.sentence)
             beat.sentence = tr("{sender}'s message makes {name} step down.", sender=sender, name=name)
             other_notes = map(str.strip, beat.reason.split(note))
             beat.reason = sentences(tr("{name} has a higher term.", name=sender), *other_notes)
-            return
+            return [storing, beat]
+    return [beat]
 
 
 def _uncopied(command: AnyCommand, events: list[Event]) -> str:
@@ -142,8 +143,9 @@ def _for_players(act: Act, beat: Beat, _: object) -> Act:
     return replace(act, start=act.start.without_pale_nodes(), end=end.without_pale_nodes())
 
 
-def _beat(lane: Lane, sentence: str, reason: str = "") -> Beat:
-    return Beat("own", lane.position, lane.now_us, {}, 0, sentence, reason)
+def _beat(lane: Lane, sentence: str, reason: str = "", client_waits_at: str = "") -> Beat:
+    facts = {"node": client_waits_at, "client_words": tr_as("client", "waits")} if client_waits_at else {}
+    return Beat("own", lane.position, lane.now_us, facts, 0, sentence, reason)
 
 
 def _quiet_reason(command: AnyCommand) -> str:
