@@ -77,6 +77,7 @@ TERMINAL = {
         lambda: lesson("joint-consensus", 10),
         "=start 1 enter !wait =cut !wait =votes !wait !wait !wait =later",
     ),
+    "quorum": (lambda: lesson("quorum-math", 2), "2 enter !wait !wait !wait !wait =answer"),
     "badge": (lambda: lesson("joint-consensus", 4), "=start"),
     "task": (lambda: lesson("joint-consensus", 3), "h =hint"),
     "board": (lambda: lesson("raft-and-paxos", 2), "=start"),
