@@ -83,7 +83,7 @@ def command(
         presenter = Presenter(found, parts.other_parts())
         presenter.show_title()
         if what is None:
-            presenter.press("escape")
+            presenter.press("s")
         Window(presenter, THEMES[theme], pixels, full=fullscreen, told=tell).run()
         return
     from raftlab.window.film import ENDINGS, STORYBOARDS, check_export, export, storyboard

@@ -104,8 +104,8 @@ class Drawing:
     def painting(self, picture: Picture, later: Picture | None = None) -> Painting:
         """Return the `Painting` that lays out and draws a picture. `later` is the picture that comes next."""
         places = self._places(len(picture.columns))
-        if self._lowest:
-            places = replace(places, bottom=self._lowest - 90)
+        if self._lowest:  # The options are below the picture, so they need no room at the left.
+            places, picture = replace(places, bottom=self._lowest - 90), replace(picture, is_asked=False)
         return Painting(self.theme, picture, later or picture, places)
 
     def row_of(self, picture: Picture, name: str) -> tuple[float, float]:
@@ -324,7 +324,7 @@ class Painting:
             key, left = f"frame {number}", self.places.margin - 36 + 16 * number  # not for people
             if not (ys := [self.y[name] for name in nodes if name in self.y]):
                 continue
-            top, height = min(ys) - self.row_height / 2 + 2, max(ys) - min(ys) + self.row_height - 4
+            top, height = min(ys) - self.row_height / 2 - 4, max(ys) - min(ys) + self.row_height + 8
             edges = (left, top, self.places.width - 2 * left, height)
             found += [
                 Box(f"{key} fill", 0.08, *edges, 28, colour),
@@ -363,8 +363,8 @@ class Painting:
         return self.places.line_x if row.role == "follower" else self.places.forward_x
 
     def size(self, row: Row) -> float:
-        """Return a node's radius. A leader or candidate is larger than a follower, unless two of them are too close."""
-        if row.role == "follower":
+        """Return a node's radius. A leader or candidate is larger than a follower, if there is room."""
+        if row.role == "follower" or self.picture.frames:
             return self.radius
         return self.radius * (1.0 if self._neighbours(row) else 1.22)
 

@@ -8,8 +8,8 @@ from msgspec.structs import replace
 
 from raftlab.core import messages as m
 from raftlab.core.events import MessageReceived
-from raftlab.scene.acts import Act
-from raftlab.scene.picture import Check
+from raftlab.scene.acts import ROUND_TRIP_MS, Act, Flight
+from raftlab.scene.picture import NO, Check
 
 if TYPE_CHECKING:
     from raftlab.scene.picture import Picture
@@ -37,6 +37,15 @@ def with_check(act: Act, beat: Beat, timeline: Timeline) -> Act:
     lit = act.end.lit if beat.kind == "log.drop" else asked.index  # A deletion is about the conflicting entry.
     flights = tuple(replace(it, stays=False) for it in act.flights)  # The check shows what the message has said.
     return Act(replace(act.start, check=asked, lit=lit), replace(act.end, check=done, lit=lit), flights)
+
+
+def with_refusal(act: Act) -> Act:
+    """Return the animation in which a message answers a failed check. Both messages stay in the picture."""
+    if act.end.check is None or act.end.check.matches:
+        return act
+    request = next(it for it in act.flights if it.target == act.end.check.node)
+    answer = Flight("no", request.target, request.source, NO, back=True, after_ms=ROUND_TRIP_MS, stays=True)
+    return Act(act.start, replace(act.end, check=act.start.check), (replace(request, stays=True), answer))
 
 
 def with_commit_indices(act: Act, beat: Beat, timeline: Timeline) -> Act:

@@ -215,6 +215,7 @@ class Picture(Struct, frozen=True):
         check: This check appears at the entry that the follower compares.
         waiting: These clients wait for an answer or have got it, although the beat isn't about them.
         tickets: In a lecture, the cluster has confirmed these commands to their buyers.
+        uncollected: These commands are committed, but nobody tells their buyers.
         position: The director has drawn the cluster after the event at this position.
     """
 
@@ -240,6 +241,7 @@ class Picture(Struct, frozen=True):
     check: Check | None = None
     waiting: tuple[Client, ...] = ()
     tickets: tuple[str, ...] = ()
+    uncollected: tuple[str, ...] = ()
     position: int = 0
 
     def row(self, name: str) -> Row | None:

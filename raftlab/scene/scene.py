@@ -27,13 +27,13 @@ from raftlab.scene.lecture_details import (
     with_named_nodes,
     without_covered_groups,
 )
-from raftlab.scene.log_details import with_check
+from raftlab.scene.log_details import with_check, with_refusal
 from raftlab.scene.picture import Picture, Stage
 from raftlab.scene.reach import reached
 from raftlab.scene.story import recite, tell
 from raftlab.scene.story.beat import LETTERS, Beat, Question
 from raftlab.scene.story.words import RING, WITHOUT_TERM, entry_name
-from raftlab.scene.tickets import buyer_without_ticket, sales_in
+from raftlab.scene.tickets import buyer_without_ticket, sales_in, uncollected
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
@@ -265,6 +265,8 @@ class Show:
             if self.is_lecture and not self._follows_action and self.beats[number].kind == "entry.send":
                 # A slow message that vanishes would look like a lost message.
                 act = replace(act, flights=tuple(replace(it, stays=it.is_late) for it in act.flights))
+            if self.is_lecture and self.beats[number].kind == "read.proof":
+                act = replace(act, flights=tuple(replace(it, stays=it.kind == "ask") for it in act.flights))
             if self._groups:
                 act = without_covered_groups(act)
             if self.hidden:
@@ -298,7 +300,7 @@ class Show:
                 self._detailed(act.start, number, number), self._detailed(act.end, number, number + 1), act.flights
             )
             if self.beats[number].kind == "message":
-                act = with_check(act, self.beats[number], self.timeline)
+                act = with_refusal(with_check(act, self.beats[number], self.timeline))
         if self._detail is not None:
             act = self._detail(act, self.beats[number], self.timeline)
             if number and self.beats[number].is_about("entry.yes", "stays", *_COMMITS):
@@ -327,6 +329,8 @@ class Show:
         if self.beats[number].kind == "fault" and all(len(it.counted) == len(it.voters) for it in picture.bars):
             picture = replace(picture, bars=())  # The leader reaches every voter, so there is nothing to count.
         picture = with_buyers(picture, cluster, [it for it in sales if it not in untold], untold)
+        if self._follows_action:
+            picture = replace(picture, uncollected=uncollected(self.timeline, picture.position, self._sales))
         if any(it.kind == "read.ask" for it in self.beats):
             # A node has room for only one client. So a buyer would seem to turn into the reader.
             picture = replace(picture, waiting=())

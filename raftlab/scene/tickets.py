@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec import Struct
 
-from raftlab.core.events import ClientAnswered, ClientAsked, ReadAnswered
+from raftlab.core.events import ClientAnswered, ClientAsked, CommitAdvanced, ReadAnswered
 from raftlab.language import tr
 from raftlab.scene.measure import width_of
 from raftlab.scene.places import WIDE
@@ -62,6 +62,18 @@ def buyer_without_ticket(timeline: Timeline, entry: Cell) -> str:
     return "" if is_sold or buyer_of(command) == YOU else buyer_of(command)
 
 
+def uncollected(timeline: Timeline, position: int, sales: list[Sale]) -> tuple[str, ...]:
+    """Return the buyers' commands that are committed at `position`, but that none of the `sales` confirms."""
+    events = ((at, timeline.event(at)) for at in timeline.postings("CommitAdvanced") if at <= position)
+    commits = [(it.index, at, str(it.node)) for at, it in events if isinstance(it, CommitAdvanced)]
+    if not commits:
+        return ()
+    index, at, node = max(commits)
+    sold = {it.command for it in sales}
+    unsold = (it.text for it in timeline.state(at).nodes[node].log if it.index <= index and it.text not in sold)
+    return tuple(it for it in unsold if buyer_of(it) not in ("", YOU))
+
+
 def _late_sales(timeline: Timeline) -> list[Sale]:
     """Return a sale for each buyer who reads a seat, and finds his or her own name."""
     found = []
@@ -79,13 +91,15 @@ def _late_sales(timeline: Timeline) -> list[Sale]:
 
 def draw_tickets(picture: Picture, theme: Theme) -> list[Shape]:
     """Draw the sold tickets in a line below the logs. If they don't all fit, count the oldest ones."""
-    if not picture.tickets:
+    labels = {it: tr("{person}: not collected", person=buyer_of(it)) for it in picture.uncollected}
+    labels |= {it: _label(it) for it in picture.tickets}
+    if not labels:
         return []
-    title, tickets = tr("Sold tickets:"), list(picture.tickets)
-    widths = {it: width_of(_label(it), _SIZE, bold=True) + 36 for it in tickets}
+    title, tickets = tr("Sold tickets:"), sorted(labels, key=lambda it: it not in picture.tickets)
+    widths = {it: width_of(labels[it], _SIZE, bold=True) + 36 for it in tickets}
     while tickets and _LEFT + width_of(title, _SIZE) + sum(widths[it] + 12 for it in tickets) > WIDE.right:
         del tickets[0]
-        title = tr("Sold tickets: {count} +", count=len(picture.tickets) - len(tickets))
+        title = tr("Sold tickets: {count} +", count=len(labels) - len(tickets))
     found: list[Shape] = [Text("tickets", 1, _LEFT, _TOP + 34, title, _SIZE, theme.muted)]
     x = _LEFT + width_of(title, _SIZE) + 12
     for it in tickets:
@@ -93,7 +107,7 @@ def draw_tickets(picture: Picture, theme: Theme) -> list[Shape]:
         line, line_width = (theme.bad, 6) if it in picture.marked else (theme.ink, 2)
         found += [
             Box(key, 1, x, _TOP, width, 44, 22, theme.lit, line, line_width),
-            Text(f"{key} text", 1, x + width / 2, _TOP + 34, _label(it), _SIZE, theme.ink, "middle", bold=True),
+            Text(f"{key} text", 1, x + width / 2, _TOP + 34, labels[it], _SIZE, theme.ink, "middle", bold=True),
         ]
         x += width + 12
     return found

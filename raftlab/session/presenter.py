@@ -2,7 +2,7 @@
 
 PageDown plays the next beat and stops at its result. PageUp goes back. A digit chooses a node. The next key can crash
 this node, pause it, or cut it off. The simulation goes on from there. Escape never ends a lecture: it only cancels a
-choice, closes the help, or opens or closes the list of scenes.
+choice, or closes the help or the list of scenes.
 """
 
 from __future__ import annotations
@@ -34,6 +34,8 @@ NEXT: Final = ("pagedown", "right", "space", "enter", "down", "n")
 BACK: Final = ("pageup", "left", "up", "backspace", "p")
 BLACK: Final = ("b", ".")
 KEYS: Final[tuple[Key, ...]] = (
+    ("c", tr("crash")),
+    ("r", tr("restart")),
     ("w", tr("write")),
     ("/", tr_as("action", "cut")),
     ("x", tr("repair")),
@@ -115,6 +117,7 @@ class Presenter:
         self._message = ""
         self._skipped = ""  # This is the sentence of a beat that the choice of a node or a cut has jumped to.
         self._helping = self._leaving = False
+        self._rule_waits = False  # The live scene's rule would give away the answer to a question that can still come.
 
     @property
     def part(self) -> Part:
@@ -138,11 +141,6 @@ class Presenter:
         Return None unless the teacher has switched the rule off.
         """
         return next((part for part in self.parts if part.without is self.part), None)
-
-    @property
-    def scenes_key(self) -> str:
-        """Return the key for a button that opens or closes the list of scenes. Escape would only close the help."""
-        return "s" if self._helping else "escape"
 
     @property
     def is_listing(self) -> bool:
@@ -177,7 +175,7 @@ class Presenter:
             self._choose(key)
         elif key in BLACK:
             self._black = True
-        elif self.slide and key not in ("escape", "s", "?", "h", "end"):
+        elif self.slide and key not in ("s", "?", "h", "end"):
             self._leave_slide(key)
         elif self._cut is not None:
             self._move_cut(key)
@@ -206,7 +204,7 @@ class Presenter:
 
     def _play(self, key: str) -> None:
         player, self._skipped = self.player, ""
-        if self.shows_rules and key not in (*NEXT, *BACK, "home", "escape", "s", "?", "h"):
+        if self.shows_rules and key not in (*NEXT, *BACK, "home", "s", "?", "h"):
             return  # The last picture lists the rules. Only the keys above work in this picture.
         if key in NEXT:
             self._next()
@@ -219,7 +217,7 @@ class Presenter:
             player.skip_to_now()
         elif key == "end":
             self.show_rules()
-        elif key in ("escape", "s"):
+        elif key == "s":
             self._listing, self._typed = True, ""
             self._chosen = self._listed().index(self.part)
         elif key == "a":
@@ -250,6 +248,9 @@ class Presenter:
             return
         if self.player.has_acted and not self._leaving:
             self._leaving, self._message = True, self._last_step_hint()
+            self._rule_waits = bool(self.part.rule and self.player.question_waits_for)
+        elif self._leaving and self._rule_waits:
+            self._rule_waits = False
         elif not self.part.is_live and self.player.leave_actions():
             self._leaving, self._is_back = False, True
         elif self._with_rule:
@@ -271,7 +272,7 @@ class Presenter:
         elif longer_logs(self.player.state()):
             advice = tr("Press w to give the leader a new entry.")
         if self.part.is_live:
-            return sentences(advice, tr("Or press PageDown to leave this scene."))
+            return sentences(advice, tr("Or press PageDown to end this scene."))
         return sentences(advice, tr("Or press PageDown to undo your changes."))
 
     def _back(self) -> None:
@@ -584,7 +585,7 @@ class Presenter:
         if self._is_back:
             sentence = tr("We return to the moment before your change.")
             scene = replace(scene, sentence=sentence, reason=scene.sentence)
-        if self._leaving and self.part.is_live and self.part.rule and not self.player.question_waits_for:
+        if self._leaving and self.part.is_live and self.part.rule and not self._rule_waits:
             # Show the rule now, because the students have just seen its effect.
             scene = replace(scene, sentence=self.part.rule, question=None)
         if self._rules and not self.player.beat and not self.player.has_acted:  # A scene of a lecture begins.

@@ -553,7 +553,7 @@ def test_no_message_covers_a_voters_label(number: int) -> None:
 def test_the_hall_sees_how_a_leader_goes_back_in_its_log_before_a_follower_deletes_an_entry() -> None:
     (step,) = steps(scene(9), "log.drop")
     checks = [scene(9).act(it).end.check for it in (step - 2, step - 1)]
-    assert [it and it.words for it in checks] == ["entry 2 from term 3? No", "entry 1 from term 1? No"]
+    assert [it and it.words for it in checks] == ["entry 2 from term 3?", "entry 1 from term 1?"]
 
 
 def test_the_first_pictures_have_no_number_that_nobody_has_explained() -> None:
@@ -587,7 +587,9 @@ def test_the_plan_has_15_seconds_for_each_step_and_a_minute_for_each_question() 
 
 
 def test_the_result_of_a_check_is_in_the_row_of_its_follower() -> None:
-    shapes = drawn(scene(9), steps(scene(9), "log.drop")[0] - 2)
+    asked = scene(9).act(steps(scene(9), "log.drop")[0] - 2).end
+    answered = replace(asked, check=replace(asked.check, matches=False))
+    shapes = {it.key: it for it in Drawing(DARK).painting(answered).shapes()}
     assert shapes["check"].y < shapes["n5 disc"].y < shapes["check"].y + shapes["check"].height
 
 
@@ -642,3 +644,28 @@ def test_a_partition_line_of_figure_8_disappears_only_when_the_network_is_repair
 
 def test_both_buyers_of_seat_y_have_clear_entries_when_eva_gets_the_seat() -> None:
     assert not any(row.is_dim for row in scene(6).act(*steps(scene(6), "entry.can")).end.rows)
+
+
+@pytest.mark.parametrize(
+    ("number", "step", "messages"),
+    [
+        (7, 4, ["ask n1 n2"]),
+        (7, 6, ["ask n4 n3", "ask n4 n5"]),
+        (9, 11, ["value n2 n5", "no n5 n2"]),
+        (9, 12, ["entry n2 n5", "no n5 n2"]),
+    ],
+)
+def test_the_messages_of_a_check_keep_their_arrows(number: int, step: int, messages: list[str]) -> None:
+    keys = frame_at_end(scene(number), step - 1)
+    assert [key.removesuffix(" way head") for key in keys if key.endswith(" way head")] == messages
+
+
+def test_the_frame_of_a_majority_does_not_cross_the_leader() -> None:
+    shapes = frame_at_end(scene(4), 13)
+    frame, ring = shapes["frame 0"], shapes["n3 ring"]
+    assert ring.y + ring.radius + 5 < frame.y + frame.height
+
+
+def test_options_below_the_picture_do_not_shorten_the_partition_line() -> None:
+    shapes = frame_at_end(scene(10), *steps(scene(10), "ask"))
+    assert shapes["cut 1"].points[0] < shapes["n3 disc"].x

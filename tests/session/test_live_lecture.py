@@ -534,7 +534,7 @@ def test_the_caption_names_an_older_entry_that_is_filled_on_a_cut_off_node() -> 
 
 def test_a_question_mark_starts_no_search_in_the_list_of_scenes() -> None:
     it = at_first("crash-any-node", "own")
-    press(it, "escape", "?")
+    press(it, "s", "?")
     assert it.view().titles == ("Crash any node you like",)
 
 
@@ -863,3 +863,14 @@ def test_a_caption_says_why_a_buyer_must_ask_again_and_what_happens_to_the_entry
 
     assert f"{buyer.node} no longer leads, so {buyer.name} must ask again." in reason
     assert reason.endswith("Only a later leader can commit or delete the dashed entry.")
+
+
+@pytest.mark.parametrize(
+    ("keys", "uncollected"),
+    [("1c...4/....", []), ("1c...4/.....", ["Eva"]), ("1c...4/......x.", ["Eva"]), ("4c....", [])],
+)
+def test_a_committed_entry_without_an_answer_counts_as_an_uncollected_ticket(keys: str, uncollected: list[str]) -> None:
+    frame = Hall(DARK).frame(acted(5, 1, keys).view())
+
+    labels = [it.text for it in frame.moving if isinstance(it, Text) and it.text.endswith(": not collected")]
+    assert labels == [f"{name}: not collected" for name in uncollected]

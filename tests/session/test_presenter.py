@@ -82,9 +82,13 @@ def test_a_black_screen_comes_back_with_any_key_and_nothing_has_moved() -> None:
 
 def test_escape_goes_back_one_level_and_never_ends_the_lecture() -> None:
     it = presenter()
-    press(it, "pagedown", "pagedown", "pagedown", "1", "c", "escape")
+    press(it, "pagedown", "pagedown", "pagedown", "1", "c")
+    before = it.view().scene
+    press(it, "s")
     assert it.view().titles
-    press(it, "escape", "escape", "escape")
+    for _ in range(3):
+        press(it, "escape")
+        assert it.view().scene == before
     assert it.open
 
 
@@ -110,7 +114,7 @@ def test_the_teacher_acts_and_goes_back_to_before(keys: tuple[str, ...], command
     assert (it.player.beat, it.player.lane.timeline) == (beat, timeline)
 
 
-@pytest.mark.parametrize("keys", [("²",), ("1", "²"), ("escape", "²")])
+@pytest.mark.parametrize("keys", [("²",), ("1", "²"), ("s", "²")])
 def test_a_key_such_as_a_small_2_is_no_number(keys: tuple[str, ...]) -> None:
     it = presenter()
     press(it, "pagedown", *keys)
@@ -154,7 +158,7 @@ def test_a_question_lights_each_option_and_then_the_right_one() -> None:
 
 def test_a_clicker_leaves_the_list_of_scenes() -> None:
     it = presenter("healthy-cluster", "leader-crash")
-    press(it, "pagedown", "escape", "b")
+    press(it, "pagedown", "s", "b")
 
     assert not it.view().titles
     assert it.part.name == "healthy-cluster"
@@ -191,7 +195,7 @@ def test_a_question_is_open_again_when_somebody_returns_to_it() -> None:
 
 def test_typed_letters_find_other_scenes() -> None:
     it = presenter()
-    press(it, "escape", *"split")
+    press(it, "s", *"split")
     assert len(it.view().titles) == 1
 
     press(it, "enter")
@@ -238,9 +242,9 @@ n: Rule one. Rule two.
 end: Rule one.
 p: one 0
 end: Rule one.
-escape: '': [One] Two
+s: '': [One] Two
 escape: Rule one.
-escape: '': [One] Two
+s: '': [One] Two
 enter: one 0
 end: Rule one.
 pageup: one 0
@@ -251,27 +255,27 @@ b: black
 w: one 0
 .: black
 escape: one 0
-?: one 0 1-3 w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
+?: one 0 1-3 c r w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
 Then c crashes the node, r restarts it, and / cuts it off.
 x: one 0 The network isn't cut.
-h: one 0 1-3 w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
+h: one 0 1-3 c r w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
 Then c crashes the node, r restarts it, and / cuts it off.
 home: one 0
-?: one 0 1-3 w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
+?: one 0 1-3 c r w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
 Then c crashes the node, r restarts it, and / cuts it off.
 ?: one 0
-?: one 0 1-3 w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
+?: one 0 1-3 c r w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
 Then c crashes the node, r restarts it, and / cuts it off.
 escape: one 0
 s: '': [One] Two
 right: '': One [Two]
 enter: two 0
 o: broken 0
-escape: '': One Two [Broken]
+s: '': One Two [Broken]
 escape: broken 0
 """,
     "scenes are found by their titles": """
-escape: '': [One] Two
+s: '': [One] Two
 t: 't': [Two] Three Thirty
 h: 'th': [Three] Thirty
 i: 'thi': [Thirty]
@@ -288,14 +292,14 @@ t: 't': [Two] Three Thirty
 h: 'th': [Three] Thirty
 r: 'thr': [Three]
 enter: three 0
-escape: '': One Two [Three]
+s: '': One Two [Three]
 t: 't': [Three] Two Thirty
 h: 'th': [Three] Thirty
 down: 'th': Three [Thirty]
 enter: thirty 0
-escape: '': One Two Three [Thirty]
+s: '': One Two Three [Thirty]
 3: three 0
-escape: '': One Two [Three] Thirty
+s: '': One Two [Three] Thirty
 9: '9':
 escape: '': [One] Two Three Thirty
 left: '': [One] Two Three Thirty
@@ -513,7 +517,7 @@ def test_after_live_actions_the_rule_stands_over_the_cluster_that_the_hall_has_s
     assert given(it)
 
 
-def test_after_too_few_crashes_the_teacher_is_asked_once_for_another_one() -> None:
+def test_after_too_few_crashes_the_teacher_is_asked_once_for_another_one_and_then_the_rule_appears() -> None:
     it = at_step(5, 1)
     press(it, "3", "c")
     it.player.go(len(it.player.show.beats) - 1)
@@ -521,6 +525,8 @@ def test_after_too_few_crashes_the_teacher_is_asked_once_for_another_one() -> No
 
     assert "when 3 nodes are down" in it.view().message
     assert it.view().scene.sentence != it.part.rule
+    press(it, "pagedown")
+    assert it.view().is_rule
     press(it, "pagedown")
     assert it.at == 5
 
@@ -583,7 +589,7 @@ def test_the_list_of_scenes_gives_back_the_place() -> None:
     it = presenter()
     press(it, "pagedown", "pagedown", "pagedown")
     beat = it.player.beat
-    press(it, "escape", ".")
+    press(it, "s", ".")
 
     assert it.player.beat == beat > 0
 
@@ -759,7 +765,7 @@ def test_x_without_a_cut_stays_in_the_step() -> None:
 @pytest.mark.parametrize(("key", "scene"), [("pagedown", "leader-crash"), ("pageup", "figure-8")])
 def test_a_clicker_moves_both_ways_in_the_list_of_scenes(key: str, scene: str) -> None:
     it = presenter("healthy-cluster", "leader-crash", "figure-8")
-    press(it, "escape", key, ".")
+    press(it, "s", key, ".")
 
     assert (it.part.name, it.player.beat, it.view().black) == (scene, 0, False)
 

@@ -265,7 +265,7 @@ def test_a_scene_from_a_link_or_the_list_shows_what_its_sentence_says():
 
 def test_the_number_10_opens_the_real_database_which_shows_its_partition():
     reader = Reader("#/present/lecture?scene=7")
-    for key in ("escape", "1", "0"):
+    for key in ("s", "1", "0"):
         reader.send({"key": key})
     assert "scene=10" in reader.now["address"]
     assert "no connection" in str(Reader("#/present/lecture?scene=10&step=3").now)
@@ -289,7 +289,7 @@ def test_the_link_of_the_hall_keeps_a_rule_turned_off():
     press(hall, "pagedown pagedown 2 c")
     assert values(hall, "data-copy") == [hall.now["address"]]
     assert follow(hall.now["address"]).view.text == hall.view.text
-    press(hall, "escape 7")
+    press(hall, "s 7")
     assert "without" not in hall.now["address"]
 
 

@@ -113,7 +113,7 @@ class Lecture(Page):
         if key in ("pageup", "pagedown") and self._presenter.view().titles:
             self._presenter.turn_page(1 if key == "pagedown" else -1)
         elif key:
-            self.press(self._presenter.scenes_key if key == "escape" else key)
+            self.press(key)
 
     def _click_node(self, name: str) -> None:
         self._note = ""
@@ -213,7 +213,7 @@ class Lecture(Page):
         keys = {
             tr("← Back"): "pageup",
             tr("Next →"): "pagedown",
-            tr("Scenes"): "escape",
+            tr("Scenes"): "escape" if self._presenter.is_listing else "s",
             tr_as("keyboard", "Keys"): "?",
         }
         link = self.address()

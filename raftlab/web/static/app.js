@@ -287,8 +287,8 @@ function isEarly({ key, target, isTrusted, repeat }) {
   return /^(.|Enter|Escape|Backspace|ArrowDown|ArrowUp)$/.test(key) && (early.length > 0 || (isAnswerDue() && !target.matches("input")));
 }
 
-// While a scene loads, these keys would skip its first steps. After "/", "s" or Escape, they choose a cut or a scene.
-const onlyMoves = (key) => /^([ np]|Enter|Home|End|Page.+|Arrow.+)$/.test(key) && !["/", "s", "Escape"].some((it) => early.includes(it));
+// While a scene loads, these keys would skip its first steps. After "/" or "s", they choose a cut or a scene.
+const onlyMoves = (key) => /^([ np]|Enter|Home|End|Page.+|Arrow.+)$/.test(key) && !["/", "s"].some((it) => early.includes(it));
 
 function pressEarlyKeys() {
   while (early.length && !isOpening() && !isAnswerDue()) {
