@@ -13,7 +13,7 @@ from msgspec.structs import replace
 
 from raftlab.core.errors import ScenarioError
 from raftlab.core.events import MessageSent, TimerFired
-from raftlab.core.model import CANDIDATE
+from raftlab.core.model import CANDIDATE, FOLLOWER
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.commands import word_of
 from raftlab.language import sentences, tr
@@ -469,8 +469,12 @@ class LessonShow:
             if self.play.lesson.hides_terms:
                 shown = player.state().nodes
                 rows = tuple(replace(row, term=shown[row.name].current_term) for row in rows)
-            if any(row.term is not None and row.term < nodes[row.name].current_term for row in rows):
+            if outdated := [row for row in rows if row.term is not None and row.term < nodes[row.name].current_term]:
                 reason = tr("Some time has passed.")
+                losers = [it.name for it in outdated if it.role == "candidate" and nodes[it.name].role is FOLLOWER]
+                if self.play.lesson.hides_terms and losers:
+                    text = tr("{node} is a follower again, because another node has started an election.")
+                    reason = sentences(reason, text.format(node=losers[0]))
                 if not self.play.lesson.hides_terms and any(it.role is CANDIDATE for it in nodes.values()):
                     reason = sentences(
                         reason, tr("Each election starts a higher term. A node's small number is its term.")

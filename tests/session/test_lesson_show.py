@@ -607,3 +607,37 @@ def test_a_vote_request_to_a_leader_has_an_arrow_too() -> None:
     frame = Drawing(DARK).frame(show.players[0].scene())
 
     assert "rival n3 n1" in {it.key for it in (*frame.still, *frame.moving)}
+
+
+def test_a_cut_that_leaves_three_of_four_nodes_together_plays_their_election_to_its_end() -> None:
+    show = course_step("odd-node-sizing", "one-cut")
+    show.do(Partition((("n1",), ("n2", "n3", "n4"))))
+
+    assert told(show)[-1] == "n4 becomes the leader."
+    assert show.play.verdict is not None
+    assert show.play.verdict.name == "new-leader"
+
+
+def test_a_ring_that_vanishes_while_time_passes_gets_a_reason() -> None:
+    show = course_step("odd-node-sizing", "one-cut")
+    show.do(Partition((("n1", "n2"), ("n3", "n4"))))
+
+    assert told(show)[-1] == "n4 has only 2 of 4 votes."
+    assert "n4 is a follower again" in show.players[0].scene().reason
+
+
+def test_after_a_follower_has_refused_a_command_the_learner_can_write_again() -> None:
+    show = course_step("log-replication", "repair")
+    for node in ("n3", "n2"):
+        show.do(Propose("x=3", node))
+        told(show)
+
+    assert (show.play.passed, show.play.tries) == (True, 0)
+
+
+def test_the_first_lesson_shows_the_message_that_changes_the_prices_of_the_followers() -> None:
+    show = course_step("why-logs", "two-people")
+    show.answer("same-number")
+
+    assert told(show)[-1] == "n1 tells n2 and n3 about the commits."
+    assert show.tables()[0][1].text.split() == ["n1:", "4", "n2:", "4", "n3:", "4"]

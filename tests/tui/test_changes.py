@@ -112,5 +112,7 @@ async def test_a_command_can_be_typed_in_full_width_letters() -> None:
 
 
 def test_a_timeout_that_is_too_short_is_refused_in_plain_words() -> None:
-    with pytest.raises(CommandError, match=r"The shortest timeout must be longer than 50 ms, the time between"):
+    with pytest.raises(
+        CommandError, match=r"The shortest timeout must be longer than 50 ms, the time between .* Otherwise"
+    ):
         parameter_change(Parameters(), "election-timeout", "50-300ms")

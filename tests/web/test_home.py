@@ -141,6 +141,16 @@ def test_the_caption_says_that_confirmations_are_sent_while_the_bar_lacks_them()
     assert "n3 and n5 send their confirmations of x=4." in sentences(Reader(""), 8)
 
 
+def test_the_caption_says_why_the_bar_counts_fewer_nodes_than_the_logs_show():
+    reader = Reader("")
+    for _ in range(80):
+        reader.send({"tick": 100})
+        if "send their confirmations" in reader.view.text:
+            break
+
+    assert "n4 can't see the other logs." in reader.view.text
+
+
 def test_the_warning_stays_as_long_as_no_majority_runs():
     reader = Reader("")
     for name in ("n1", "n2", "n4"):

@@ -244,8 +244,9 @@ def test_the_result_of_a_prediction_can_be_watched_again():
 
 
 def test_a_stop_before_a_failure_does_not_look_like_success():
-    learner = at("odd-node-sizing", "one-cut")
-    learner.press("/", "1", "enter")
+    learner = at("disks", "two-leaders")
+    learner.press("c")
+    learner.choose("n1")
     learner.see_all()
     assert "The task isn't finished yet" in learner.view.text
 

@@ -61,7 +61,10 @@ class Home(Page):
         self._is_playing, self._is_waiting, self._has_clicked = not browser.is_calm, False, False
 
     def view(self) -> Element:
-        scene = self._player.scene()
+        scene, beat = self._player.scene(), self._player.show.beats[self._player.beat]
+        if beat.kind == "entry.yes":  # The logs show more copies of the entry than the bar counts.
+            text = tr("{node} can't see the other logs. So the bar waits for the confirmations.")
+            scene = replace(scene, reason=text.format(**beat.facts))
         words = caption(scene)
         # A screen reader reads the caption only after a click. Otherwise it would interrupt the reader all the time.
         words.attributes["aria-live"] = "polite" if self._has_clicked and not self._alone else "off"
