@@ -409,8 +409,11 @@ class Painting:
             line = (start, y, self.places.line_x + self.radius, y)
             found.append(Path(f"{row.name} way", 1, line, self.theme.faint, 4, DOTTED))
         if self.picture.is_cut(row):
-            end = self.places.line_x - self.radius - 20
-            found.append(Path(f"{row.name} cut", 1, (end - 90, y, end, y), self.theme.bad, 5, DASHED))
+            other = next(it for it in self.picture.rows if it.role != "follower")
+            left, right = self.places.forward_x + self._reach(other) + 20, self.places.line_x - self.radius - 20
+            is_asked = any(it.voter == row.name for it in self.picture.arrows())  # A long line would hide the arrow.
+            points = (right - 90, y, right, y) if is_asked else _points(_bend(left, self.y[other.name], right, y))
+            found.append(Path(f"{row.name} cut", 1, points, self.theme.bad, 5, DASHED))
         if row.name in self.picture.refused and all(it.voter != row.name for it in self.picture.arrows()):
             found += self._refusal(row, y)
         found += self._deleted(row, y) + self._commit_index(row, y) + self._group(row, y)
@@ -445,9 +448,8 @@ class Painting:
         one, other = self.y[arrow.candidate], self.y[arrow.voter]
         x, y, back = (right - 4, other, -20) if arrow.text == ASK else (left, one, 20)
         left, right = (left, x + back) if arrow.text == ASK else (x + back, right)
-        way = (left, one, left + (right - left) * 0.7, one, left + (right - left) * 0.3, other, right, other)
         key = f"arrow {arrow.candidate} {arrow.voter} {arrow.text}"  # not for people
-        return _arrow_shapes(key, way, (x, y), back, colour)
+        return _arrow_shapes(key, _bend(left, one, right, other), (x, y), back, colour)
 
     def _rival_requests(self) -> list[Shape]:
         """Draw the vote requests to candidates and leaders. Two opposite arrows form one line with two heads."""
@@ -1014,11 +1016,21 @@ def _label(key: str, x: float, y: float, text: str, size: float, colour: str) ->
     return Text(key, 1, x, y, text, size, colour, "middle", bold=True)
 
 
+def _bend(left: float, left_y: float, right: float, right_y: float) -> tuple[float, ...]:
+    """Return a Bézier curve that leads from one row to another row."""
+    return (left, left_y, left + (right - left) * 0.7, left_y, left + (right - left) * 0.3, right_y, right, right_y)
+
+
+def _points(way: tuple[float, ...]) -> tuple[float, ...]:
+    """Return the points of a line that follows a Bézier curve."""
+    return tuple(it for step in range(25) for it in _point(way, step / 24))
+
+
 def _arrow_shapes(key: str, way: tuple[float, ...], tip: tuple[float, float], back: float, colour: str) -> list[Shape]:
     """Draw a Bézier curve and an arrow's head. The base of the head is `back` units to the right of its `tip`."""
     x, y = tip
     return [
-        Path(key, 1, tuple(it for step in range(25) for it in _point(way, step / 24)), colour, 5),
+        Path(key, 1, _points(way), colour, 5),
         Path(f"{key} head", 1, (x, y, x + back, y - 12, x + back, y + 12, x, y), colour, 3, fill=colour),
     ]
 

@@ -129,7 +129,7 @@ class Acting(Screen[None]):
             case Cut():
                 CutScreen(question, offers_one_way=self.offers("link")).ask(self, self._cut)
             case Membership():
-                MembersScreen(question).ask(self, self.give)
+                MembersScreen(question, with_joint=self.offers("joint")).ask(self, self.give)
 
     def _cut(self, commands: tuple[AnyCommand, ...]) -> None:
         for command in commands:

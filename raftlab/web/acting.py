@@ -204,14 +204,14 @@ class Acting:
             if not draft.add():
                 raise CommandError(tr("You can't add more nodes."))
 
+        way = button(_WAYS[draft.way], draft.change_way)
         stay = switch(tr("Stay in joint consensus"), draft.stays, draft.change_stay)
         return (
             tag("div.members", (row(*it) for it in draft.places.items())),
             tag(
                 "div.row",
                 button(tr("Add a node"), add, data_keys="a", data_focus=True),
-                button(_WAYS[draft.way], draft.change_way),
-                stay,
+                (way, stay) if self.offers("joint") else None,  # In a lesson, the cluster decides the method.
             ),
             tag("p.muted", marked(_capital(draft.words())), role="status"),
             self._send(tr("Send the change"), draft),

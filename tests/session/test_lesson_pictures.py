@@ -63,6 +63,28 @@ def test_a_step_shows(name: str, step: int, expected: str) -> None:
     assert any(expected in picture for picture in pictures(name, step))
 
 
+@pytest.mark.parametrize("step", [8, 9])
+def test_entries_that_were_committed_before_the_power_failure_are_filled(step: int) -> None:
+    rows = at("partial-partitions", step).players[0].show.act(0).end.rows
+
+    assert [[cell.state for cell in row.log] for row in rows] == [["committed"] * count for count in (2, 2, 2, 1, 1)]
+
+
+def test_the_line_of_a_broken_link_begins_at_the_leader() -> None:
+    drawing = Drawing(DARK).painting(at("partial-partitions", 6).players[0].show.act(0).end)
+    line = next(it for it in drawing.shapes() if it.key == "n4 cut")
+
+    assert (line.points[1], line.points[-1]) == (drawing.y["n1"], drawing.y["n4"])
+
+
+def test_the_lesson_about_the_bug_of_2015_says_which_nodes_disagree() -> None:
+    show = at("single-server-changes", 7)
+    show.answer("wins")
+    show.finish()
+
+    assert show.players[0].scene().sentence.startswith("n1 and n2 have committed different lists")
+
+
 def test_two_bars_are_on_the_side_of_their_leader() -> None:
     picture = next(it for it in pictures("joint-consensus", 3) if "old voters" in it)
     side = next(it for it in picture.split("━━━ ━━━") if "▐▄█▄▌" in it)

@@ -9,9 +9,11 @@ import pytest
 
 from raftlab.core import commands as c
 from raftlab.session import experiment
+from raftlab.session.drafts import Membership
 from raftlab.session.opening import scenario_names
 from raftlab.tutor.library import open_lesson
 from raftlab.web.acting import Acting
+from tests.session.test_lesson_pictures import at
 from tests.web.reader import Reader
 
 LED = "#/watch/figure-8?seed=9&step=99"
@@ -66,6 +68,17 @@ def test_a_lesson_offers_only_the_commands_of_its_step():
     buttons = Acting(None, None, step=lambda: step).view().text
     assert "Crash a node" in buttons
     assert "More" not in buttons
+
+
+def test_only_outside_a_lesson_can_the_reader_choose_joint_consensus():
+    cluster = at("single-server-changes", 3).play.session.timeline.state(0)
+    step = open_lesson("single-server-changes")[0].steps[2]
+    in_lesson, outside = Acting(lambda: cluster, None, step=lambda: step), Acting(lambda: cluster, None)
+    for acting in (in_lesson, outside):
+        acting.ask(Membership(cluster))
+
+    assert "joint consensus" in outside.view().text
+    assert "joint consensus" not in in_lesson.view().text
 
 
 def test_playing_stops_at_a_question_until_the_reader_answers():
