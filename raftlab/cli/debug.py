@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import gc
 import shlex
-from pathlib import Path
 
 import click
 
 from raftlab.cli.help import examples
 from raftlab.cli.options import kind_option, traces_argument
 from raftlab.cli.output import progress_bar
-from raftlab.core.errors import TraceError
 from raftlab.language import tr
 
 
@@ -24,13 +22,9 @@ def command(traces: tuple[str, ...], kind: str | None, follow: bool) -> None:
     # Imports take half of the start time and leave no garbage. So switch the garbage collector off during the start.
     gc.disable()
     click.get_current_context().call_on_close(gc.enable)
-    from raftlab.session.opening import open_traces, refuse_scenario
+    from raftlab.session.opening import open_traces
     from raftlab.tui.terminal import has_drawing, has_terminal, require_terminal, take_keys_from_terminal
 
-    for trace in traces:
-        refuse_scenario(trace)
-        if trace != "-" and not Path(trace).exists():
-            raise TraceError(tr("there is no such file"), file=trace)
     if "-" not in traces and not has_terminal():
         open_traces(traces, kind, whole=False)  # If the files can't be opened, `raftlab events` would fail, too.
     if "-" not in traces or not has_drawing():

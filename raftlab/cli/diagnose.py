@@ -15,7 +15,7 @@ from raftlab.cli.options import kind_option, traces_argument
 from raftlab.cli.output import json_time, open_to_read, print_json, say
 from raftlab.core.errors import SeveralClustersError, TraceError
 from raftlab.core.origin import OWN_RAFT
-from raftlab.language import listed, sentences, tr
+from raftlab.language import listed, sentences, shown, tr
 
 if TYPE_CHECKING:
     from raftlab.diagnose import Finding
@@ -78,6 +78,10 @@ def _mention_unread(opened: Opened) -> None:
     from raftlab.importers.text_log import NO_TIME, UNKNOWN_FORM
 
     for file in opened.files:
+        from raftlab.importers.registry import STILL_PACKED  # A raftlab trace opens faster without the importers.
+
+        for reason in file.skipped.keys() & STILL_PACKED:
+            say(tr("note: raftlab skips {file} ({reason})", file=file.file, reason=shown(reason)), err=True)
         if unread := [skipped_lines(it, file.skipped[it]) for it in (UNKNOWN_FORM, NO_TIME) if it in file.skipped]:
             say(
                 tr("note: raftlab can't read a part of {file}: {lines}", file=file.file, lines=listed(unread)), err=True

@@ -117,6 +117,8 @@ def named(context: click.Context, option: click.Parameter, files: tuple[str, ...
     """Return the files that the user named. Raise a usage error if there are none."""
     if not files:
         raise click.UsageError(tr("Name a trace or log files, such as n1.log n2.log n3.log"))
+    if "" in files:
+        raise click.UsageError(tr("One of the file names is empty. Name a trace or log files"))
     return files
 
 

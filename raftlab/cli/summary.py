@@ -91,6 +91,9 @@ def print_summary(document: dict[str, Any], more: Iterable[str] = ()) -> None:
     for file in document.get("files", []):
         from raftlab.importers.imported import skipped_lines  # `raftlab run` starts faster without the importers.
 
+        if file["kind"] == "unknown":  # raftlab has skipped the whole file, so it hasn't counted the lines.
+            say(f"{file['file']}: " + tr("skipped: {skipped}", skipped="; ".join(map(shown, file["skipped"]))))
+            continue
         skipped = "; ".join(skipped_lines(reason, count) for reason, count in file["skipped"].items())
         say(
             tr(

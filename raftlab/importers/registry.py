@@ -32,6 +32,7 @@ from raftlab.importers.source import Source, Unread, gather_sources, head_of
 from raftlab.importers.text_log import INCOMPLETE
 from raftlab.language import sentences, shown, stored, tr
 from raftlab.own_raft import reader as own_raft
+from raftlab.trace.writer import is_ours
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -105,6 +106,10 @@ _KNOWN: Final = tr(
     "of this file",
     kinds=", ".join(KINDS),
 )
+_ARCHIVE: Final = stored("a tar or zip file: unpack it first")
+_OTHER_COMPRESSION: Final = stored("an xz or bzip2 file: unpack it first")
+STILL_PACKED: Final = (_ARCHIVE, _OTHER_COMPRESSION)
+"""The reasons for skipping a file that can contain log files."""
 
 
 def detect(source: Path | str | bytes) -> str | None:
@@ -155,9 +160,9 @@ def read(
         if found is not None and not is_archive(source.head):
             chosen.append((source, found))
         elif source.found_in_directory and is_archive(source.head):
-            unread.append(Unread(source.name, stored("a tar or zip file: unpack it first")))
+            unread.append(Unread(source.name, _ARCHIVE))
         elif source.found_in_directory:
-            unread.append(Unread(source.name, _unknown_flag(source) or stored("raftlab doesn't know its format")))
+            unread.append(Unread(source.name, _why_no_log(source) or stored("raftlab doesn't know its format")))
         else:
             raise _no_kind(source)
     if not chosen:
@@ -215,8 +220,12 @@ def _read_all(chosen: list[tuple[Source, Importer | Part]], progress: Progress |
     return cast("Importer", first).read([source for source, _ in chosen], progress)
 
 
-def _unknown_flag(source: Source) -> str:
-    """If the file only has an error about an unknown flag, return a sentence about it. Otherwise return ""."""
+def _why_no_log(source: Source) -> str:
+    """Return what a file without a known log format is, or "" if raftlab can't tell."""
+    if re.match(rb"\xfd7zXZ\0|BZh\d1AY&SY", source.head):
+        return _OTHER_COMPRESSION
+    if is_ours(str(source.path)):
+        return stored("this is a raftlab trace. Name only this file. If it is in an archive, unpack it first")
     if found := re.match(rb"flag provided but not defined: -([\w-]{1,80})", source.head):
         return stored(
             "the node didn't start, because its version of the program doesn't know the flag `--{flag}`",
@@ -226,7 +235,7 @@ def _unknown_flag(source: Source) -> str:
 
 
 def _no_kind(source: Source) -> TraceError:
-    if reason := _unknown_flag(source):
+    if reason := _why_no_log(source):
         return TraceError(shown(reason), file=source.name)
     if is_archive(source.head):
         return TraceError(tr("raftlab found no files in this archive. Choose another file"), file=source.name)

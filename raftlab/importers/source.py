@@ -19,8 +19,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, NamedTuple, cast
 
 from raftlab.core.errors import TraceError
-from raftlab.files import check_unpacked, is_notes
-from raftlab.importers.archives import is_archive, unpack
+from raftlab.files import is_notes
+from raftlab.importers.archives import FREE_ZEROS, SizeLimit, is_archive, unpack
 from raftlab.language import shown, stored, tr
 
 if TYPE_CHECKING:
@@ -83,7 +83,7 @@ class Source:
                 )
             with open_unpacked(self.path) as file:
                 self.head = _beginning(file)
-        except FileNotFoundError:
+        except (FileNotFoundError, NotADirectoryError):
             raise TraceError(tr("there is no such file"), file=self.name) from None
         except (gzip.BadGzipFile, zlib.error, EOFError) as error:
             raise TraceError(
@@ -149,7 +149,7 @@ def _split_lines(file: BinaryIO) -> Iterator[list[bytes]]:
         yield [rest]
 
 
-def unpacked(raw: BinaryIO) -> BinaryIO:
+def unpacked(raw: BinaryIO, free_zeros: int = 0) -> BinaryIO:
     """Return a stream with the unpacked content of a file. A file that isn't compressed is returned as it is."""
     magic = raw.read(4)
     packed = raw.seek(0, io.SEEK_END)
@@ -160,15 +160,15 @@ def unpacked(raw: BinaryIO) -> BinaryIO:
         stream = cast("BinaryIO", io.BufferedReader(_Zstd(raw), 1 << 20))
     else:
         return raw
-    return cast("BinaryIO", io.BufferedReader(_Counted(stream, packed, getattr(raw, "name", "")), 1 << 20))
+    limit = SizeLimit(packed, getattr(raw, "name", ""), free_zeros)
+    return cast("BinaryIO", io.BufferedReader(_Counted(stream, limit), 1 << 20))
 
 
 class _Counted(io.RawIOBase):
     """An unpacked stream that raises an error if the data grows too large."""
 
-    def __init__(self, stream: BinaryIO, packed: int, name: str) -> None:
-        self._stream, self._packed, self._name = stream, packed, name
-        self._unpacked = self._lines = 0
+    def __init__(self, stream: BinaryIO, limit: SizeLimit) -> None:
+        self._stream, self._limit = stream, limit
 
     def readable(self) -> bool:
         return True
@@ -176,8 +176,7 @@ class _Counted(io.RawIOBase):
     def readinto(self, buffer: Any) -> int:
         piece = self._stream.read1(len(buffer))  # type: ignore[attr-defined]
         buffer[: len(piece)] = piece
-        self._unpacked, self._lines = self._unpacked + len(piece), self._lines + piece.count(b"\n")
-        check_unpacked(self._unpacked, self._packed, self._name, self._lines)
+        self._limit.add(piece)
         return len(piece)
 
 
@@ -230,12 +229,14 @@ def open_unpacked(path: Path) -> BinaryIO:
 
 def on_disk(path: Path) -> Path:
     """Return the path itself, or the path of a temporary copy if the file is in an archive."""
-    archive = next((it for it in path.parents if os.path.isfile(it)), None)
-    return _members(archive).get(path, path) if archive else path
+    return path if os.path.isfile(path) else _members(path).get(path, path)
 
 
-def _members(path: Path) -> dict[Path, Path]:
-    """Map each file in an archive to its copy. Return {} if `path` is no archive."""
+def _members(inside: Path) -> dict[Path, Path]:
+    """Map each file in an archive to its copy. `inside` is the archive or a path in it. Otherwise return {}."""
+    path = next((it for it in (inside, *inside.parents) if os.path.isfile(it)), None)
+    if path is None:
+        return {}
     try:
         with open_unpacked(path) as file:
             head = file.read(512)
@@ -248,8 +249,8 @@ def _members(path: Path) -> dict[Path, Path]:
 @cache
 def _unpack_once(archive: Path, inode: int, changed_ns: int) -> dict[Path, Path]:
     """Unpack an archive. `inode` and `changed_ns` are in the cache key, so raftlab unpacks a changed file again."""
-    with open_unpacked(archive) as content:
-        return unpack(archive, content)
+    with archive.open("rb") as raw:
+        return unpack(archive, unpacked(raw, FREE_ZEROS))
 
 
 def head_of(data: bytes) -> bytes:
@@ -347,7 +348,7 @@ def _files(paths: Sequence[Path | str], copies: Copies) -> Iterator[tuple[Path, 
         path = Path(name)
         copied = {it for it in copies if path in it.parents}
         if not os.path.isdir(path) and not copied:
-            members = sorted(_members(path))
+            members = sorted(it for it in _members(path) if path in it.parents)
             yield from [(it, True) for it in members] or [(path, False)]
             continue
         for found in sorted({*files_in(path), *copied}):

@@ -5,6 +5,7 @@ Most lines have nothing to do with Raft. They are skipped without decoding.
 
 from __future__ import annotations
 
+from time import time_ns
 from typing import TYPE_CHECKING, Final
 
 from raftlab.importers.etcd.log import text, zap
@@ -43,6 +44,9 @@ if TYPE_CHECKING:
 
 KIND: Final = "etcd-log"
 
+_FIRST_DATE_US, _LAST_DATE_US = 400_000_000_000_000, 4_000_000_000_000_000
+"""A file's date before 1982 or after 2096 is not real. Some tools write 1970 or 1980 if they know no date."""
+
 
 def recognises(head: bytes) -> bool:
     """Return whether the start of a file has a line that looks like a line of etcd."""
@@ -55,6 +59,8 @@ def gather(
 ) -> list[Stream]:
     """Return the facts of one file, with one stream for each node."""
     modified_us = source.path.stat().st_mtime_ns // 1000
+    if not _FIRST_DATE_US < modified_us < _LAST_DATE_US:
+        modified_us = time_ns() // 1000
     reader = _Reader(FileFacts(number, report, names, modified_us))
     reader.read(clean_lines(source, report, progress))
     report.lines = source.line_count
