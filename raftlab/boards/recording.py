@@ -32,7 +32,7 @@ _ROLES: Final = {
     "candidate": tr("candidate"),
     "follower": tr("follower"),
 }
-WIDTH: Final = 58
+WIDTH: Final = 57
 """How many characters of a log line fit into 80 columns, beside the time and the node's name."""
 PLAYED: Final = 7
 """The table below the picture has this many rows for the latest lines."""
@@ -227,13 +227,18 @@ class Recording(Board, frozen=True):
 
 
 def _row(line: Line) -> tuple[Box, ...]:
-    return Box(line.time, "muted"), Box(line.node), Box(line.text, "plain" if line.node else "muted")
+    return Box(line.time, "muted"), _file(line), Box(line.text, "plain" if line.node else "muted")
 
 
 def _whole(line: Line) -> list[tuple[Box, ...]]:
     """Return the table rows for the full text of a line. A long text wraps into several rows."""
     first, *more = (Box(it, "strong") for it in wrap(line.text, WIDTH, break_on_hyphens=False) or [""])
-    return [(Box(line.time), Box(line.node), first), *((Box(), Box(), it) for it in more)]
+    return [(Box(line.time), _file(line), first), *((Box(), Box(), it) for it in more)]
+
+
+def _file(line: Line) -> Box:
+    """Return the cell that says whose file has the line. It must not look like a part of the line's text."""
+    return Box(line.node and f"{line.node}:", "muted")
 
 
 def _is_time(text: str) -> bool:
