@@ -33,7 +33,10 @@ _UNCHECKED: Final = {
         " and majorities."
     ),
     Claim.EVERY_CHANGE: tr(
-        "raftlab can't be sure that the recording shows every change. So it can't check the rules about majorities."
+        "Perhaps the recording doesn't show every change, so raftlab can't check the rules about majorities. This "
+        "happens if a timer writes the lines, or if the recording begins after a commit. It also happens if the start "
+        "of an election has no line. Start the recorder when the node starts, and record each change before the node "
+        "sends a message."
     ),
     Claim.VOTERS: tr(
         "The recording doesn't show which nodes are voters. So raftlab can't check the rules about majorities."

@@ -225,7 +225,7 @@ def _states(lines: Lines, names: dict[str, str], claims: set[Claim]) -> list[Sta
         except KeyError:
             raise TraceError(_HINTS["role"], file=file, line=number) from None
         if not old.line:
-            _refuse_placeholder(line, file, number)
+            _check_first_line(line, file, number)
         state = State(
             node,
             old.log,
@@ -254,7 +254,15 @@ def _states(lines: Lines, names: dict[str, str], claims: set[Claim]) -> list[Sta
     return states
 
 
-def _refuse_placeholder(line: Line, file: str, number: int) -> None:
+def _check_first_line(line: Line, file: str, number: int) -> None:
+    """Raise TraceError if the first line of a node shows that the recorder counts the entries wrongly."""
+    if line.term == 0 and line.commit > line.last:
+        text = tr(
+            "`commit` is {commit}, but no leader can commit an entry in term 0. Check the code that records `commit`, "
+            "and its first value. Add 1 to `commit` only if your first real entry has index 0",
+            commit=line.commit,
+        )
+        raise TraceError(text, file=file, line=number)
     for entry in _entries(line)[:1]:
         if entry.index == 1 and entry.term < 1:
             text = tr(

@@ -27,7 +27,6 @@ _FOLLOWER_COMMIT: Final = tr("Look at the code that sets a follower's commit ind
 _TWO_LEADERS: Final = tr("So two nodes can become leaders in the same term.")
 _LOSS: Final = tr("So the cluster can lose a committed entry.")
 _DIFFERENT: Final = tr("So two nodes can apply different commands at the same index.")
-_FORGETS: Final = tr("So after a crash, a node can vote twice or lose a committed entry.")
 
 RULES: Final = {
     "Vote Once": RuleTexts(
@@ -162,12 +161,12 @@ RULES: Final = {
     "Own Term": RuleTexts(
         "5.4.2",
         tr("A leader commits entries from older terms only together with an entry from its own term."),
-        _LOSS,
+        tr("If the older entry is not on all nodes, the cluster can still lose it."),
         _LEADER_COMMIT,
         tr(
             "It is not enough that a majority has stored the entry. The entry at the new commit index must also be "
-            "from the current term. Perhaps an earlier leader has already committed the older entry. But this leader "
-            "can't know that from the number of nodes that have the entry."
+            "from the current term. The paper names an exception: if the older entry is on all nodes, the commit is "
+            "safe. But Figure 2 doesn't use this exception, so raftlab reports such a commit, too."
         ),
     ),
     "Quorum Commit": RuleTexts(
@@ -225,17 +224,18 @@ RULES: Final = {
     "Saved Before Seen": RuleTexts(
         "5",
         tr("A node saves its term, its vote and its log before it answers."),
-        _FORGETS,
+        tr("If a node answers first and then crashes, it can vote twice or lose a committed entry."),
         tr("Look at the code that makes this change."),
         tr(
-            "The node must save its new state before it releases the lock or sends a message. If your code "
-            "already does this, check that it calls the recorder's `saved()` after each write to the disk."
+            "A late save is safe if it comes before the node's next message. But a recording shows no "
+            "messages, so raftlab can't check that. Save each change at once, before the node releases the lock. "
+            "If your code already does this, check that it calls the recorder's `saved()` after each write to the disk."
         ),
     ),
     "Persistent State": RuleTexts(
         "5",
         tr("A node keeps its term, its vote and its log when it restarts."),
-        _FORGETS,
+        tr("So after a crash, a node can vote twice or lose a committed entry."),
         tr("Look at the code that saves and reads the state."),
         tr(
             "Save the state after each change of the term, the vote or the log. Start the recorder after the node has "

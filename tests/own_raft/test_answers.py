@@ -299,7 +299,10 @@ def test_a_candidate_without_its_own_vote_is_not_a_missing_line(path):
         (f"{SECOND}; b log=122; c log=122; b commit=3; c commit=3; c log=1", ["c deletes entry 2"], "snapshot"),
         (f"{SECOND}; b log=122; c log=122; b commit=3; c commit=3; c log=2", ["the field `first`"], "`boot`"),
         (f"{STORED}; a commit=1; a role=follower commit=0", ["Start the recorder again"], "`boot`"),
-        ("a term=1 role=candidate vote=a; a role=leader", ["with votes from a."], "line is missing"),
+        ("a term=1 role=candidate vote=a; a role=leader", ["with only its own vote."], "line is missing"),
+        (f"{ELECTED}; c term=1 unsaved=true", ["can't know whether c sends a message"], "must save[^.]* lock"),
+        (f"{SECOND}; c log=1; b commit=1", ["Own Term", "on all nodes, the commit is safe"], "too early"),
+        (f"{ELECTED}; c term=3 role=candidate vote=c", ["the start of an election", "Start the recorder"], "Look at"),
         (f"{ELECTED}; c term=1 vote=a unsaved=true", ["marks this state of c as not saved"], "AppendEntries|yet"),
         (f"{ELECTED}; a log=1 unsaved=true; b log=1; a commit=1", ["Without its unsaved copy"], "counts"),
         (f"{ELECTED}; b log=1; a", ["the next line of a doesn't have this entry"], "has sent"),
@@ -310,6 +313,13 @@ def test_the_answer_says_only_what_the_recording_shows(path, changes, parts, wro
 
     assert [it for it in parts if it not in text] == []
     assert not re.search(wrong, text.replace("votes for itself", ""))
+
+
+def test_a_commit_before_the_first_term_is_a_mistake_in_the_recording(path):
+    path.write_text(recording(ELECTED).replace('"commit": 0', '"commit": 1'))
+
+    with pytest.raises(TraceError, match="Add 1 to `commit` only if"):
+        check(path)
 
 
 def test_a_hint_names_its_recording_if_there_are_several(path):

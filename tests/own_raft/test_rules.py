@@ -14,11 +14,13 @@ from tests.own_raft.lines import DOUBLE_VOTE, ELECTED, SECOND, STORED, recording
 from tests.own_raft.recordings import CASES, SHARED, false_alarms, from_engine, from_shared
 
 RIVAL = f"{ELECTED}; a log=1; c term=1; c term=2 role=candidate vote=c; b term=2 vote=c; c role=leader log=2"
+BEHIND = f"{ELECTED}; a log=1; b term=2 role=candidate vote=b"
 # The rule breaks in the last line before "|". The lines after "|" complete the proof.
 BUGS = [
     ("Vote Once", DOUBLE_VOTE),
     ("Vote Once", f"{ELECTED}; c term=1 role=candidate vote=c; b vote=none; b vote=c"),
     ("Vote Up To Date", f"{STORED}; c term=1; c term=2 role=candidate vote=c; b term=2 vote=c"),
+    ("Vote Up To Date", f"{BEHIND}; b role=leader; a term=2 role=follower vote=b ms=0.1"),
     ("Monotonic Term", "a term=2; a term=1"),
     ("Candidate Term", f"{STORED}; c term=1 log=1; c role=candidate vote=c"),
     ("Election Quorum", f"{ELECTED}; c term=1 role=candidate vote=c; c role=leader"),
@@ -72,6 +74,12 @@ CORRECT = {
     "the test takes the disk before the kill": f"{STORED}; b down=true ms=1; b boot=1 down=false log=",
     "a leader saves its entry later": f"{ELECTED}; a log=1; a boot=1 role=follower log=",
     "the leader is stored as the vote": f"c term=1 role=candidate vote=c; {STORED}; c role=follower vote=a log=1",
+    "the leader is stored as the vote, and its log is behind": (
+        f"{BEHIND}; c term=2 vote=b; b role=leader; a term=2 role=follower vote=b ms=0.1"
+    ),
+    "a node refuses to vote, and then stores the leader as the vote": (
+        f"{BEHIND}; a term=2 role=follower vote=none; c term=2 vote=b; b role=leader; a vote=b ms=200"
+    ),
     "a command has an address": f"{ELECTED}; a log=1 command=0xc000123456; b log=1 command=0xc000abcdef",
     "Figure 2 lowers the commit index": f"{ELECTED}; a log=111; b log=111; a commit=3; b commit=2; b commit=1",
     "other code saves the snapshot": f"{STORED}; a commit=1; a first=2 unsaved=true",

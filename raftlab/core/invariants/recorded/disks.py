@@ -40,8 +40,12 @@ class Disks:
             text = _unsaved_log(state)
         else:
             text = stored("{node} changes its state, but doesn't save the change.", node=node)
-        proof = Proof(state, "unsaved", stored("The recording marks this state of {node} as not saved.", node=node))
-        self._found.add("Saved Before Seen", text, proof)
+        evidence = stored(
+            "The recording marks this state of {node} as not saved. raftlab can't know whether {node} sends a message "
+            "before it saves.",
+            node=node,
+        )
+        self._found.add("Saved Before Seen", text, Proof(state, "unsaved", evidence))
 
     def committed(self, state: State) -> None:
         """Check that a leader doesn't count its own unsaved copy of an entry as part of a majority."""

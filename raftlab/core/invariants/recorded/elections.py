@@ -115,6 +115,9 @@ class Elections:
         candidate = self.votes.get((state.term, vote)) or self.voters[state.term, vote].get(vote)
         if candidate is None or candidate.dead or candidate.vote != vote or candidate.role is not CANDIDATE:
             return
+        leader = self.leaders.get(state.term)
+        if leader is not None and leader.node == vote and not self._needs_vote(leader, state.node):
+            return  # The node may only store the name of its leader. That is safe, even if the leader's log is behind.
         mine, theirs = state.log, candidate.log
         if mine is not state.previous.log or UNKNOWN in (mine.last_term, theirs.last_term):
             return  # The logs at the moment of the vote are unknown.
@@ -155,6 +158,11 @@ class Elections:
                 needs=needs,
                 index=mine.last_index,
             )
+
+    def _needs_vote(self, leader: State, node: str) -> bool:
+        """Return whether this leader has its majority only with the vote of `node`."""
+        voters = self._found.nodes_until(leader, self.voters[leader.term, leader.node])
+        return node in voters and 2 * (len(voters) - 1) <= self.size
 
     def _against(self, leader: State) -> set[str]:
         """Return the nodes that certainly didn't vote for this leader in its term."""
@@ -212,6 +220,13 @@ class Elections:
                     state,
                     "role",
                     stored(
+                        "{node} acts as the leader with only its own vote. But it needs {needed} votes in term {term}.",
+                        node=node,
+                        needed=self.size // 2 + 1,
+                        term=term,
+                    )
+                    if voters == {node}
+                    else stored(
                         "{node} acts as the leader with votes from {voters}. But it "
                         "needs {needed} votes in term {term}.",
                         node=node,

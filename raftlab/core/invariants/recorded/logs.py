@@ -304,7 +304,7 @@ class Logs:
             self._found.add(
                 "Own Term",
                 stored(
-                    "Leader {node} commits entry {index} too early: the entry is from an older term.",
+                    "Leader {node} commits entry {index}, but the entry is from an older term.",
                     node=node,
                     index=index,
                 ),
