@@ -832,7 +832,9 @@ def _asked(picture: Picture, requests: Collection[Flight]) -> Picture:
 
 def _with(picture: Picture, roles: dict[str, str]) -> Picture:
     """Return the picture with these roles for some nodes. These nodes are no longer dimmed."""
-    return _changed(picture, roles, lambda row: replace(row, role=roles[row.name], is_dim=False))
+    return _changed(
+        picture, roles, lambda row: replace(row, role=roles[row.name], is_dim=False, is_pre_candidate=False)
+    )
 
 
 def _in_term(picture: Picture, names: Collection[str], term: int) -> Picture:

@@ -408,13 +408,13 @@ class Painting:
             start = self.places.forward_x + self.size(row) + 26
             line = (start, y, self.places.line_x + self.radius, y)
             found.append(Path(f"{row.name} way", 1, line, self.theme.faint, 4, DOTTED))
-        if self.picture.is_cut(row):
+        is_asked = any(it.voter == row.name for it in self.picture.arrows())
+        if self.picture.is_cut(row) and not is_asked:  # Dashes across a request would say that it is lost.
             other = next(it for it in self.picture.rows if it.role != "follower")
             left, right = self.places.forward_x + self._reach(other) + 20, self.places.line_x - self.radius - 20
-            is_asked = any(it.voter == row.name for it in self.picture.arrows())  # A long line would hide the arrow.
-            points = (right - 90, y, right, y) if is_asked else _points(_bend(left, self.y[other.name], right, y))
+            points = _points(_bend(left, self.y[other.name], right, y))
             found.append(Path(f"{row.name} cut", 1, points, self.theme.bad, 5, DASHED))
-        if row.name in self.picture.refused and all(it.voter != row.name for it in self.picture.arrows()):
+        if row.name in self.picture.refused and not is_asked:
             found += self._refusal(row, y)
         found += self._deleted(row, y) + self._commit_index(row, y) + self._group(row, y)
         found += self._node(row, self.x(row), y, self.size(row))

@@ -136,7 +136,7 @@ class Moments:
         roles = {it.name: it.role for it in cluster.nodes.values() if it.status is UP}
         asking = {bar.node for bar in votes} | {name for name, it in roles.items() if it in (CANDIDATE, PRE_CANDIDATE)}
         rows = tuple(
-            replace(row, role="candidate", is_role_unknown=False, is_pre_candidate=roles[row.name] is PRE_CANDIDATE)
+            replace(row, role="candidate", is_role_unknown=False)
             if row.name in asking and row.role == "follower"
             else row
             for row in rows

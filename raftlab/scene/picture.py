@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core.commands import Partition
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PAUSED, UP, Config, original_name
+from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PAUSED, PRE_CANDIDATE, UP, Config, original_name
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr, tr_as
 from raftlab.scene.reach import is_voter, members, runs, sides, unlisted_by
@@ -81,8 +81,8 @@ class Row(Struct, frozen=True):
         snapshot_term: This is the term of the snapshot's last entry, or 0 if that term is unknown.
         shows_snapshot_term: If true, the snapshot's label is its term, and not its entries.
         is_role_unknown: If true, the node runs and is drawn among the followers, but the trace doesn't show its role.
-        is_pre_candidate: If true, this "candidate" asks only for pre-votes.
-        is_passed_candidate: If true, this "follower" is really a candidate, but another node is ahead of it.
+        is_pre_candidate: If true, this candidate asks only for pre-votes.
+        is_passed_candidate: If true, this "follower" is really a pre-candidate, or a candidate behind another node.
         timer: The election timer has this part of the longest timeout left. With 0, the picture shows no timer.
         runs_out_next: If true, the timer is bright, because it will run out before all other election timers.
         time_left: This text beside the log says when the election timer runs out, such as "40 ms".
@@ -400,7 +400,8 @@ class Stage:
             log.snapshot_index, not is_voter(cluster, node),
             last="" if is_shown else last, never_ran=node.never_ran, snapshot_term=log.snapshot_term or 0,
             is_role_unknown=node.role is UNKNOWN and status == "up",
-            is_passed_candidate=node.role is CANDIDATE and status == "up" and role == "follower",
+            is_passed_candidate=node.role in (CANDIDATE, PRE_CANDIDATE) and status == "up" and role == "follower",
+            is_pre_candidate=node.role is PRE_CANDIDATE and status == "up",
             unlisted_by=unlisted_by(cluster, node),
         )  # fmt: skip
 

@@ -198,7 +198,7 @@ def _row_in_words(row: Row, shown: Picture) -> Iterator[str]:
     role = "learner" if row.is_learner and row.role == "follower" else row.shown_role
     if role == "learner" and row.unlisted_by:
         role = "unlisted"
-    if row.is_pre_candidate:
+    if role == "candidate" and row.is_pre_candidate:
         role = "pre-candidate"
     if role == "leader" and shown.is_from_log_files:
         role = "last-leader"

@@ -435,6 +435,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--off acknowledge-past-message", 1, "n1 confirms entry 1, although n2's log is empty."),
         ("--off acknowledge-past-message", 1, "But n2 believes that the entry is also on n1."),
         ("--off read-before-own-commit", 1, "n3 lacks entry 1, but accepts n2 as the leader."),
+        ("--off read-before-own-commit --limit step=message", 1, "n2 checks that it still leads. n1 accepts n2 as"),
         ("--off vote-twice --limit step=message", 1, "The run has 6 steps."),
         (
             "--limit terms=1 --limit snapshots=1 --reach n1.snapshot_index>0<n2.snapshot_index",

@@ -5,11 +5,15 @@ from __future__ import annotations
 import re
 
 import pytest
+from msgspec.structs import replace
 
 from raftlab.core.commands import Heal, Partition, Propose, Read, Restart, SetTimer
 from raftlab.core.errors import CommandError, RaftlabError
 from raftlab.explore import AllRuns, default_limits, explore
+from raftlab.scene.colours import DARK
+from raftlab.scene.drawing import Drawing
 from raftlab.scene.picture import Picture
+from raftlab.scene.scene import Scene
 from raftlab.session.experiment import VARIANTS
 from raftlab.session.room import Room, trial
 from raftlab.session.room.content import content
@@ -1035,6 +1039,40 @@ def test_a_candidate_beside_a_leader_is_described_as_a_candidate() -> None:
     words = [next(_row_in_words(row, shown)) for row in shown.rows]
 
     assert words == ["n1 is a follower.", "n2 is the leader.", "n3 is a candidate."]
+
+
+def test_a_pre_candidate_stays_one_in_the_later_pictures() -> None:
+    room = at_the_end("no-pre-vote", "1")
+    press(room, "enter", "enter")
+    player = room.panel().player
+    assert player is not None
+
+    pictures = [player.show.act(at).end for at in range(3, len(player.show.beats))]
+
+    assert {next(_row_in_words(it.rows[2], it)) for it in pictures} == {"n3 is a pre-candidate."}
+    assert {it.rows[2].shown_role for it in pictures} == {"candidate"}
+
+
+def test_the_story_says_that_a_repeated_election_makes_the_leader_step_down() -> None:
+    story = story_of(at_the_end("no-pre-vote", "1"))
+
+    again = next(at for at, it in enumerate(story) if "again and again" in it)
+
+    assert "n2 sees term 4 in n3's message and steps down." in story[again + 1]
+
+
+def test_the_dashes_of_a_cut_do_not_cross_a_request_that_arrives() -> None:
+    player = at_the_end("no-pre-vote", "1").panel().player
+    assert player is not None
+    shown = next(player.show.act(at).end for at, it in enumerate(player.show.beats) if it.kind == "elect.again")
+    shown = replace(
+        shown, rows=tuple(replace(it, role="follower", is_cut=True) for it in shown.rows[:2]) + shown.rows[2:]
+    )
+
+    shapes = Drawing(DARK).nodes(Scene("", "", shown, shown, 1.0, (), (), 0, 0)).still
+
+    assert shown.arrows()
+    assert [it.key for it in shapes if it.key.endswith(" cut")] == []
 
 
 def test_a_refusal_that_never_reaches_the_asking_node_is_not_told() -> None:

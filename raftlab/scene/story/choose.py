@@ -425,6 +425,8 @@ def _lift_causes(found: list[Beat]) -> None:
             causes.append([it for it in asked if it.facts["node"] == node] or asked)
         if beat.kind == "broken":  # For example, an old answer makes sense only after the commit that it misses.
             causes.append([it for it in earlier if it.kind == "entry.can" and node not in (None, it.facts["node"])])
+        if beat.kind == "elect.again":  # Otherwise a leader loses its crown in this beat, and no sentence says so.
+            causes.append([it for it in found if it.kind == "down.term" and it.facts["term"] == beat.facts["term"]])
         if beat.kind == "conf.yes":
             # If a beat says that the confirmations aren't enough, a later beat must show the missing ones.
             later = (it for it in found if it.kind == beat.kind and it.position > beat.position)

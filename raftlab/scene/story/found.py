@@ -549,6 +549,9 @@ def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
             yield tr("{name} refuses to vote: it is a learner.", name=name)
         elif not steps_down:
             yield tr("{name} refuses to vote for {candidate}.", name=name, candidate=refusal.candidate)
+    if _confirms_the_lead(step):
+        yield tr("{leader} checks that it still leads.", leader=new.leader)
+        yield tr("{name} accepts {leader} as the leader.", name=name, leader=new.leader)
     for refused in step.all(e.AppendRefused):
         is_checking = message and is_heartbeat(message)
         if refused.reason == "log" and is_checking and step.timeline.state(step.start).nodes[refused.leader].reads:
@@ -613,6 +616,15 @@ def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
         )
     if step.all(e.NodeRestarted) and new.config != old.config:
         yield tr("{name} uses an old list of voters again: {voters}.", name=name, voters=_voters(new.config))
+
+
+def _confirms_the_lead(step: NodeStep) -> bool:
+    """Return whether the node accepts a heartbeat that a leader has sent because of a read."""
+    first, event = step.events[0], step.timeline.event
+    if not (isinstance(first, e.MessageReceived) and first.message and is_heartbeat(first.message)):
+        return False
+    is_for_read = isinstance(event(event(first.cause or 0).cause or 0), e.ReadStarted)
+    return is_for_read and step.after.leader == first.sender and not step.all(e.AppendRefused)
 
 
 def _same_refusals(timeline: Timeline, refusal: e.VoteRefused) -> str:
