@@ -47,7 +47,7 @@ examples:
   Log Matching, Linearizable Read: A follower applies its own old entry instead of a committed command. Then it answers a read without this command's value.
   State Machine Safety, Linearizable Read: A follower applies its own old entry instead of a committed command. Then it answers a read without this command's value.
   commit-old-term-by-counting, Linearizable Read: A node applies an entry. Later, a leader replaces this entry. The node never applies the new command, so it answers a read with old data.
-  stand-without-raising-term, Leader Completeness: Two leaders of term 0 store different entries. One leader commits its entry. The other restarts, and wins term 0 again. So this new leader lacks a committed entry. (The guarantee Leader Completeness is only about later terms, so this run doesn't break it.)
+  stand-without-raising-term, Leader Completeness: Two leaders of term 0 store different entries. One leader commits its entry. The other restarts, and wins term 0 again. So this new leader lacks a committed entry. But raftlab doesn't report Leader Completeness here, because that guarantee covers only leaders of higher terms.
 
 # With one of the `rules` off, no run breaks the `guarantees`. Each claim needs an argument: a search has limits.
 # Snapshots and membership changes can make a claim false. The room's searches for these rules have neither.

@@ -632,7 +632,7 @@ class _Writer:
         if history.shutdown or not (nodes and restores_majority and troubled and troubled <= down | refused):
             return findings
         text = tr("Start {nodes} with <nodes:its|their> old data.")
-        reason = tr("A signal stopped {nodes}. After this start, a majority is running, even without {troubled}.")
+        reason = tr("A signal stopped {nodes}. With {nodes}, a majority is running again, even without {troubled}.")
         start = _action(Action(text, "", reason), {"nodes": nodes, "troubled": sorted(troubled)})
         return tuple(
             replace(it, do_first=(start, *it.do_first)) if it is findings[0] or it.kind == "majority-lost" else it

@@ -318,7 +318,7 @@ def test_the_answer_says_only_what_the_recording_shows(path, changes, parts, wro
 def test_a_commit_before_the_first_term_is_a_mistake_in_the_recording(path):
     path.write_text(recording(ELECTED).replace('"commit": 0', '"commit": 1'))
 
-    with pytest.raises(TraceError, match="Add 1 to `commit` only if"):
+    with pytest.raises(TraceError, match="only if your first real entry"):
         check(path)
 
 

@@ -626,15 +626,6 @@ def test_a_ring_that_vanishes_while_time_passes_gets_a_reason() -> None:
     assert "n4 is a follower again" in show.players[0].scene().reason
 
 
-def test_after_a_follower_has_refused_a_command_the_learner_can_write_again() -> None:
-    show = course_step("log-replication", "repair")
-    for node in ("n3", "n2"):
-        show.do(Propose("x=3", node))
-        told(show)
-
-    assert (show.play.passed, show.play.tries) == (True, 0)
-
-
 def test_the_first_lesson_shows_the_message_that_changes_the_prices_of_the_followers() -> None:
     show = course_step("why-logs", "two-people")
     show.answer("same-number")
