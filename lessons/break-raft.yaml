@@ -299,7 +299,7 @@ experiments:
     purposes:
       cut n1: The next step cuts off n1, so that n1 misses the next election.
       elect n2: n2 and n3 are a majority, so they can elect a new leader without n1.
-      heal all: n1 still believes that it leads. That does no harm, because nodes in a higher term refuse n1. The next step lets n2 reach n1.
+      heal all: n1 still believes that it leads. That does no harm, because nodes in a higher term refuse n1. The next step lets n2 reach n1. The game has no timers, so n2 sends nothing yet.
       write n2: With all rules on, n1 becomes a follower, because n2's term is higher.
     predict: A client will send `x=1` to n2. Then n2 sends this entry to n1. With all rules on, does n1 become a follower?
     is_yes: true
@@ -322,7 +322,7 @@ experiments:
         why: n1 has `y=2`, too. But n3 still has its own entry 1.
       - moves: [crash n2, restart n2, elect n1]
         sentence: n2 restarts as a follower, and n1 wins term 3.
-        why: The experiment needs a new leader, because a new leader assumes that n3 has `y=2`.
+        why: A new leader doesn't know the other logs. So n1 won't send `y=2` to n3 at first.
     moves: [heal all, write n1 z=3]
     purposes:
       heal all: The next step lets n1 reach n3.

@@ -323,8 +323,9 @@ def _unnoticed_conflict(step: NodeStep, message: m.Message | None) -> tuple[str,
     if (own := step.after.log.entry(sent.index)) is None or own == sent or own.term != sent.term:
         return None
     sentence = tr("{name} confirms {what}, because its own entry {index} has the same term.")
-    why = tr("A follower compares only terms, not commands. So {name} keeps {own}.", name=step.name, own=_content(own))
-    return sentence.format(name=step.name, what=_content(sent), index=sent.index), why
+    why = tr("Even with all rules on, a follower compares only terms. So {name} keeps {own}.")
+    values = {"name": step.name, "what": _content(sent), "own": _content(own), "index": sent.index}
+    return sentence.format(**values), why.format(**values)
 
 
 def _old_leader(node: Node, leaders: Iterable[Node]) -> Iterator[str]:

@@ -340,7 +340,7 @@ class Game:
             stop = tr("The experiment stops at the first problem, before another node stores `{text}`.", text=command)
         if experiment is not _OWN and content().rules[experiment.finds].protects != self.run.broken:
             stop = tr("We didn't expect this problem here. The experiment stops before it can answer its question.")
-        advice = sentences(stop, tr("Which node made a mistake? You can go back and look."))
+        advice = sentences(stop, tr("You can go back, and look for the node that made a mistake."))
         main = replace(self._guess_button(), key="enter n")
         if number := experiment.compare_with:
             if (other := content().experiments[number - 1]) not in self._results:
