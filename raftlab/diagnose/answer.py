@@ -502,7 +502,7 @@ class _Writer:
         outcomes = [self.outcomes[it] for it in cases]
         last = outcomes[-1]
         if "back" in cases[-1].marks:
-            return ""  # A step already says it.
+            return ""  # A step or the effect already says it.
         if last.state is State.NO_SIGN_OF_AN_END:
             return tr("raftlab found no sign that this trouble has ended.")
         if last.works_again:
@@ -916,10 +916,8 @@ class _Writer:
         node = self.timeline.state(case.first.position).nodes.get(case.node)
         known_id = start.values.get("id") if start else node.id if node and node.id is not UNKNOWN else ""
         known_id = known_id or (case.node if history.is_etcd and is_etcd_id(case.node) else "")
-        down = {it.node for it in history.all("down", end_us=case.end_us) if it.end_us >= case.start_us}
         running = [name for name in case.voters if not history.period("down", name, history.end_us)]
         too_few = self.ending["too_few"] or (bool(case.voters) and not case.is_majority(len(running)))
-        is_only_one_down = down & {*case.voters} == {case.node} and not self.missing and not too_few
         has_name = case.node not in ("", known_id) and not case.node.startswith(UNNAMED)
         values = {
             **_place(case), **case.values,
@@ -934,14 +932,14 @@ class _Writer:
             "too_few": too_few, "enough": not too_few, "several": len(case.voters) != 1,
             "still_searches": any("back" not in it.marks for it in history.all("search", case.node)[-1:]),
             "no_leader_yet": not history.first("new-leader") and bool(start and start.values.get("term") == 0),
-            "no_reserve": len(case.voters) in (3, 4) and is_only_one_down and history.gone().isdisjoint(case.voters),
+            "no_reserve": self._has_no_reserve(case.node) and case.node in self.ending["down"],
         }  # fmt: skip
         values |= raft_address(case, values["peer_url"])
         rest = {*case.voters} - {case.node}
         values["is_needed"] = bool(rest) and not too_few and 2 * len(rest.intersection(running)) <= len(rest)
-        is_left_out = self.ending["has_majority"] and self.ending["searching"] == [case.node]
+        is_left_out = self._has_no_reserve(case.node) and case.node in self.ending["searching"]
         goes_on = self.outcomes[case].state is State.NO_SIGN_OF_AN_END
-        values["is_shut_out"] = is_left_out and goes_on and len(rest) in (2, 3) and rest <= {*case.others}
+        values["is_shut_out"] = is_left_out and goes_on and rest <= {*case.others}
         values["not_needed"] = not values["is_needed"]
         if back := case.marks.get("back"):
             values["added_again"] = is_added_again(history, case.node, case.first.at_us, back.at_us)
@@ -970,6 +968,12 @@ class _Writer:
             values |= {f"{mark}.{key}": value for key, value in sign.values.items()}
             values |= {mark: sign.node or True, f"{mark}.time": self._time(sign.at_us)}
         return values
+
+    def _has_no_reserve(self, failed: str) -> bool:
+        """Return whether, at the end of the files, the cluster works without this voter but needs every other node."""
+        has_learners = any(it.values.get("learners") for it in self.history.all("voters")[-1:])
+        works = self.ending["has_majority"] and not self.has_alarm()
+        return works and failed in self.voters and len(self.voters) in (3, 4) and not has_learners
 
     def _is_explained(self, case: Case) -> bool:
         """Return whether a cut link or a wrong ID can explain why the node didn't hear the leader."""

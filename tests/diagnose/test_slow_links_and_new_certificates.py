@@ -38,7 +38,7 @@ def test_a_certificate_and_its_key_are_undone_together(tmp_path: Path) -> None:
 
 
 def test_a_restarted_node_has_no_open_connections() -> None:
-    assert "already open" not in diagnosed(OUTAGES / "exp-35").findings[0].effect
+    assert "new connections" not in diagnosed(OUTAGES / "exp-35").findings[0].effect
 
 
 def test_a_node_that_all_others_refuse_leaves_no_reserve(tmp_path: Path) -> None:

@@ -665,6 +665,16 @@ def test_a_write_that_begins_before_the_first_line_has_its_pin(tmp_path):
     assert sorted(texts(dropped(tmp_path / "a.log"), "pin")) == ["1", "2"]
 
 
+@pytest.mark.parametrize(("length_us", "is_listed"), [(1_000, False), (5_000_000, True)])
+def test_the_legend_lists_an_old_leader_only_if_its_bar_is_wide_enough_to_see(length_us, is_listed):
+    timeline = open_traces([str(LOGS[0])]).timeline
+    old = Period("old", "n1", timeline.end_us - length_us, timeline.end_us, 2)
+
+    view = TimeScale(Browser(), timeline, {"n1": True}, [old]).view((), 0, print)
+
+    assert ("old leader" in view.text) == is_listed
+
+
 def test_the_legend_has_the_colour_of_a_lost_election():
     timeline = open_traces([str(LOGS[0])]).timeline
     lost = Period("lost", "n1", timeline.end_us, timeline.end_us, 412)

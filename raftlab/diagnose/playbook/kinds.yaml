@@ -208,6 +208,7 @@ disk-error:
   headline: ["{?full}{node}'s disk was full.", "{node} could not write to its disk."]
   together: "{nodes} could not write to their disks."
   effect: &can-be-fatal
+    - "{node} stops at {ends.time}, and restarts at {back.time}."
     - "{?no_reserve}{node} stops at {ends.time}. If one more node fails, nobody can write."
     - "{?ends}The files show this at {time}. {node} stops at {ends.time}."
   steps: {first: *logs, last: &again-or-stops ["{?last.fatal}{last} stops with this message: `{last.text}`.", &again "{last} logs this problem again. At least {count} lines show it."], new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
@@ -309,7 +310,7 @@ certificate-expired:
   effect: &refuse
     - "{?is_shut_out}{node} is cut off from the other nodes. If one more node fails, nobody can write."
     - "{?start}The files show this at {time}."
-    - "This problem affects new connections. Connections that are already open can still work."
+    - "This problem affects new connections."
   steps: &tls-steps
     first: "{first} refuses {peer}'s certificate: `{error}`."
     start: *restarts
@@ -785,8 +786,8 @@ updated-address:
   unless: [node]
   headline: "Somebody changed the address of {node} to {new_url}. {others} could not reach this address."
   effect:
-    - "{?is_last_update}The address changes at {update.time}. The files show no later change of this address. Connections that are already open can still work."
-    - "The address changes at {update.time}. Connections that are already open can still work."
+    - "{?is_last_update}The address changes at {update.time}. The files show no later change of this address."
+    - "The address changes at {update.time}."
   steps:
     update: "The cluster stores the new address of {node}."
     first: &no-connection ["{?was_open}{first} gets no data from {node}: `{error}`.", "{first} can't connect to {node}: `{error}`.", "{first} gets no answer from {node}."]
@@ -991,7 +992,7 @@ unused-address:
   each: sign
   when: [has_unused_port]
   headline: "Somebody changed the address of {node} to {new_url}. raftlab found no sign that {node} listens there."
-  effect: "{node}'s log file also shows the address {old_url}. If the new address is wrong, other nodes can't open new connections to {node}. Connections that are already open can still work."
+  effect: "{node}'s log file also shows the address {old_url}. If the new address is wrong, other nodes can't open new connections to {node}."
   steps: {first: "The cluster stores the new address of {node}."}
 local-address:
   about: cluster

@@ -113,6 +113,11 @@ class TimeScale:
     def _has(self, from_us: int, to_us: int) -> bool:
         return self._start_us <= to_us and from_us <= self._start_us + self._length_us
 
+    def _is_visible(self, period: Period) -> bool:
+        if period.kind == "old":  # This period only makes the end of a leader's bar pale, so it needs some width.
+            return self._x(period.to_us) - self._x(period.from_us) >= _SMALLEST_MARK
+        return self._has(period.from_us, period.to_us)
+
     def view(self, steps: Sequence[Step], position: int, go: Callable[[int], None]) -> Element:
         """Return the time scale, scrolled to the event at `position`. A click calls `go` with the nearest event."""
         now_us = self._timeline.time_of(position)
@@ -184,7 +189,7 @@ class TimeScale:
             places = {
                 (it.kind, it.node, self._x(it.from_us) // 8, self._x(it.to_us) // 8): it
                 for it in self._periods
-                if self._has(it.from_us, it.to_us)
+                if self._is_visible(it)
             }
             self._drawn = key, list(places.values())
         return self._drawn[1]

@@ -1,0 +1,39 @@
+"""The warning about one more failure must be true at the end of the files."""
+
+from pathlib import Path
+
+import pytest
+
+from raftlab.diagnose import as_text
+from tests.diagnose.test_outages import diagnosed
+from tests.diagnose.test_short_outages import write_logs
+
+FULL = "healthy; 20 c fails write wal: no space left on device"
+BACK = "30 c starts 2; 31 c follows a 2"
+REFUSED = "healthy; 20 ab gets-error c x509: certificate signed by unknown authority"
+ASKS = "; ".join(f"{at} c pre-asks 2" for at in (21, 23, 25, 27))
+
+
+@pytest.mark.parametrize(
+    ("outage", "warns"),
+    [
+        (f"{FULL}; 40 a connects b", True),
+        (f"{FULL}; {BACK}", False),
+        (f"{FULL}; 40 ab voters 10 11 12 13 14", False),
+        (f"{FULL}; 40 ab has-learner 13", False),
+        (f"{FULL}; 40 ab stops", False),
+        (f"{FULL}; 30 b starts 0; 40 a connects b", False),
+        (f"{REFUSED}; {ASKS}", True),
+        (f"{REFUSED}; {ASKS}; 28 ab has-learner 13", False),
+    ],
+)
+def test_the_warning_fits_the_end_of_the_files(outage: str, warns: bool, tmp_path: Path) -> None:
+    write_logs(outage, tmp_path / "logs")
+
+    assert ("If one more node fails" in as_text(diagnosed(tmp_path / "logs"), 500)) == warns
+
+
+def test_the_answer_names_the_restart_after_a_disk_error(tmp_path: Path) -> None:
+    write_logs(f"{FULL}; {BACK}", tmp_path / "logs")
+
+    assert diagnosed(tmp_path / "logs").findings[0].effect == "c stops at 02:00:20, and restarts at 02:00:30."
