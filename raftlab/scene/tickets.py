@@ -99,7 +99,7 @@ def draw_tickets(picture: Picture, theme: Theme) -> list[Shape]:
     widths = {it: width_of(labels[it], _SIZE, bold=True) + 36 for it in tickets}
     while tickets and _LEFT + width_of(title, _SIZE) + sum(widths[it] + 12 for it in tickets) > WIDE.right:
         del tickets[0]
-        title = tr("Sold tickets: {count} +", count=len(labels) - len(tickets))
+        title = tr("Sold tickets: {count} earlier +", count=len(labels) - len(tickets))
     found: list[Shape] = [Text("tickets", 1, _LEFT, _TOP + 34, title, _SIZE, theme.muted)]
     x = _LEFT + width_of(title, _SIZE) + 12
     for it in tickets:

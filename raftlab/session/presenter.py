@@ -55,7 +55,9 @@ _WATCHING_KEYS: Final = (("PageDown", tr("go on")), *_LAST_KEYS)
 _SAFE_ENDING: Final = ("w", tr("show the safe ending: the leader adds a new entry"))
 _FREE_SEATS: Final = "zvutsrqpnmkjhgfedcba"
 """The teacher buys these seats with the key `w`. The lecture's own buyers want the seats w, x and y."""
-_NODE_FIRST: Final = tr("Press a node's number first. Then c crashes the node, r restarts it, and / cuts it off.")
+_NODE_FIRST: Final = tr(
+    "Press a node's number first. Then c crashes the node, r restarts it, z pauses it, and / cuts it off."
+)
 _ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the network.")
 
 
@@ -399,6 +401,8 @@ class Presenter:
     def _finish_step(self) -> None:
         if self.player.finish_step():
             self._skipped = self.player.scene().sentence.replace("`", "")
+            if self.player.show.beats[self.player.beat].facts.get("with_older"):
+                self._skipped = sentences(self._skipped, tr("All entries before it are committed, too."))
 
     def _node_keys(self, name: str) -> tuple[Key, ...]:
         node = self.player.state().nodes[name]

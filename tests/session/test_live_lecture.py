@@ -332,6 +332,12 @@ def test_an_action_cannot_take_back_a_majority_that_the_bar_has_shown(keys: str,
     assert it.view().message.startswith(f"Just before that: {result}")
 
 
+def test_a_skipped_commit_mentions_the_older_entries_that_it_commits() -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, *"1cnnn4cnnnn2c")
+    assert it.view().message == "Just before that: n3 commits Dan's entry. All entries before it are committed, too."
+
+
 def test_the_caption_names_a_buyer_whose_entry_joins_the_teachers_entry() -> None:
     it = at_first("crash-any-node", "own")
     press(it, *"1cnnwn/Lw")
@@ -810,7 +816,7 @@ def test_the_caption_says_why_ann_has_no_ticket_after_your_entry_commits_hers() 
 
 
 def test_the_nodes_whose_copies_make_an_entry_safe_are_not_pale() -> None:
-    assert not any(row.is_dim for row in scene_of(acted(3, 5, "")).after.rows)
+    assert not any(row.is_dim for row in scene_of(acted(3, 6, "")).after.rows)
 
 
 @pytest.mark.parametrize("keys", [["end"], ["pagedown", "end"]])

@@ -256,16 +256,16 @@ w: one 0
 .: black
 escape: one 0
 ?: one 0 1-3 c r w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
-Then c crashes the node, r restarts it, and / cuts it off.
+Then c crashes the node, r restarts it, z pauses it, and / cuts it off.
 x: one 0 The network isn't cut.
 h: one 0 1-3 c r w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
-Then c crashes the node, r restarts it, and / cuts it off.
+Then c crashes the node, r restarts it, z pauses it, and / cuts it off.
 home: one 0
 ?: one 0 1-3 c r w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
-Then c crashes the node, r restarts it, and / cuts it off.
+Then c crashes the node, r restarts it, z pauses it, and / cuts it off.
 ?: one 0
 ?: one 0 1-3 c r w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
-Then c crashes the node, r restarts it, and / cuts it off.
+Then c crashes the node, r restarts it, z pauses it, and / cuts it off.
 escape: one 0
 s: '': [One] Two
 right: '': One [Two]
