@@ -31,5 +31,5 @@ def facts(events: Sequence[e.Event], logs: Mapping[str, Log]) -> str:
             term=wins[-1].term,
         ),
         tr("The highest commit index is {index}.", index=commit) if commit else tr("raftlab sees no committed entry."),
-        tr("At the end, the last index of the log is {indexes}.", indexes=listed(ends)),
+        tr("At the end, the logs have these last indexes: {indexes}.", indexes=listed(ends)),
     )
