@@ -80,7 +80,7 @@ def _mention_unread(opened: Opened) -> None:
     for file in opened.files:
         from raftlab.importers.registry import STILL_PACKED  # A raftlab trace opens faster without the importers.
 
-        for reason in file.skipped.keys() & STILL_PACKED:
+        for reason in sorted(file.skipped.keys() & STILL_PACKED):
             say(tr("note: raftlab skips {file} ({reason})", file=file.file, reason=shown(reason)), err=True)
         if unread := [skipped_lines(it, file.skipped[it]) for it in (UNKNOWN_FORM, NO_TIME) if it in file.skipped]:
             say(

@@ -53,3 +53,10 @@ def test_a_leader_of_another_cluster_fills_the_time_without_a_leader(tmp_path: P
     write_logs("healthy; 10 b leads 3; 12 b gives-up 3; 20 b leads 4; 30 a hands-over c", tmp_path / "logs")
 
     assert "no leader" not in diagnosed(tmp_path / "logs").remarks
+
+
+def test_a_new_empty_cluster_has_an_exact_time() -> None:
+    found = diagnosed(OUTAGES / "emptymajority-35").findings[0]
+
+    assert "formed a new, empty cluster" in found.headline
+    assert not found.can_be_earlier

@@ -82,7 +82,7 @@ empty-majority:
   when: [empty_nodes_elect]
   headline:
     - "{nodes} started with another data directory than before, and formed a new, empty cluster.{?moved}"
-    - "{nodes} probably lost their data and formed a new, empty cluster.{?unseen}"
+    - "{nodes} probably lost their data and formed a new, empty cluster.{?without_file}"
     - "{nodes} lost <nodes:its|their> data and formed a new, empty cluster."
   effect: ["From {time} on, the cluster lacked the old keys. Perhaps these keys are still on {rest}.", "From {time} on, the cluster lacked the old keys."]
   steps:

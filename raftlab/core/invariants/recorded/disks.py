@@ -158,7 +158,7 @@ class Disks:
                 return state.term > 1
         if killed_us is None and state.vote is None and state.log is state.previous.log:
             return True  # A killed process can still get a late answer with a higher term. Its disk is gone by then.
-        while_killed = 0 < (killed_us or restart.at_us) - state.at_us < _KILL_US
+        while_killed = 0 < (restart.at_us if killed_us is None else killed_us) - state.at_us < _KILL_US
         # A leader is allowed to send entries before they are on its own disk (dissertation 10.2.1).
         return while_killed or state.role is LEADER or _saved(state) == _saved(state.previous)
 
