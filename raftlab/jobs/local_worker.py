@@ -12,11 +12,11 @@ import selectors
 import signal
 import time
 from collections import deque
-from concurrent.futures import BrokenExecutor, Executor, Future
+from concurrent.futures import BrokenExecutor, Executor, Future, ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
 from multiprocessing import get_context, resource_tracker
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, BinaryIO, Final
 
 from raftlab.signals import ENDING_SIGNALS, end_with_parent
 
@@ -129,11 +129,15 @@ def _work(tasks: Connection, answers: Connection) -> None:
         open(tasks.fileno(), "rb") as reader,
         open(answers.fileno(), "wb") as writer,
     ):
+        sender = ThreadPoolExecutor(1)  # An answer can be larger than the pipe. We go on while the thread waits.
         while True:
-            data = _answer(pickle.load(reader))
-            writer.writelines((len(data).to_bytes(_LENGTH_BYTES), data))
-            writer.flush()
+            sender.submit(_send, writer, _answer(pickle.load(reader)))
     os._exit(1)  # The main process has ended.
+
+
+def _send(writer: BinaryIO, data: bytes) -> None:
+    writer.write(len(data).to_bytes(_LENGTH_BYTES) + data)
+    writer.flush()
 
 
 def _answer(task: Callable[[], Any]) -> bytes:
