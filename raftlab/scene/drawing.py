@@ -260,8 +260,8 @@ class Painting:
         self.has_pills = self.row_height < (65 if picture.without_terms else 100)
         has_terms = not picture.without_terms and places.columns <= COLUMNS
         self.cell_height = min(90.0 if has_terms else 80.0, self.row_height * 0.66)
-        if has_terms and len(picture.cuts) > 1 and not self.has_pills:
-            # A second partition must not change the entries' look.
+        if has_terms and not self.has_pills:
+            # A partition must not change the entries' look.
             self.cell_height = max(self.cell_height, _WITH_BAND)
         self.gap = self.row_height - self.cell_height  # This much room is free between two logs.
 
@@ -283,6 +283,7 @@ class Painting:
                 found.append(Text("cut words", 1, right, y + 13, tr("no connection"), 36, self.theme.bad, "end"))
                 right -= width_of(tr("no connection"), 36) + 20
             found.append(Path(f"cut {place}", 1, (left, y, right, y), self.theme.bad, 5, DASHED))
+        found += [self._broken_link(*it) for it in self.picture.broken]
         found += self._rival_requests() + self._arrows()
         for row in self.picture.rows:
             found += self._row(row)
@@ -420,6 +421,14 @@ class Painting:
         found += self._node(row, self.x(row), y, self.size(row))
         found = found if opacity == 1 else self._faded(found, opacity)
         return found + self._time_left(row, y)
+
+    def _broken_link(self, one: str, other: str) -> Path:
+        """Draw a red dashed curve between two nodes. The farther apart they are, the wider it bends."""
+        (x1, out1), (x2, out2) = self._door(self.rows[one]), self._door(self.rows[other])
+        y1, y2 = self.y[one], self.y[other]
+        bend = abs(x2 - x1) / 2 if out1 != out2 else min(abs(y2 - y1) * 0.6, x1 if out1 < 0 else 160)
+        way = (x1, y1, x1 + out1 * bend, y1, x2 + out2 * bend, y2, x2, y2)
+        return Path(f"broken {one} {other}", 1, _points(way), self.theme.bad, 5, DASHED)
 
     def _arrows(self) -> list[Shape]:
         """Draw the vote requests and their answers. Each voter gets a label, if there is room for it."""

@@ -1,7 +1,8 @@
-"""Add the details that a lesson about logs needs: the check in an AppendEntries, and each node's commit index."""
+"""Add the details that some lessons need: the check in an AppendEntries, commit indices, and broken links."""
 
 from __future__ import annotations
 
+from itertools import combinations
 from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
@@ -56,5 +57,21 @@ def with_commit_indices(act: Act, beat: Beat, timeline: Timeline) -> Act:
         return replace(
             picture, rows=tuple(replace(it, commit_index=nodes[it.name].commit_index) for it in picture.rows)
         )
+
+    return replace(act, start=marked(act.start), end=marked(act.end))
+
+
+def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Return the animation with the broken links inside each part of the network.
+
+    A single leader or candidate already shows its own broken links. Beside a bar, the messages need the room.
+    """
+
+    def marked(picture: Picture) -> Picture:
+        if picture.bars or sum(it.role != "follower" for it in picture.rows) == 1:
+            return picture
+        is_cut, side = timeline.state(picture.position).is_cut, picture.sides()
+        links = ((one, other) for one, other in combinations(side, 2) if side[one] == side[other])
+        return replace(picture, broken=tuple(it for it in links if is_cut(*it) or is_cut(*reversed(it))))
 
     return replace(act, start=marked(act.start), end=marked(act.end))

@@ -212,6 +212,7 @@ class Picture(Struct, frozen=True):
             A node with such a name gets a plain frame around its last entry, because an election compares it.
         frames: Each pair is a label and the nodes that its frame encloses.
         deleted: Each pair is a node and an entry that this node has just deleted.
+        broken: The link between each pair of nodes is broken, and nothing else in the picture shows this.
         check: This check appears at the entry that the follower compares.
         waiting: These clients wait for an answer or have got it, although the beat isn't about them.
         tickets: In a lecture, the cluster has confirmed these commands to their buyers.
@@ -238,6 +239,7 @@ class Picture(Struct, frozen=True):
     marked: tuple[str, ...] = ()
     frames: tuple[tuple[str, tuple[str, ...]], ...] = ()
     deleted: tuple[tuple[str, Cell], ...] = ()
+    broken: tuple[tuple[str, str], ...] = ()
     check: Check | None = None
     waiting: tuple[Client, ...] = ()
     tickets: tuple[str, ...] = ()

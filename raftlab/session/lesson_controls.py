@@ -12,6 +12,7 @@ from raftlab.language import sentences, tr, tr_as
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
 from raftlab.tutor.exam import where_to_learn
+from raftlab.tutor.lesson import Give
 from raftlab.tutor.library import open_lesson
 from raftlab.tutor.progress import Progress
 from raftlab.view.command_words import describe_command
@@ -125,6 +126,10 @@ class LessonControls:
             return ""
         if self.show.stands_still:
             return tr("The task isn't finished yet. The simulation waits. Act now, or press `space` to watch.")
+        step = self.play.step
+        needs_entry = any(isinstance(it, Give) and isinstance(it.command, Propose) for it in step.solution)
+        if needs_entry and "propose" in step.tested_by and self.play.session.state().leader() is not None:
+            return tr("It is your turn. When you are ready, test the cluster: send an entry to the leader.")
         return tr("It is your turn. The simulation waits until you act or press `space`.")
 
     def reply(self) -> tuple[bool, str, str, str] | None:
@@ -258,8 +263,10 @@ class LessonControls:
 
     def _rest(self) -> None:
         """Show a still picture. A step's text describes its start, so say if the picture shows its end instead."""
-        has_ended = self.play.verdict is not None and self.play.step.goal is not None
-        self.show.rest(tr("The picture shows the end of this step.") if has_ended else "")
+        if self.play.verdict is not None and self.play.step.goal is not None:
+            self.show.show_end(tr("The picture shows the end of this step."))
+        else:
+            self.show.rest()
 
     # -- answering and acting -------------------------------------------------------------------------------------
 

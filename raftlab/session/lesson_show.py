@@ -18,7 +18,7 @@ from raftlab.core.scenario import StoryLine
 from raftlab.documents.commands import word_of
 from raftlab.language import sentences, tr
 from raftlab.scene.acts import look_of
-from raftlab.scene.log_details import check_in, with_check, with_commit_indices
+from raftlab.scene.log_details import check_in, with_broken_links, with_check, with_commit_indices
 from raftlab.scene.reach import runs
 from raftlab.scene.scene import Flying, Show
 from raftlab.scene.sheet import Box
@@ -224,6 +224,8 @@ class LessonShow:
             show.hide_terms(explains_ring=not self._has_explained_ring)
         if any(it.kind == "commits" for it in self.play.step.tables):
             show.add_detail(with_commit_indices)
+        elif any(it.kind == "hears" for it in self.play.step.tables):
+            show.add_detail(with_broken_links)
         elif self.play.lesson.shows_checks:
             show.add_detail(with_check)
 
@@ -249,6 +251,15 @@ class LessonShow:
         """Show again what has happened since the step began. The clusters and the verdict don't change."""
         self._from, self._since_us = self.play.start
         self._tell(0)
+
+    def show_end(self, reason: str) -> None:
+        """Show the last picture of a step that has ended. `reason` is the caption's second line."""
+        self.rest(reason)
+        if not self.play.allowed:  # The explanation speaks of the last beat, for example of its votes.
+            self.replay()
+            self.finish()
+            for player in self.players:
+                player.show.beats[player.beat].reason = reason
 
     def solve(self) -> None:
         """Show the step's solution."""

@@ -21,6 +21,7 @@ from raftlab.scene.places import WIDE, fitted
 from raftlab.scene.shapes import SOLID, Box, Circle, Text
 from raftlab.scene.story import status
 from raftlab.session.actions import next_value
+from raftlab.session.lesson_controls import LessonControls
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
 from raftlab.tutor import Progress
@@ -653,3 +654,52 @@ def test_only_one_node_asks_for_votes_after_a_cut_that_makes_two_leaders(side: t
 
     assert show.play.passed
     assert len(show.play.session.lanes[0].timeline.postings("BecameCandidate")) == 2  # n1 and the new leader
+
+
+def test_after_going_back_the_picture_still_has_the_deleted_entries() -> None:
+    controls = LessonControls(at("log-replication", 7).play, lambda: None)
+
+    controls.back()
+
+    assert [cell.text for _, cell in controls.show.players[0].scene().after.deleted] == ["y=3", "y=4"]
+
+
+def test_a_task_that_needs_a_test_asks_for_an_entry() -> None:
+    controls = LessonControls(at("quorum-math", 4).play, lambda: None)
+
+    for command in Crash("n5"), Partition((("n1", "n2"), ("n3", "n4", "n5"))):
+        controls.give(command)
+        controls.show.finish()
+
+    assert "send an entry to the leader" in controls.remark
+
+
+def test_one_refused_request_does_not_end_the_repair_of_a_log() -> None:
+    play = at("log-replication", 8).play
+
+    for node in ("n3", "n2"):
+        play.do(Propose("x=3", node))
+        play.let_pass(1_000_000)
+
+    assert play.passed
+
+
+@pytest.mark.parametrize(
+    ("step", "links"), [(2, {"n1 n3"}), (8, {"n1 n2", "n1 n3", "n1 n4", "n2 n3", "n2 n4", "n3 n4"}), (9, {"n3 n4"})]
+)
+def test_broken_links_are_drawn_without_a_single_leader_too(step: int, links: set[str]) -> None:
+    shapes = Drawing(DARK).nodes(at("partial-partitions", step).players[0].scene()).still
+
+    assert {it.key.removeprefix("broken ") for it in shapes if it.key.startswith("broken ")} == links
+
+
+def test_a_partition_does_not_change_the_look_of_the_entries() -> None:
+    for player in at("partition-recovery", 7).players:
+        picture = player.scene().after
+        places = fitted(picture, is_narrow=True, is_still=True, is_tall=True)
+
+        assert "term 1" in [it.text for it in Painting(DARK, picture, picture, places).shapes() if isinstance(it, Text)]
+
+
+def test_the_task_about_timeouts_ends_with_the_votes_of_the_winner() -> None:
+    assert [bar.label for bar in last_scenes("split-votes", 5)[0].after.bars] == ["3 of 5 votes"]

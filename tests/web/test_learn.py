@@ -163,7 +163,7 @@ def test_a_screen_reader_hears_of_ballots_in_paxos():
 
 def test_the_timers_agree_with_the_text_of_the_task():
     rows = at("split-votes", "own-range").host.page._show.tables()
-    assert rows[0][1].text.count(": 50 ms") == 5
+    assert rows[0][1].text.count(": 300 ms") == 5
 
 
 def test_a_lesson_has_a_legend_for_its_picture():
