@@ -36,6 +36,7 @@ class LectureScene(Struct, frozen=True):
 
     `without` names a rule that the lecturer can turn off, to show why Raft needs it.
     `beats_without` has the beats of the run without this rule. If it is empty, raftlab chooses the beats.
+    `only` is "long" or "extra". It is empty if all versions of the lecture show the scene.
     """
 
     title: str
@@ -47,8 +48,7 @@ class LectureScene(Struct, frozen=True):
     notes: str = ""
     without: str = ""
     beats_without: tuple[StoryLine, ...] = ()
-    only_long: bool = False
-    is_extra: bool = False
+    only: str = ""
     is_live: bool = False
     hide: tuple[str, ...] = ()
     cuts: tuple[tuple[str, range], ...] = ()
@@ -85,14 +85,12 @@ def _scene(item: Reader) -> LectureScene:
         key: fields[key].text() for key in ("title", "scenario", "trace", "rule", "notes", "without") if key in fields
     }
     words |= {key: tr(text) for key, text in words.items() if key in ("title", "rule", "notes")}
-    only = fields["only"].choice(("long", "extra")) if "only" in fields else ""
     return LectureScene(
         **{"title": "", **words},
         beats=read_story(fields["beats"], is_lecture=True) if "beats" in fields else (),
         beats_without=read_story(fields["beats_without"], is_lecture=True) if "beats_without" in fields else (),
         minutes=fields["minutes"].number() if "minutes" in fields else 0,
-        only_long=bool(only),
-        is_extra=only == "extra",
+        only=fields["only"].choice(("long", "extra")) if "only" in fields else "",
         is_live="live" in fields and fields["live"].boolean(),
         hide=fields["hide"].texts() if "hide" in fields else (),
         cuts=tuple(map(_cut, fields["cuts"].items())) if "cuts" in fields else (),

@@ -33,7 +33,6 @@ from raftlab.scene.picture import (
     snapshot_text,
 )
 from raftlab.scene.reach import config_of, enough, groups, own_copy, reached, runs, share_of
-from raftlab.scene.story.lines import WRITTEN
 from raftlab.scene.story.words import is_person
 from raftlab.view.quorum import configuration, is_quorum, voters_of
 
@@ -350,7 +349,7 @@ class Director:
         node, yes = facts["node"], tuple(facts["voters"])
         bars = _bars(cluster, node, yes, facts["term"], "votes") if facts.get("yes") is not UNKNOWN else ()
         # If the author's caption names another candidate, people must be able to compare the votes.
-        named = re.findall(r"[a-z]+\d+", beat.reason) if beat.weight == WRITTEN else ()
+        named = re.findall(r"[a-z]+\d+", beat.reason) if "is_written" in beat.facts else ()
         others = (it for it in cluster.nodes.values() if it.name != node and it.name in named)
         rivals = [it for it in others if it.role is CANDIDATE and it.current_term == facts["term"]]
         for rival in rivals:

@@ -45,7 +45,7 @@ _LINE: Final = 108
 _LEAST_STEP: Final = 84
 """An option at the left of the picture needs this height, including the gap below it."""
 _SMALLEST: Final = 36
-"""Labels normally have at least this font size. Terms and column numbers can be smaller."""
+"""Labels normally have at least this font size. The terms of entries and column numbers can be smaller."""
 _BAND: Final = 36
 """The stripe that names an entry's term has this height."""
 _WITH_BAND: Final = 78
@@ -736,14 +736,14 @@ class Painting:
         size = max(34.0, radius * 0.8)
         found: list[Shape] = [disc, _label(f"{key} name", x, y + size * 0.35, name, size, ink)]
         found += self._ring(row, x, y, radius)
-        dot, bx, by = max(19.0, radius * 0.37), x + radius * 0.8, y + radius * 0.74
-        if (digits := len(_number(row.term))) > 2:  # A long term needs a wider shape.
-            width = 19 * digits + 16
+        dot, bx, by = 24.0, x + radius * 0.8 + 4, y + radius * 0.74
+        if (digits := len(_number(row.term))) > 1:  # A long term needs a wider shape.
+            width = 23 * digits + 14
             found.append(Box(f"{key} wide dot", 1, bx - dot, by - dot, width, 2 * dot, dot, theme.ground, rim, 3))
             bx += width / 2 - dot
         else:
             found.append(Circle(f"{key} dot", 1, bx, by, dot, theme.ground, rim, 3))
-        found.append(_label(f"{key} term", bx, by + 11, _number(row.term), 30, theme.muted if crashed else theme.ink))
+        found.append(_label(f"{key} term", bx, by + 13, _number(row.term), 38, theme.muted if crashed else theme.ink))
         return found + self._badge(row, x + radius * 0.74, y - radius * 0.7, radius * 0.35)
 
     def _ring(self, row: Row, x: float, y: float, radius: float) -> list[Shape]:

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 PLACES: Final = 6
 """One page of the list shows this many scenes."""
-_KEYS_IN_LINE: Final = 6
+_KEYS_IN_LINE: Final = 7
 """The last line of hints has at most this many keys. The other keys go into a line above it."""
 
 Key = tuple[str, str]
@@ -121,7 +121,7 @@ class Hall:
     def _rule_frame(self) -> list[Shape]:
         """Draw a golden frame with a title around the sentence."""
         return [
-            Box("title frame", 1, 44, 10, 1832, 126, 18, self.theme.lit, self.theme.gold, 4),
+            Box("title frame", 1, 44, 10, 1852, 126, 18, self.theme.lit, self.theme.gold, 4),
             Text("title", 1, 72, 52, tr("Remember this rule"), 34, self.theme.gold, bold=True),
         ]
 
@@ -139,7 +139,7 @@ class Hall:
     def _key_line(self, keys: tuple[Key, ...], x: float, y: float) -> list[Shape]:
         theme, found = self.theme, list[Shape]()
         widths = [max(52, width_of(key, 36, bold=True) + 32) for key, _ in keys]
-        needed = sum(widths) + sum(width_of(words, 38) + 56 for _, words in keys)
+        needed = sum(widths) + sum(width_of(words, 38) + 46 for _, words in keys)
         scale = min(1, (1920 - x) / max(1, needed))  # Many hints get smaller, so that all of them fit.
         for (key, words), whole in zip(keys, widths, strict=True):
             width = whole * scale
@@ -148,7 +148,7 @@ class Hall:
                 Text(f"key {key} text", 1, x + width / 2, y + 41, key, 36 * scale, theme.ink, "middle", bold=True),
                 Text(f"key {key} words", 1, x + width + 16 * scale, y + 42, words, 38 * scale, theme.ink),
             ]
-            x += width + (width_of(words, 38) + 56) * scale
+            x += width + (width_of(words, 38) + 46) * scale
         return found
 
     def _cut(self, view: View, scene: Scene, place: int) -> Frame:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from bisect import bisect_right
 from itertools import pairwise, permutations
+from math import inf
 from typing import TYPE_CHECKING, Final, Protocol
 
 from msgspec import Struct
@@ -329,10 +330,17 @@ class Stage:
     """Keeps what all pictures of one run share: the order of the rows, the number of columns, and the commits.
 
     With `is_steady`, the logs move sideways only if the picture can't show the important entry otherwise.
+    With `rows_return`, the rows return to their normal order when the last partition is repaired.
     """
 
     def __init__(
-        self, timeline: Timeline, commits: Knowledge, order: Sequence[str] = (), *, is_steady: bool = False
+        self,
+        timeline: Timeline,
+        commits: Knowledge,
+        order: Sequence[str] = (),
+        *,
+        is_steady: bool = False,
+        rows_return: bool = False,
     ) -> None:
         self.timeline = timeline
         self._is_steady = is_steady
@@ -341,7 +349,9 @@ class Stage:
         # So we dim no node, and use each node's own commit index.
         self.is_recording = timeline.header.source == OWN_RAFT
         self.end = timeline.state(len(timeline) - 1)
-        self.order = order or _row_order(timeline, self.end)
+        partitions = _partitions(timeline, forgets_repaired=rows_return)
+        self.order = order or side_by_side(list(self.end.nodes), list(partitions.values()))
+        self._rows_return_after = max(partitions, default=0) if rows_return else inf
         self._short = ShortCommands(timeline)
         self.longest = _longest(self.end, self._short)
         start = timeline.state(timeline.index_at(timeline.time_of(0)))
@@ -355,7 +365,8 @@ class Stage:
         top = max(top, self._last_won_term(position))
         asking = (node for node in cluster.nodes.values() if node.role is CANDIDATE and node.status is UP)
         newest = max((node.current_term for node in asking if node.current_term is not UNKNOWN), default=0)
-        present = [name for name in self.order if name in members(cluster)]
+        is_repaired = position > self._rows_return_after and len(sides(cluster)) == 1
+        present = [name for name in (self.end.nodes if is_repaired else self.order) if name in members(cluster)]
         rows = tuple(self._row(cluster, cluster.nodes[name], top, newest, position, columns) for name in present)
         forward = [row.name for role in ("leader", "candidate") for row in rows if row.role == role]
         cut = {
@@ -512,14 +523,19 @@ def short_name(name: str) -> str:
     return name if len(name) <= 3 else name[0].upper() + "".join(it for it in name[-2:] if it.isdecimal())
 
 
-def _row_order(timeline: Timeline, end: Cluster) -> list[str]:
-    """Return the nodes of a run in the order in which they are drawn."""
-    groups = []
+def _partitions(timeline: Timeline, *, forgets_repaired: bool) -> dict[int, list[list[str]]]:
+    """Return the position and the sides of each partition in a run.
+
+    With `forgets_repaired`, a partition of a whole network replaces all earlier partitions.
+    """
+    found: dict[int, list[list[str]]] = {}
     for position in timeline.postings("CommandGiven"):
         event = timeline.event(position)
         if isinstance(event, e.CommandGiven) and isinstance(event.command, Partition):
-            groups.append(sides(timeline.state(timeline.index_at(event.at_us))))
-    return side_by_side(list(end.nodes), groups)
+            if forgets_repaired and found and len(sides(timeline.state(position - 1))) == 1:
+                found.clear()
+            found[position] = sides(timeline.state(timeline.index_at(event.at_us)))
+    return found
 
 
 def side_by_side(names: list[str], groups: Sequence[list[list[str]]]) -> list[str]:

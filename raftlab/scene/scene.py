@@ -135,7 +135,8 @@ class Show:
         self._own_reasons = {tr(line.why) for line in lines if line.why}
         self.is_lecture, self._follows_action = is_lecture, start > 0
         self.beats = list(beats) or story.beats
-        self._director = Director(Stage(timeline, story.commits, is_steady=is_lecture))
+        stage = Stage(timeline, story.commits, is_steady=is_lecture, rows_return=is_lecture and self._follows_action)
+        self._director = Director(stage)
         self._sales = sales_in(timeline) if is_lecture else []
         self._groups = voter_groups(timeline) if is_lecture and not hidden else {}
         if timeline.header.is_simulation:
@@ -502,7 +503,7 @@ class Show:
                     pictures, change = (earlier, picture), ease((at - time) / CHANGE_MS)
                 earlier = picture
         sentence, question, reason = beat.caption, beat.question, beat.reason
-        if at < self.moving_ms(number) - CHANGE_MS:
+        if at < self.moving_ms(number):
             # The reason would name a number of votes or confirmations that the bar doesn't show yet.
             is_counting = any(it.kind == "vote" for it in act.flights)
             if is_counting or self.lead_in(number) or beat.facts.get("reason_waits"):

@@ -90,7 +90,7 @@ def _late_sales(timeline: Timeline) -> list[Sale]:
 
 
 def draw_tickets(picture: Picture, theme: Theme) -> list[Shape]:
-    """Draw the sold tickets in a line below the logs. If they don't all fit, count the oldest ones."""
+    """Draw the sold tickets in a line below the logs. If they don't all fit, leave out the oldest ones."""
     labels = {it: tr("{person}: not collected", person=buyer_of(it)) for it in picture.uncollected}
     labels |= {it: _label(it) for it in picture.tickets}
     if not labels:
@@ -99,7 +99,7 @@ def draw_tickets(picture: Picture, theme: Theme) -> list[Shape]:
     widths = {it: width_of(labels[it], _SIZE, bold=True) + 36 for it in tickets}
     while tickets and _LEFT + width_of(title, _SIZE) + sum(widths[it] + 12 for it in tickets) > WIDE.right:
         del tickets[0]
-        title = tr("Sold tickets: {count} earlier +", count=len(labels) - len(tickets))
+        title = tr("{count} sold tickets, including:", count=len(labels))
     found: list[Shape] = [Text("tickets", 1, _LEFT, _TOP + 34, title, _SIZE, theme.muted)]
     x = _LEFT + width_of(title, _SIZE) + 12
     for it in tickets:

@@ -122,7 +122,7 @@ def lecture_parts(path: Path, *, short: bool = False) -> list[Part]:
         ScenarioError: the lecture's file has mistakes.
     """
     lecture = read_lecture(read_text_file(path, ScenarioError), path.name)
-    parts = [_scene(scene, path.parent) for scene in lecture.scenes if not (short and scene.only_long)]
+    parts = [_scene(scene, path.parent) for scene in lecture.scenes if not (short and scene.only)]
     return [replace(it, lecture=(lecture.title, lecture.about)) for it in parts]
 
 
@@ -155,7 +155,7 @@ def _scene(scene: LectureScene, folder: Path) -> Part:
     )
     return Part(
         scene.scenario or scene.trace, scene.title, begin, scene.rule, scene.notes, without, is_live=scene.is_live,
-        minutes=scene.minutes, is_extra=scene.is_extra,
+        minutes=scene.minutes, is_extra=scene.only == "extra",
     )  # fmt: skip
 
 

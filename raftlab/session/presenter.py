@@ -33,10 +33,12 @@ if TYPE_CHECKING:
 NEXT: Final = ("pagedown", "right", "space", "enter", "down", "n")
 BACK: Final = ("pageup", "left", "up", "backspace", "p")
 BLACK: Final = ("b", ".")
+_WRITE: Final = ("w", tr("write"))
 KEYS: Final[tuple[Key, ...]] = (
     ("c", tr("crash")),
     ("r", tr("restart")),
-    ("w", tr("write")),
+    ("z", tr("pause")),
+    _WRITE,
     ("/", tr_as("action", "cut")),
     ("x", tr("repair")),
     ("u", tr("undo")),
@@ -145,6 +147,11 @@ class Presenter:
         return next((part for part in self.parts if part.without is self.part), None)
 
     @property
+    def _shows_live_rule(self) -> bool:
+        """Return whether the scene's rule follows the teacher's actions. The students have just seen its effect."""
+        return self._leaving and self.part.is_live and bool(self.part.rule) and not self._rule_waits
+
+    @property
     def is_listing(self) -> bool:
         """Return whether the list of scenes is open. There, F5 shows the chosen scene and doesn't change the screen."""
         return self._listing
@@ -165,6 +172,9 @@ class Presenter:
         """Handle a key: one of `NEXT` or `BACK`, "escape", "home", "end", "f5", or a character."""
         if self._helping and key in ("escape", "?", "h"):
             self._helping = False
+            return
+        if self._shows_live_rule and key in BACK:
+            self._leaving = False  # The rule is no beat of the player, so the player must not go back.
             return
         self._message, self._helping, self._is_back = "", False, False
         self._leaving = self._leaving and key in NEXT
@@ -249,7 +259,7 @@ class Presenter:
         if self.shows_rules or self.player.next():
             return
         if self.player.has_acted and not self._leaving:
-            self._leaving, self._message = True, self._last_step_hint()
+            self._leaving = True
             self._rule_waits = bool(self.part.rule and self.player.question_waits_for)
         elif self._leaving and self._rule_waits:
             self._rule_waits = False
@@ -265,17 +275,6 @@ class Presenter:
                 self.player.start()
         else:
             self.show_rules()
-
-    def _last_step_hint(self) -> str:
-        """Return what the teacher can do after the last beat of an action, and what the next PageDown will do."""
-        advice = tr("No more steps follow. You can change the cluster.")
-        if count := self.player.question_waits_for:
-            advice = tr("A question appears when {count} nodes are down. Crash a node.", count=count)
-        elif longer_logs(self.player.state()):
-            advice = tr("Press w to give the leader a new entry.")
-        if self.part.is_live:
-            return sentences(advice, tr("Or press PageDown to end this scene."))
-        return sentences(advice, tr("Or press PageDown to undo your changes."))
 
     def _back(self) -> None:
         if self.shows_rules:
@@ -523,7 +522,7 @@ class Presenter:
 
     def _watching_keys(self) -> tuple[Key, ...]:
         """Return the keys that don't change the cluster."""
-        return (("End", tr("rules so far")), *_WATCHING_KEYS) if self._rules else _WATCHING_KEYS
+        return (("End", tr("rules")), *_WATCHING_KEYS) if self._rules else _WATCHING_KEYS
 
     def _title_slide(self) -> View:
         keys = self._watching_keys() if self._helping else ()
@@ -538,20 +537,19 @@ class Presenter:
         numbers = [it for it in "123456789" if self._node_for(it)] or ["1"]
         return (f"{numbers[0]}-{numbers[-1]}" if len(numbers) > 1 else numbers[0], tr("node"))
 
-    def _with_write_hint(self, scene: Scene) -> Scene:
-        """If the teacher's action ends with an older term's entry that isn't committed, say how to commit it."""
+    def _last_step_keys(self) -> tuple[Key, ...]:
+        """Return what the teacher can do after the last beat of an action, and what the next PageDown will do."""
+        leave = ("PageDown", tr("end the scene") if self.part.is_live else tr("undo the changes"))
+        if self.player.question_waits_for:
+            return (self._node_hint(), ("c", tr("crash")), leave)
+        return (_WRITE, leave) if longer_logs(self.player.state()) else (leave,)
+
+    def _needs_new_entry(self, scene: Scene) -> bool:
+        """Return whether the teacher's action in a lecture ends with an older term's entry that isn't committed."""
         player = self.player
-        is_last = player.has_acted and player.beat == len(player.show.beats) - 1
+        is_last = player.show.is_lecture and player.has_acted and player.beat == len(player.show.beats) - 1
         is_dashed = any(it.state == "waiting" for row in scene.after.rows for it in row.log)
-        if (
-            is_last
-            and is_dashed
-            and player.show.is_lecture
-            and not scene.reason
-            and waits_for_new_entry(player.state())
-        ):
-            return replace(scene, reason=tr("Press w: the leader will commit a new entry, and all entries before it."))
-        return scene
+        return is_last and is_dashed and waits_for_new_entry(player.state())
 
     def view(self) -> View:
         """Return what the screen shows now."""
@@ -571,7 +569,7 @@ class Presenter:
         if self.shows_rules:
             taught = tuple(part.rule for part in self.parts[: self.at + 1] if part.rule) or self._rules
             return View(rules=taught, scene=self.player.scene(), keys=_LAST_KEYS if self._helping else ())
-        scene = replace(self._with_write_hint(self.player.scene()), earlier_terms=self.player.earlier_terms)
+        scene = replace(self.player.scene(), earlier_terms=self.player.earlier_terms)
         if self._cut is not None:
             keys: tuple[Key, ...] = (("↑ ↓", tr("move the line")), ("enter", tr_as("action", "cut")))
             if leader := self._leader():
@@ -589,13 +587,17 @@ class Presenter:
         if self._is_back:
             sentence = tr("We return to the moment before your change.")
             scene = replace(scene, sentence=sentence, reason=scene.sentence)
-        if self._leaving and self.part.is_live and self.part.rule and not self._rule_waits:
-            # Show the rule now, because the students have just seen its effect.
-            scene = replace(scene, sentence=self.part.rule, question=None)
+        if self._shows_live_rule:
+            return View(replace(scene, sentence=self.part.rule, reason="", question=None), is_rule=True)
         if self._rules and not self.player.beat and not self.player.has_acted:  # A scene of a lecture begins.
             keys = (self._node_hint(), ("c", tr("crash"))) if self.part.is_live else ()
             heading = "" if self.part.lecture else self.part.title  # A title slide has shown the title.
             return View(scene, heading=heading, keys=keys, message=self._message)
         is_rule = bool(self.part.rule) and scene.sentence == self.part.rule
         keys = (_SAFE_ENDING,) if self.player.offers_safe_ending else ()
+        if self._needs_new_entry(scene):
+            reason = tr("A new leader commits older entries only together with a new entry.")
+            scene, keys = replace(scene, reason=scene.reason or reason), (_WRITE,)
+        if self._leaving:
+            keys = self._last_step_keys()
         return View(scene, keys=keys, message=self._message, is_rule=is_rule)

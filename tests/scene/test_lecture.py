@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gzip
 from functools import cache
 
 import pytest
@@ -15,6 +16,7 @@ from raftlab.scene.drawing import Drawing
 from raftlab.scene.lecture_details import with_answer, with_buyers_of
 from raftlab.scene.scene import Show
 from raftlab.scene.shapes import Box, Shape, Text
+from raftlab.scene.tickets import draw_tickets
 from raftlab.session.parts import lecture_parts
 from tests.scene.test_drawing import box
 
@@ -669,3 +671,47 @@ def test_the_frame_of_a_majority_does_not_cross_the_leader() -> None:
 def test_options_below_the_picture_do_not_shorten_the_partition_line() -> None:
     shapes = frame_at_end(scene(10), *steps(scene(10), "ask"))
     assert shapes["cut 1"].points[0] < shapes["n3 disc"].x
+
+
+def test_the_question_about_seat_y_shows_no_entry_of_the_second_buyer() -> None:
+    end = scene(6).act(*steps(scene(6), "ask")).end
+    assert {it.text for row in end.rows for it in row.log} == {"x=Ann", "y=Bob"}
+
+
+def test_a_caption_announces_a_sale_only_after_the_last_confirmation() -> None:
+    show = scene(6)
+    (step,) = steps(show, "entry.can")
+    frames = (show.scene(step, at_ms) for at_ms in range(0, show.duration_ms(step), 50))
+    assert {(it.after.bars[0].label, it.change) for it in frames if "sells" in it.sentence} == {("3 of 5 confirmed", 1)}
+
+
+def test_the_real_database_shows_lines_of_its_log_files() -> None:
+    text = gzip.decompress(data_path("lessons", "lecture", "etcd", "part_leader3-zap", "n1.log.gz").read_bytes())
+    quoted = [line for beat in scene(10).beats for line in beat.reason.split("`")[1::2]]
+    assert quoted
+    assert all(f'"msg":"{line}"' in text.decode() for line in quoted)
+
+
+def test_the_candidate_that_a_caption_names_keeps_its_place_and_its_bar() -> None:
+    end = scene(10).act(step_with("still a candidate", scene(10))).end
+    assert (end.row("n3").role, end.row("n3").is_dim) == ("candidate", False)
+    assert [bar.counted for bar in end.bars] == [("n2", "n1"), ("n3",)]
+
+
+def test_each_scene_ends_with_a_rule() -> None:
+    assert all(part.rule for part in lecture_parts(data_path("lessons", "lecture", "lecture.yaml")))
+
+
+def test_the_notes_say_how_to_finish_in_40_minutes() -> None:
+    parts = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))
+    assert "only 40 minutes, leave out scene 7" in parts[0].notes
+    assert sum(it.minutes for it in parts if not it.is_extra) - parts[6].minutes <= 40
+
+
+def test_the_term_of_a_node_is_as_large_as_other_labels() -> None:
+    assert drawn(scene(6), 0)["n2 term"].size >= 36
+
+
+def test_if_the_tickets_do_not_fit_their_title_counts_all_of_them() -> None:
+    picture = replace(scene(6).act(0).end, tickets=tuple(f"{seat}=Ann" for seat in "abcdefg"))
+    assert draw_tickets(picture, DARK)[0].text == "7 sold tickets, including:"

@@ -184,7 +184,7 @@ def test_logs_that_stay_different_get_their_reason_and_the_key_that_helps() -> N
     assert scene_of(it).reason == "After the next write, n1 and n2 will delete the entries that n4 doesn't have."
 
     press(it, "pagedown")
-    assert "Press w" in it.view().message
+    assert ("w", "write") in it.view().keys
 
     press(it, "w")
     assert "n1 and n2 delete `y=Bob`." in [beat.sentence for beat in it.player.show.beats]
@@ -436,7 +436,8 @@ def test_the_last_step_says_that_w_commits_an_older_terms_entry() -> None:
     it.player.go(1)
     press(it, "1", "c")
     it.player.go(99)
-    assert scene_of(it).reason.startswith("Press w")
+    assert scene_of(it).reason == "A new leader commits older entries only together with a new entry."
+    assert it.view().keys == (("w", "write"),)
 
     press(it, "w")
     it.player.go(99)
@@ -880,3 +881,38 @@ def test_a_committed_entry_without_an_answer_counts_as_an_uncollected_ticket(key
 
     labels = [it.text for it in frame.moving if isinstance(it, Text) and it.text.endswith(": not collected")]
     assert labels == [f"{name}: not collected" for name in uncollected]
+
+
+def test_after_a_repair_the_rows_return_to_their_places() -> None:
+    it = at_first("crash-any-node", "own")
+    orders = []
+    for keys in ("3/n", "x", "2c", "4/"):
+        press(it, *keys)
+        orders.append("".join(row.name[1] for row in scene_of(it).after.rows))
+
+    assert orders == ["12453", "12345", "12345", "12354"]
+
+
+@pytest.mark.parametrize("keys", ["2c", "2c3c4c"])
+def test_the_rule_of_the_live_scene_is_a_step_of_its_own(keys: str) -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, *keys)
+    it.player.go(99)
+    last = it.view()
+    while not it.view().is_rule:
+        press(it, "pagedown")
+    assert (scene_of(it).reason, it.view().message) == ("", "")
+
+    press(it, "pageup")
+    assert it.view() == last
+
+
+def test_after_the_last_step_the_teacher_gets_keys_and_the_students_keep_their_caption() -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, *"2c")
+    it.player.go(99)
+    last = scene_of(it)
+    press(it, "pagedown")
+
+    assert (scene_of(it), it.view().message) == (last, "")
+    assert [key for key, _ in it.view().keys] == ["1-5", "c", "PageDown"]

@@ -255,16 +255,16 @@ b: black
 w: one 0
 .: black
 escape: one 0
-?: one 0 1-3 c r w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
+?: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
 Then c crashes the node, r restarts it, z pauses it, and / cuts it off.
 x: one 0 The network isn't cut.
-h: one 0 1-3 c r w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
+h: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
 Then c crashes the node, r restarts it, z pauses it, and / cuts it off.
 home: one 0
-?: one 0 1-3 c r w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
+?: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
 Then c crashes the node, r restarts it, z pauses it, and / cuts it off.
 ?: one 0
-?: one 0 1-3 c r w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
+?: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
 Then c crashes the node, r restarts it, z pauses it, and / cuts it off.
 escape: one 0
 s: '': [One] Two
@@ -391,7 +391,7 @@ def test_after_an_action_the_prepared_story_goes_on_where_it_was() -> None:
     it.player.go(len(it.player.show.beats) - 1)
     press(it, "pagedown")
     assert given(it), "one key too many takes nothing away"
-    assert "No more steps follow" in it.view().message
+    assert it.view().keys[-1] == ("PageDown", "undo the changes")
     press(it, "pagedown")
 
     assert (it.part.name, it.player.beat, given(it)) == ("one", 1, [])
@@ -523,7 +523,7 @@ def test_after_too_few_crashes_the_teacher_is_asked_once_for_another_one_and_the
     it.player.go(len(it.player.show.beats) - 1)
     press(it, "pagedown")
 
-    assert "when 3 nodes are down" in it.view().message
+    assert ("c", "crash") in it.view().keys
     assert it.view().scene.sentence != it.part.rule
     press(it, "pagedown")
     assert it.view().is_rule
@@ -791,7 +791,7 @@ def test_a_lecture_and_each_of_its_scenes_begin_with_a_title_slide() -> None:
 def test_the_lecture_ends_before_its_extra_scenes_which_the_list_offers() -> None:
     it = at_step(10, 99)
     press(it, "pagedown", "pagedown")
-    assert len(it.view().rules) == 9
+    assert len(it.view().rules) == 10
 
     press(it, "s")
     assert it.view().titles[-2:] == ("Extra: New machines", "Extra: Both groups must agree")
@@ -832,7 +832,7 @@ def test_the_hint_after_an_action_says_that_the_next_key_undoes_it(keys: str) ->
     it.player.go(len(it.player.show.beats))
     press(it, "pagedown")
 
-    assert "PageDown to undo your changes" in it.view().message
+    assert it.view().keys[-1] == ("PageDown", "undo the changes")
     press(it, "pagedown")
     assert not given(it)
 

@@ -89,6 +89,7 @@ def follow(found: Sequence[Beat], lines: Sequence[StoryLine], timeline: Timeline
             beat.sentence, beat.reason = tr(line.say), tr(line.why)
         elif line.why:
             beat.reason = tr(line.why)
+        beat.facts["is_written"] = True
         beat.marked, beat.has_timers = line.mark, line.timers
         beat.frames = tuple((tr(label), nodes) for label, nodes in line.frames)
         if line.check and not Query(line.check).holds(timeline.state(_end_of_step(timeline, position))):
