@@ -175,7 +175,7 @@ rules:
     protects: Leader Completeness
     also_breaks: [Election Safety, Log Matching, Linearizable Read]
     why: A leader commits an entry when a majority has confirmed it. But a crash deletes a copy that is only in memory. Then the nodes without the entry can be a majority.
-    mistake: n2 confirms `x=1` before saving it. (In this run, votes also leave before they are saved.)
+    mistake: n2 confirms `x=1` before saving it. So a crash can still delete this copy.
     with_rule: n2 saves `x=1` before it confirms this entry. So the crash deletes nothing, and the new leader n2 has `x=1`.
     remarks:
       5: Now n2 can confirm the entry.
@@ -234,14 +234,15 @@ experiments:
     question: n3 misses the command `x=1`. Can n3 still become the leader?
     moves: [elect n1, cut n3, write n1, cut n1, elect n3]
     purposes:
-      elect n1: Only a **leader** takes commands. To become the leader, n1 needs the votes of a **majority**, 2 of 3 nodes.
+      elect n1: Only a **leader** takes commands. n1 becomes a **candidate**, and votes for itself. To win, it needs the votes of a **majority**, 2 of 3 nodes.
       cut n3: The next step cuts off n3, so that n3 misses the command.
-      write n1: The leader stores a command as an **entry** in its **log**, a numbered list. Then it copies the entry to the other nodes.
+      write n1: A **client** (another program) sends a command. The leader stores it as an **entry** in its **log**, a numbered list. Then the leader copies the entry to the other nodes, its **followers**.
       cut n1: A majority has `x=1`, so n1 **commits** it. Now it must never get lost. The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
       elect n3: With all rules on, n2 refuses to vote, because n3 lacks `x=1`.
     predict: n3 will now start an election. With all rules on, does n2 vote for n3?
     answer: n3's log is behind, because it lacks `x=1`. So n2 refuses to vote for n3. If n3 became the leader, the committed `x=1` could get lost.
     finds: vote-without-comparing
+    damage: [write n3]
     hint: Look at the logs of n2 and n3. Should n2 vote for n3?
   - title: Two candidates
     question: Can n1 and n3 both become the leader of term 1?
@@ -299,9 +300,9 @@ experiments:
     purposes:
       cut n1: The next step cuts off n1, so that n1 misses the next election.
       elect n2: n2 and n3 are a majority, so they can elect a new leader without n1.
-      heal all: n1 still believes that it leads. That does no harm, because nodes in a higher term refuse n1. The next step lets n2 reach n1. The game has no timers, so n2 sends nothing yet.
+      heal all: n1 still believes that it leads. That does no harm, because nodes in a higher term refuse n1. The next step lets n2 reach n1.
       write n2: With all rules on, n1 becomes a follower, because n2's term is higher.
-    predict: A client will send `x=1` to n2. Then n2 sends this entry to n1. With all rules on, does n1 become a follower?
+    predict: A client will send `x=1` to n2. Then n2 sends this entry to n1. With all rules on, does n1 **step down** (stop leading, and become a follower)?
     is_yes: true
     answer: n1 sees the higher term 2, and becomes a follower. So n2 is the only leader.
     finds: lead-on-in-higher-term
@@ -322,7 +323,7 @@ experiments:
         why: n1 has `y=2`, too. But n3 still has its own entry 1.
       - moves: [crash n2, restart n2, elect n1]
         sentence: n2 restarts as a follower, and n1 wins term 3.
-        why: A new leader doesn't know the other logs. So n1 won't send `y=2` to n3 at first.
+        why: n1 doesn't know that n3 lacks `y=2`. At first, a new leader sends only new entries.
     moves: [heal all, write n1 z=3]
     purposes:
       heal all: The next step lets n1 reach n3.

@@ -415,6 +415,10 @@ class Painting:
             left, right = self.places.forward_x + self._reach(other) + 20, self.places.line_x - self.radius - 20
             points = _points(_bend(left, self.y[other.name], right, y))
             found.append(Path(f"{row.name} cut", 1, points, self.theme.bad, 5, DASHED))
+            if row.lost_way:
+                tip, level, back = (right, y, -16) if row.lost_way == "in" else (left, self.y[other.name], 16)
+                head = (tip + back, level - 14, tip, level, tip + back, level + 14)
+                found.append(Path(f"{row.name} cut head", 1, head, self.theme.bad, 5))
         if row.name in self.picture.refused and not is_asked:
             found += self._refusal(row, y)
         found += self._deleted(row, y) + self._commit_index(row, y) + self._group(row, y)

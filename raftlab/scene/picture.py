@@ -78,6 +78,7 @@ class Row(Struct, frozen=True):
         snapshot: The node's snapshot replaces the entries up to this index.
         last: If no entry is visible, this text says where the log ends, such as "16 (term 4)".
         is_cut: If true, a link between this node and the leader or candidate is cut.
+        lost_way: If only one direction of this link is cut, this is "in" (to this node) or "out". Otherwise it is "".
         words: A screen reader says this text for a node that doesn't run Raft.
         snapshot_term: This is the term of the snapshot's last entry, or 0 if that term is unknown.
         shows_snapshot_term: If true, the snapshot's label is its term, and not its entries.
@@ -118,6 +119,7 @@ class Row(Struct, frozen=True):
     group: str = ""
     is_passed_candidate: bool = False
     unlisted_by: str = ""
+    lost_way: str = ""
 
     @property
     def shown_role(self) -> str:
@@ -375,7 +377,8 @@ class Stage:
         if not cut:
             return rows
         cut &= set(next(side for side in sides(cluster) if forward[0] in side))
-        return tuple(replace(row, is_cut=row.name in cut and row.role == "follower") for row in rows)
+        cut &= {row.name for row in rows if row.role == "follower"}
+        return tuple(_cut(row, forward[0], cluster) if row.name in cut else row for row in rows)
 
     def _last_won_term(self, position: int) -> int:
         """Return the term of the last election that a node has won up to an event, or 0."""
@@ -432,6 +435,12 @@ class Stage:
         down = {it for it in side if side.count(it) > 1} - {side_of[name] for name in present if runs(cluster, name)}
         pairs = pairwise(place for place, name in enumerate(present) if runs(cluster, name) or side[place] in down)
         return tuple(side.index(side[below], above) for above, below in pairs if side[above] != side[below])
+
+
+def _cut(row: Row, other: str, cluster: Cluster) -> Row:
+    """Return the row of a node whose link to `other` is cut in at least one direction."""
+    loses_in, loses_out = cluster.is_cut(other, row.name), cluster.is_cut(row.name, other)
+    return replace(row, is_cut=True, lost_way="" if loses_in and loses_out else "in" if loses_in else "out")
 
 
 def _is_beyond_commit(node: Node, entry: Entry) -> bool:

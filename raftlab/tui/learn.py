@@ -23,7 +23,7 @@ from raftlab.tui.bars import TitleLine
 from raftlab.tui.chooser import Chooser, Option
 from raftlab.tui.keys import KeyLine, bindings_of, hidden, is_enabled, key_words, shown
 from raftlab.tui.modal import is_open
-from raftlab.tui.playing import Clock
+from raftlab.tui.playing import READING_S, Clock
 from raftlab.tui.prompt import Prompt
 from raftlab.tui.prose import ProsePane, prose
 from raftlab.tui.scene_view import SceneView
@@ -46,8 +46,6 @@ BESIDE: Final = (124, 28)
 TEXT_WIDTH: Final = 42
 LEAST_PICTURE: Final = 13
 """The fewest lines that a picture needs."""
-READING_S: Final = 1.0
-"""After an animation, `enter` works again after a pause of this length. So tapping `enter` doesn't skip the result."""
 _WORDS: Final[dict[str, tuple[str, ...]]] = {
     "crash": ("crash",),
     "restart": ("restart",),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 from pathlib import Path
+from time import monotonic
 from typing import TYPE_CHECKING, ClassVar, Final
 
 from msgspec.structs import replace
@@ -25,7 +26,7 @@ from raftlab.tui.cells import REVERSE
 from raftlab.tui.keys import KeyLine, hidden, shown
 from raftlab.tui.modal import is_open
 from raftlab.tui.pane import Line, Pane, Said
-from raftlab.tui.playing import Clock
+from raftlab.tui.playing import READING_S, Clock
 from raftlab.tui.prose import ProsePane, flow, prose
 from raftlab.tui.scene_view import LEAST, SceneView
 from raftlab.tutor.progress import state_directory
@@ -66,7 +67,7 @@ class RoomScreen(Acting):
         hidden("down", "move(1)", tr("the line below")),
         hidden("home", "end(-1)", tr("go to the beginning")),
         hidden("end", "end(1)", tr("go to the end")),
-        hidden("enter", "press('enter')", tr("choose the marked line, or continue")),
+        hidden("enter", "enter", tr("choose the marked line, or continue")),
         hidden("right,space", "next", tr("show the next picture")),
         hidden("left", "press('left')", tr("show the previous picture")),
         hidden("escape", "press('escape')", tr("go back")),
@@ -84,6 +85,7 @@ class RoomScreen(Acting):
         ("?", tr("a request, such as a vote request")),
         (tr("grey crown"), tr("an old leader")),
         ("━ ━ ━", tr("a link of this node is broken")),
+        ("━ ━ →", tr("messages in this direction get lost")),
     )
 
     def __init__(self, room: Room) -> None:
@@ -96,6 +98,7 @@ class RoomScreen(Acting):
         self._rows: dict[int, int] = {}
         self._saved = room.game.saved()
         self._refusal = ""  # This text says why the last key did nothing.
+        self._enter_from_s = 0.0
 
     def compose(self) -> ComposeResult:
         yield TitleLine(id="title")
@@ -110,6 +113,7 @@ class RoomScreen(Acting):
         if (player := self.room.panel().player) and player.moving:
             self._show_scene(player)
         else:
+            self._enter_from_s = monotonic() + READING_S
             self.update_views()
 
     def _show_scene(self, player: Player) -> None:
@@ -185,7 +189,7 @@ class RoomScreen(Acting):
         """Return the keys that move through the list of options, if there is one. The last line shows them."""
         keys = [
             shown("down", "move(1)", tr_as("key", "move"), display="↑↓"),
-            shown("enter", "press('enter')", tr_as("key", "choose")),
+            shown("enter", "enter", tr_as("key", "choose")),
         ]
         return keys if self.room.panel().options else []
 
@@ -217,6 +221,13 @@ class RoomScreen(Acting):
 
     def action_next(self) -> None:
         if self.room.panel().goes_on:
+            self.action_press("enter")
+
+    def action_enter(self) -> None:
+        """Handle `enter`. Ignore it if the result of a run has only just appeared."""
+        is_too_early = self.room.panel().look in ("good", "bad") and monotonic() < self._enter_from_s
+        self._enter_from_s = monotonic() + READING_S
+        if not is_too_early:
             self.action_press("enter")
 
     def action_press(self, key: str) -> None:

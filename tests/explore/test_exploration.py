@@ -456,7 +456,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
             "search without `--property` and without `--limit`",
         ),
         ("--limit step=message --limit terms=1 --limit depth=3", 0, "only one message at a time"),
-        ("--off stand-without-raising-term --property state-machine-safety --limit commands=2", 1, "has the same term"),
+        ("--off stand-without-raising-term --property state-machine-safety --limit commands=2", 1, "both are entry"),
         ("--off no-check-quorum --off no-pre-vote", 1, "`no-pre-vote` means: "),
         ("--off learner-refuses-vote", 1, "it isn't a voter. The list of voters is: n1, n2.\n  n1 becomes"),
         ("--off learner-refuses-vote", 1, '"old+new" also lists the old voters: n1 and n2.'),

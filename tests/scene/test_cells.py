@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from msgspec.structs import replace
 
+from raftlab.core.commands import SetLink, SetTimer
 from raftlab.scene.acts import Flight
 from raftlab.scene.cells import BOLD, UNDERLINE, Canvas, CellDrawing, drawing
 from raftlab.scene.cells.canvas import CROWN, between
@@ -21,6 +22,7 @@ from raftlab.scene.picture import JOINT, Bar, Cell, Client, Picture, Row
 from raftlab.scene.scene import FLIGHT_MS, Flying, Scene, Show, ease
 from raftlab.scene.story.beat import Question
 from raftlab.session.opening import scenario_names
+from raftlab.session.room.secret_run import SecretRun
 from tests.scene.shows import show
 
 SIZES = ((95, 36), (120, 26), (80, 13))
@@ -110,6 +112,7 @@ STATES: dict[str, tuple[Picture, tuple[str, ...]]] = {
     "a node of a long name": (Picture((Row("leader1", term=3),)), ("L1  3",)),
     "an unknown term": (Picture((Row("n1", term=None),)), ("n1  ?",)),
     "a leader": (Picture((Row("n1", "leader", term=3),)), (CROWN, "n1   3")),
+    "a pre-candidate": (Picture((Row("n1", "candidate", is_pre_candidate=True),)), ("╌╌╌╌╌╌", "┆")),
     "a crashed node": (Picture((Row("n1", status="crashed", term=3),)), ("┌────×┐", "│n1  3│")),
     "a paused node": (Picture((Row("n1", status="paused", term=3),)), ("▄▄▄▄▄║▄",)),
     "a learner": (Picture((Row("n1", is_learner=True, term=3),)), ("┌╌╌╌╌╌┐",)),
@@ -463,3 +466,13 @@ def test_a_whole_log_leaves_room_for_the_words_of_a_client(words: str, longest: 
     picture = Picture((Row("n1", "leader"),), columns=columns, client=client, longest=longest)
 
     assert any(words in line for line in CellDrawing(80, 13, DARK).draw(still(picture)).lines())
+
+
+@pytest.mark.parametrize(("links", "sign"), [(["n1 n3"], "━ ━ →"), (["n3 n1"], "← ━ ━"), (["n1 n3", "n3 n1"], "━ ━ ━")])
+def test_a_cut_link_shows_the_direction_in_which_messages_get_lost(links: list[str], sign: str) -> None:
+    commands = [SetTimer("n1", 0), *(SetLink(*it.split(), both=False, cut=True) for it in links)]
+    story = SecretRun("", commands).player.show
+
+    lines = CellDrawing(120, 26, DARK).draw(still(story.act(len(story.beats) - 1).end)).lines()
+
+    assert any(sign in line and "n3" in line for line in lines), lines

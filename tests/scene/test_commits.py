@@ -2,6 +2,7 @@
 
 from raftlab.core.log import Entry, Log
 from raftlab.scene.moment import Moments
+from raftlab.scene.scene import Show
 from raftlab.scene.story.walk import Commits, Walk
 from tests.scene.shows import show
 
@@ -48,3 +49,16 @@ def test_the_debugger_counts_a_leader_when_its_disk_has_the_entry() -> None:
     bars = Moments(timeline).scene(timeline.index_at(302_000), "").after.bars
 
     assert bars[0].counted == ()
+
+
+def test_a_majority_is_enough_only_for_an_entry_of_the_leaders_own_term() -> None:
+    commit = next(it for it in show("healthy-cluster").beats if it.kind == "entry.commit")
+
+    assert commit.reason.endswith(f"That is enough for an entry of {commit.facts['node']}'s own term.")
+
+
+def test_a_commit_keeps_its_count_if_the_terms_are_hidden() -> None:
+    story = Show(show("healthy-cluster").timeline)
+    story.hide_terms()
+
+    assert next(it for it in story.beats if it.kind == "entry.commit").reason.endswith("have confirmed entry 1.")

@@ -526,7 +526,7 @@ def test_after_a_repair_the_game_says_why_two_leaders_do_not_talk(secret: str, c
     for it in (SetTimer("n1", 0), Partition((("n1",), ("n2", "n3"))), SetTimer("n2", 0), Heal()):
         room.game.give(it)
     assert "the timers are off" in room.panel().note
-    assert "nodes stay silent until" in room.game.run.player.show.beats[-1].reason
+    assert "A real leader sends messages regularly" in room.game.run.player.show.beats[-1].reason
 
     room.game.give(command)
 
@@ -624,7 +624,7 @@ async def test_a_win_without_a_bad_run_names_the_experiment_in_the_picture() -> 
 
 def test_the_game_offers_to_go_back_only_where_the_key_works() -> None:
     room = after_experiment("vote-twice", "2")
-    assert "go back" in room.panel().news
+    assert "previous pictures" in room.panel().news
     beat = room.game.run.player.beat
     press(room, "left")
     assert room.game.run.player.beat < beat
@@ -706,7 +706,7 @@ def test_the_player_can_step_through_the_run_after_a_win() -> None:
     press(room, "n", "1", "left")
     assert room.game.run.player.beat == len(room.game.run.player.show.beats) - 2
     press(room, "enter")
-    assert room.panel().buttons[0].label == "Watch what two leaders do to the data"
+    assert room.panel().buttons[0].label == "Watch what happens to the data"
 
 
 @pytest.mark.parametrize("keys", [(), ("7",), ("2", "enter")])
@@ -1287,8 +1287,46 @@ def test_a_winner_can_watch_how_two_leaders_commit_different_commands(secret: st
     assert room.game.run.broken == "State Machine Safety"
     assert "has already applied" in story_of(room)[-1]
     assert story_of(room)[-1].startswith(content().symptoms["State Machine Safety"])
-    assert "confirms `x=2`, because its own entry 1 has the same term" in room.game.run.player.show.beats[-3].sentence
+    assert "confirms `x=2`, but keeps `x=1`: both are entry 1 of term" in room.game.run.player.show.beats[-3].sentence
     assert last_picture(room).marked == ("x=1", "x=2")
+
+
+def test_a_winner_can_watch_how_a_leader_without_a_committed_entry_overwrites_it() -> None:
+    room = after_experiment("vote-without-comparing", "1")
+
+    press(room, "n", str(suspects().index("vote-without-comparing") + 1), "enter")
+
+    assert room.game.run.broken == "State Machine Safety"
+    assert "n2 deletes `x=1`" in " ".join(story_of(room))
+    assert "n1 has already applied `x=1`" in story_of(room)[-1]
+
+
+def test_the_story_says_at_once_that_a_vote_leaves_before_it_is_saved() -> None:
+    room = at_the_end("acknowledge-before-fsync", "2")
+    assert "n2 votes for n1 without waiting for its disk." in story_of(room)[0]
+
+    press(room, "enter", "enter")
+    assert "without waiting" not in " ".join(story_of(room))
+
+
+def is_above_the_buttons(reader: Reader, words: str) -> bool:
+    """room.css moves a box with this look above the buttons."""
+    return any(words in it.text for it in reader.view.walk() if it.attributes.get("data-look") == "verdict")
+
+
+def test_the_site_shows_each_verdict_in_a_box_above_the_buttons() -> None:
+    reader = Reader("#/break/game")
+    for label in ("A voter that restarts", "Crash n2", "Restart n2", "Cut off only n1", "Yes"):
+        reader.use(label)
+    assert is_above_the_buttons(reader, "You are right")
+
+    reader = Reader("#/break/double-vote")
+    reader.use("two leaders")
+    reader.wait()
+    reader.use("Watch the run")
+    while "You were right" not in reader.view.text:
+        reader.use("Next")
+    assert is_above_the_buttons(reader, "You were right")
 
 
 def test_figure_8_ends_with_the_lost_committed_entry_only_if_the_rule_is_off() -> None:
@@ -1324,7 +1362,7 @@ async def test_a_small_terminal_says_why_a_key_does_nothing_and_covers_no_button
 
 def test_the_headline_of_experiment_5_says_that_the_old_leader_steps_down() -> None:
     show = after_experiment("vote-twice", "5").game.run.player.show
-    number = len(show.beats) - 2
+    number = len(show.beats) - 3
 
     assert show.beats[number - 1].sentence == "n2 gets `x=1` from a client, and stores it."
     assert show.act(number - 1).end.rows[0].role == "old"

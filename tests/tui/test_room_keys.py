@@ -4,6 +4,7 @@ import pytest
 
 from raftlab.core.commands import Propose
 from raftlab.session.room import Room
+from raftlab.session.room.game import Game
 from raftlab.session.room.trial import Trial
 from raftlab.tui.home import HomeScreen
 from raftlab.tui.keys import bindings_of, is_enabled
@@ -73,6 +74,20 @@ async def test_p_sends_a_command_in_an_experiment() -> None:
         await pilot.pause()
 
         assert isinstance(room.game.run.commands[-1], Propose)
+
+
+async def test_quick_presses_of_enter_stop_at_the_result_of_an_experiment(monkeypatch: pytest.MonkeyPatch) -> None:
+    now_s = 0.0
+    monkeypatch.setattr("raftlab.tui.room.monotonic", lambda: now_s)
+    room = Room("game")
+    room.game = Game(["read-at-once"])
+    async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
+        await pilot.press("3", "enter", "enter", "enter", "1", *["enter"] * 3)
+        assert "Nothing went wrong" in words_on(app)
+
+        now_s = 5.0
+        await pilot.press("enter")
+        assert room.panel().id == "experiments"
 
 
 def test_the_help_offers_escape_only_where_it_works() -> None:

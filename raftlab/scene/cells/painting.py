@@ -34,6 +34,7 @@ SHORTER: Final = {
     tr_as("entry", "joint"): tr_as("entry", "both"),
     MEMBERS: tr_as("entry", "list"),
 }
+_CUT_LINKS: Final = {"": "━ ━ ━", "in": "━ ━ →", "out": "← ━ ━"}
 LAST: Final = re.compile(r"(\d+)\D+(\d+)\D*")
 
 
@@ -249,28 +250,29 @@ class Painting:
         if forward and row.role != "former":
             self._ring(row, x, y, palette)
         elif self.picture.is_cut(row):
-            canvas.text(x - 6, y, "━ ━ ━", palette.bad)
+            canvas.text(x - 6, y, _CUT_LINKS[row.lost_way], palette.bad)
         if row.status == "crashed" and not row.never_ran:
             canvas.text(x + width - 2 - int(not high), y - int(high), "×", palette.bad, style=BOLD)
         elif row.status == "paused":
             canvas.text(x + width - 2 + int(not high), y - int(high), "║", palette.ground, palette.ink)
 
     def _ring(self, row: Row, x: int, y: int, palette: Palette) -> None:
-        """Draw the outline that marks a candidate, a leader or an old leader. Both kinds of leader also get a crown."""
+        """Draw the outline of a candidate or a leader. A pre-candidate's outline is dashed. Leaders get a crown."""
         canvas, width = self.canvas, self.places.forward_width
         colour = {"leader": palette.gold, "old": palette.muted}.get(row.role, palette.ink)
         near = {self.y[other.name] - y for other in self.picture.rows if other.role != "follower"}
         above = -3 in near or y - 2 in self.places.cuts
         below = 4 in near or y + 2 in self.places.cuts or y + 2 >= self.canvas.height
+        upper, lower, side = "╌╌┆" if row.is_pre_candidate else "▔▁▎"
         if self.places.high:
-            canvas.text(x, y - 1 if above else y - 2, ("▔" if above else "▁") * width, colour)
-            canvas.text(x, y + 1 if below else y + 2, ("▁" if below else "▔") * width, colour)
+            canvas.text(x, y - 1 if above else y - 2, (upper if above else lower) * width, colour)
+            canvas.text(x, y + 1 if below else y + 2, (lower if below else upper) * width, colour)
         for line in (y - 1, y, y + 1) if self.places.high else (y,):
-            canvas.text(x, line, "▎", colour)
-            canvas.text(x + width, line, "▎", colour)
+            canvas.text(x, line, side, colour)
+            canvas.text(x + width, line, side, colour)
         if self.places.high and 3 in near:  # Without a gap, the next node or its crown would touch this one.
             canvas.fill(x, y + 1, width + 1, 2, palette.ground)
-            canvas.text(x, y + 1, "▔" * width, colour)
+            canvas.text(x, y + 1, upper * width, colour)
         if row.role != "candidate" and (self.places.high or -1 not in near):
             crown = palette.crown if row.role == "leader" else palette.slot
             is_tight = self.places.high and above

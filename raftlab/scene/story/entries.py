@@ -34,12 +34,12 @@ if TYPE_CHECKING:
 
 _OF_NODES: Final = (
     tr("{needs} nodes are a majority."),
-    tr("{copies} nodes have confirmed entry {index}, so it is safe."),
+    tr("{copies} nodes have confirmed entry {index}."),
     tr("{needs} nodes are enough to commit {what}."),
 )
 _OF_VOTERS: Final = (
     tr("{needs} voters are a majority."),
-    tr("{copies} voters have confirmed entry {index}, so it is safe."),
+    tr("{copies} voters have confirmed entry {index}."),
     tr("{needs} voters are enough to commit {what}."),
 )
 """Learners don't count for a majority. So if a cluster has learners, the sentences say "voters" instead of "nodes"."""
@@ -208,7 +208,7 @@ class Entries:
         if stored_at < walk.start or walk.has("entry.wait", index=entry.index, node=leader.name):
             # This entry has waited. Its picture continues after the repair, and keeps the earlier confirmations.
             facts["resumed"] = max([stored_at, *walk.actions[-1:]])
-        majority, safe, can_commit = (it.format(**facts) for it in (_OF_VOTERS if config.learners else _OF_NODES))
+        majority, confirmed, can_commit = (it.format(**facts) for it in (_OF_VOTERS if config.learners else _OF_NODES))
         is_own = entry.term == leader.current_term
         near = reached(walk.cluster, leader.name)
         gone = [name for name in others if name not in near]
@@ -229,7 +229,8 @@ class Entries:
                 if len(have) > len(enough(config, have)):
                     because = sentences(itself, tr("So the entry has more copies than it needs."), can_commit)
                 walk.note("entry.yes", walk.position - 1, **facts, **subject(others), because=because)
-            because = safe
+            because = sentences(confirmed, tr("That is enough for an entry of {node}'s own term.", node=leader.name))
+            facts["reason_without_term"] = confirmed
             known = walk.timeline.state(walk.position - 1).nodes[leader.name].commit_index
             older = () if known is UNKNOWN else leader.log.between(max(known + 1, entry.index - 1), entry.index)
             with_older = not is_own or any(it.term != entry.term for it in older)

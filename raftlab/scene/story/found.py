@@ -44,6 +44,7 @@ class _Style(Struct, frozen=True):
     tells_every_request: bool = True  # If false, a request that changes nothing gets no beat.
     tells_every_flying_vote: bool = False  # If false, only a vote that arrives after the last beat gets a note.
     tells_missed_leader: bool = True  # If true, a lost message to a leader gets its note even in a full line.
+    stresses_step_down: bool = False  # If true, an old leader that hears from a new leader gets a beat of its own.
     has_details: bool = False  # If true, the story tells the small changes, and all lost or slow messages.
 
 
@@ -55,6 +56,7 @@ _GAME: Final = _Style(
     tells_every_request=False,
     tells_every_flying_vote=True,
     tells_missed_leader=False,  # The picture shows why a message is lost.
+    stresses_step_down=True,
 )
 
 
@@ -283,6 +285,10 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
         if conflict := _conflict(step, first) or _unnoticed_conflict(step, first.message):
             sentence, why = conflict
             beats.append(step.beat(sentence, *(it for it in notes if it != sentence), why, arrivals=[step.start]))
+        elif style.stresses_step_down and step.steps_down() and isinstance(first.message, m.AppendEntries):
+            sentence = tr("{sender}'s message makes {name} step down.", sender=first.sender, name=step.name)
+            why = tr("{name} has a higher term.", name=first.sender)
+            beats.append(step.beat(sentence, why, *notes[1:], arrivals=[step.start]))  # Note 0 is the step-down.
         elif beats and cause in beats[-1].facts.get("sends", ()) and not is_copy and not step.leads_on():
             beats[-1].position, beats[-1].at_us = step.last, step.at_us
             beats[-1].facts["arrivals"].append(step.start)
@@ -322,9 +328,9 @@ def _unnoticed_conflict(step: NodeStep, message: m.Message | None) -> tuple[str,
     sent = message.entries[-1]
     if (own := step.after.log.entry(sent.index)) is None or own == sent or own.term != sent.term:
         return None
-    sentence = tr("{name} confirms {what}, because its own entry {index} has the same term.")
-    why = tr("Even with all rules on, a follower compares only terms. So {name} keeps {own}.")
-    values = {"name": step.name, "what": _content(sent), "own": _content(own), "index": sent.index}
+    sentence = tr("{name} confirms {what}, but keeps {own}: both are entry {index} of term {term}.")
+    why = tr("{name} doesn't compare commands. With all rules on, a term has only one entry {index}.")
+    values = {"name": step.name, "what": _content(sent), "own": _content(own), "index": sent.index, "term": sent.term}
     return sentence.format(**values), why.format(**values)
 
 
@@ -521,8 +527,7 @@ def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
     if step.all(e.BecameLeader) and old.role is not LEADER:
         return  # The win has its own beat.
     message = getattr(step.events[0], "message", None)
-    steps_down = old.role is LEADER and new.role is not LEADER
-    if steps_down and new.current_term > old.current_term:
+    if steps_down := step.steps_down():
         is_request = isinstance(message, _REQUESTS)  # The story has already named the term of a request's sender.
         text = tr("{name} steps down.") if is_request else tr("{name} sees term {term} and steps down.")
         yield text.format(name=name, term=new.current_term)
@@ -538,7 +543,12 @@ def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
     if old.role is CANDIDATE and isinstance(message, m.RequestVoteReply) and new.current_term > old.current_term:
         yield tr("{name} is now a follower in term {term}.", name=name, term=new.current_term)
     for vote in step.all(e.VoteGranted):
-        yield tr("{name} votes for {candidate}.", name=name, candidate=vote.candidate)
+        is_unsaved = new.disk and (new.disk.term, new.disk.vote) != (new.current_term, vote.candidate)
+        yield (
+            tr("{name} votes for {candidate} without waiting for its disk.", name=name, candidate=vote.candidate)
+            if is_unsaved and step.all(e.MessageSent)
+            else tr("{name} votes for {candidate}.", name=name, candidate=vote.candidate)
+        )
         if isinstance(message, m.RequestVote) and _wins_by_term(message, old.log):
             yield tr("{candidate}'s last entry has a higher term than {name}'s.", name=name, candidate=vote.candidate)
     for refusal in step.all(e.VoteRefused):

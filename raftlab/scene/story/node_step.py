@@ -35,6 +35,11 @@ class NodeStep:
         """Return whether a leader takes a higher term and stays the leader. Only a broken rule allows this."""
         return self.before.role is self.after.role is LEADER and self.after.current_term > self.before.current_term
 
+    def steps_down(self) -> bool:
+        """Return whether a leader takes a higher term, and stops leading."""
+        has_stopped = self.before.role is LEADER and self.after.role is not LEADER
+        return has_stopped and self.after.current_term > self.before.current_term
+
     def loses_messages_to(self) -> list[str]:
         """Return the nodes that get none of their messages from this step. Ignore a new leader's first messages."""
         sent = [] if self.all(e.BecameLeader) else self.all(e.MessageSent)

@@ -70,7 +70,7 @@ class Experiment(Struct, frozen=True, eq=False):
     In the first hint, `symptom` can replace the general symptom of the guarantee. `harm` can replace its harm.
     Before the last move, the player answers the question in `predict`. `is_yes` is the right answer.
     If a node restarts in the experiment, `compare_with` can number the same experiment without the restart.
-    If the experiment ends with two leaders in one term, the moves in `damage` show why this is bad.
+    If the broken guarantee hasn't harmed the data yet, the moves in `damage` show this harm.
     The game does the moves of the `preparation` before the player begins.
     """
 

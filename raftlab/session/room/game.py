@@ -327,6 +327,7 @@ class Game:
         note = experiment.purposes.get(experiment.moves[-len(left)], "")
         if len(left) == 1:
             note = sentences(self._verdict, note, tr("Now watch whether these nodes do the same."))
+            panel = replace(panel, look="verdict")
         return replace(panel, note=note, buttons=[Button(label, partial(self.give, command), "enter")])
 
     def _with_result(self, panel: Panel, experiment: Experiment) -> Panel:
@@ -340,7 +341,7 @@ class Game:
             stop = tr("The experiment stops at the first problem, before another node stores `{text}`.", text=command)
         if experiment is not _OWN and content().rules[experiment.finds].protects != self.run.broken:
             stop = tr("We didn't expect this problem here. The experiment stops before it can answer its question.")
-        advice = sentences(stop, tr("You can go back, and look for the node that made a mistake."))
+        advice = sentences(stop, tr("The previous pictures show how the problem began."))
         main = replace(self._guess_button(), key="enter n")
         if number := experiment.compare_with:
             if (other := content().experiments[number - 1]) not in self._results:
@@ -397,11 +398,11 @@ class Game:
         if not is_last(player):
             main = _next_button(player)
         elif experiment.damage and not shows_damage:
-            main = Button(tr("Watch what two leaders do to the data"), self._watch_damage, "enter")
+            main = Button(tr("Watch what happens to the data"), self._watch_damage, "enter")
         if self.run.commands == _commands(experiment):
             picture = tr("The picture shows experiment {number}.", number=number)
         elif shows_damage:
-            picture = tr("Experiment {number} goes on, and each leader gets a command.", number=number)
+            picture = tr("Experiment {number} goes on. To **apply** an entry means to run its command.", number=number)
         else:
             picture = tr("The picture shows the last run in which something went wrong.")
         return Panel(
@@ -437,7 +438,7 @@ def _explained(guarantee: str, experiment: Experiment) -> str:
     """Say in plain words what a broken guarantee means, and what harm follows."""
     if guarantee not in content().symptoms:
         return tr("**{name}** means: {meaning}", name=shown(guarantee), meaning=GUARANTEES[guarantee])
-    promise = tr("With all rules on, Raft guarantees that this problem never happens.")
+    promise = tr("With all rules on, this never happens. That guarantee is called “{name}”.", name=shown(guarantee))
     harm = content().harms.get(guarantee, "")
     if experiment.harm and guarantee == content().rules[experiment.finds].protects:
         harm = experiment.harm

@@ -30,7 +30,8 @@ class Panel(Struct, frozen=True):
 
     When `id` changes, a display resets its cursor. `text`, `note`, `news`, `harm` and `page` are Markdown.
     `note` changes during a run. So the site shows it below the buttons, and the buttons don't move.
-    `news` has the latest result or hint, and `look` says whether this result is good or bad.
+    `news` has the latest result or hint. `look` marks a good or bad result, or the verdict on a prediction.
+    Nobody must miss these, so the site then shows `note` and `news` in one box above the buttons.
     `harm` follows `news`. A narrow terminal shows `harm` below the buttons, so that they stay visible.
     `switch` has a rule's sentence, and says whether the rule is on. `heading` is above the options.
     With `can_act`, the user can give commands to the cluster.
@@ -49,7 +50,7 @@ class Panel(Struct, frozen=True):
     can_act: bool = False
     note: str = ""
     harm: str = ""
-    look: Literal["plain", "good", "bad"] = "plain"
+    look: Literal["plain", "good", "bad", "verdict"] = "plain"
 
     @property
     def goes_on(self) -> bool:

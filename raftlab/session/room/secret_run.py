@@ -13,7 +13,7 @@ from raftlab.core.events import BecameCandidate, EntriesAppended, EntryAppended,
 from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
 from raftlab.explore import GUARANTEES
-from raftlab.language import sentences, tr, tr_as
+from raftlab.language import tr, tr_as
 from raftlab.scene.acts import Act
 from raftlab.scene.evidence import double_vote_bars
 from raftlab.scene.scene import Show
@@ -78,8 +78,6 @@ class SecretRun:
             told = step_beats(timeline, start, stop)
             if len(told) == 1:  # A win would have its own beat.
                 _tell_lost_election(told[0], timeline.events(start, stop))
-            if told and isinstance(command, Propose) and not broken:
-                told[:1] = _with_step_down(told[0], timeline.time_of(start))
             beats += told or [_beat(lane, _quiet_words(command), _quiet_reason(command))]
             if not broken:
                 beats += [_beat(lane, *words) for words in dict.fromkeys(unanswered_reads(timeline, start))]
@@ -118,19 +116,6 @@ def _tell_lost_election(beat: Beat, events: list[Event]) -> None:
             beat.sentence = tr("{name} starts an election in term {term}, but doesn't win.", name=it.node, term=it.term)
 
 
-def _with_step_down(beat: Beat, start_us: int) -> list[Beat]:
-    """Return the beat of a client's command. If an old leader steps down in this beat, split the beat in two."""
-    sender = beat.facts["node"]
-    for name in NODES:
-        if (note := tr("{name} steps down.", name=name)) in beat.reason:
-            storing = Beat("own", beat.facts["sends"][-1], start_us, {}, 0, beat.sentence)
-            beat.sentence = tr("{sender}'s message makes {name} step down.", sender=sender, name=name)
-            other_notes = map(str.strip, beat.reason.split(note))
-            beat.reason = sentences(tr("{name} has a higher term.", name=sender), *other_notes)
-            return [storing, beat]
-    return [beat]
-
-
 def _uncopied(command: AnyCommand, events: list[Event]) -> str:
     """Return the text of a client's command if only the leader stores it during the events. Otherwise return ""."""
     storing = {it.node for it in events if isinstance(it, EntryAppended | EntriesAppended)}
@@ -151,7 +136,7 @@ def _beat(lane: Lane, sentence: str, reason: str = "", client_waits_at: str = ""
 def _quiet_reason(command: AnyCommand) -> str:
     """Return the second line for a command that causes no beat, or ""."""
     if isinstance(command, Heal):  # A heartbeat here would end experiments 5 and 6 before their last move.
-        return tr("Here, nodes stay silent until you start an election or send a request.")
+        return tr("A real leader sends messages regularly. In this game, nodes wait for your next step.")
     return ""
 
 

@@ -162,7 +162,8 @@ class Trial:
             main = Button(tr("Watch the same run with the rule on"), self._switch_on, "enter")
         buttons = [main, Button(tr("Back"), self._toggle_why if self._shows_why else player.back, "left"), _LEAVE]
         stage, harm = ("why", harm_of(self._broken)) if news else ("story", "")
-        return Panel(stage, self._title, "", news, buttons, self._switch(), player=player, note=text, harm=harm)
+        panel = Panel(stage, self._title, "", news, buttons, self._switch(), player=player, note=text, harm=harm)
+        return replace(panel, look="verdict") if is_last(player) and not news else panel
 
     def _story_with_rule(self, player: Player) -> Panel:
         note, news = tr("You see the same run again. But now the nodes follow the rule."), ""

@@ -73,10 +73,11 @@ class RoomPage(Page):
         intro = (title, panel.switch and _rule(*panel.switch), prose(panel.text))
         buttons = tag("div.row", (self._button(it, panel) for it in panel.buttons if it.look != "previous"))
         if panel.id != "entrance":
-            result = prose(paragraphs(self._reminder if self.keys() else "", panel.news, panel.harm))
-            news = tag("div.news", result, role="status", data_reveal=panel.news or None, data_look=panel.look)
+            note, verdict = (panel.note, "") if panel.look == "plain" else ("", panel.note)
+            result = paragraphs(self._reminder if self.keys() else "", verdict, panel.news, panel.harm)
+            news = tag("div.news", prose(result), role="status", data_reveal=result or None, data_look=panel.look)
             own = panel.can_act and (tag("h2", tr("Try it yourself")), self._acting.view())
-            onward = tag("div.onward", buttons, tag("div.note", prose(panel.note)), news, own)
+            onward = tag("div.onward", buttons, tag("div.note", prose(note)), news, own)
             body = tag("main.trial", tag("div.intro", intro), self._card(panel), onward)
         else:
             groups = groupby(panel.options, lambda it: it.group)
