@@ -10,7 +10,7 @@ from typing import Any, Final
 from msgspec.structs import replace
 
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.history import History
+from raftlab.diagnose.history import History, is_majority
 from raftlab.diagnose.outcome import Outcome, State, comeback
 from raftlab.diagnose.playbook import Advice, System
 from raftlab.language import tr
@@ -98,7 +98,7 @@ def nodes_with_data(case: Case, running: list[str]) -> dict[str, Any]:
         good = sorted({*good, *to_start})  # A node that is down can have the newest data.
     misplaced = sorted(lost.intersection(case.voters) - {case.node})
     return {
-        "to_start": to_start if 2 * len({*good, *to_start, *misplaced}) > len(case.voters) else [],
+        "to_start": to_start if is_majority((*good, *to_start, *misplaced), case.voters) else [],
         "voters_unknown": not case.voters,
         "survivor": good if len(good) == 1 else [],
         "survivors": good if len(good) > 1 else [],

@@ -38,7 +38,7 @@ from raftlab.diagnose.ending import (
     state_at_the_end,
     stopped_by_removal,
 )
-from raftlab.diagnose.history import MOMENT, OLD_NEWS, UNNAMED, History
+from raftlab.diagnose.history import MOMENT, OLD_NEWS, UNNAMED, History, is_majority
 from raftlab.diagnose.outcome import Outcome, State, outcome_of
 from raftlab.diagnose.periods import periods
 from raftlab.diagnose.playbook import Action, Sentences, System, kinds, system_of
@@ -627,7 +627,7 @@ class _Writer:
         troubled = {node for it in findings if it.kind not in ("majority-lost", "stopped") for node in it.nodes}
         nodes = stopped_by_signal(history, (down & self.voters) - troubled)
         running_then = self.voters.difference(down, troubled, self.missing).union(nodes)
-        restores_majority = self.ending["too_few"] and 2 * len(running_then) > len(self.voters)
+        restores_majority = self.ending["too_few"] and is_majority(running_then, self.voters)
         refused = {node for it in findings if it.kind in _REFUSALS for node in it.nodes}
         if history.shutdown or not (nodes and restores_majority and troubled and troubled <= down | refused):
             return findings
@@ -771,7 +771,7 @@ class _Writer:
         stopped = set(stopped_by_removal(self.history))
         starts_us = [it.from_us for it in findings if it.kind in _FORCED_OUT]
         old = (self.history.voters(node, at_us - 1) for node in stopped for at_us in starts_us)
-        return any(2 * len(stopped.intersection(voters)) > len(voters) for voters in old)
+        return any(is_majority(stopped, voters) for voters in old)
 
     def _seems_over(self) -> bool:
         """Return whether all voters follow one leader at the end, and the files show the end of each trouble."""
@@ -811,8 +811,7 @@ class _Writer:
 
     def time_without_leader(self, findings: Sequence[Finding]) -> str:
         """Return when and for how long there was no leader. Only the files of a majority can show this."""
-        has_majority = 2 * len(self.voters.intersection(self.history.files)) > len(self.voters)
-        if not has_majority or findings[0].kind == "many-groups":
+        if not is_majority(self.history.files, self.voters) or findings[0].kind == "many-groups":
             return ""
         times = periods(self.history, findings, self.timeline.end_us)
         gaps = [it for it in times if it.kind == "gap" and it.to_us - it.from_us >= SECOND]
@@ -917,7 +916,7 @@ class _Writer:
         known_id = start.values.get("id") if start else node.id if node and node.id is not UNKNOWN else ""
         known_id = known_id or (case.node if history.is_etcd and is_etcd_id(case.node) else "")
         running = [name for name in case.voters if not history.period("down", name, history.end_us)]
-        too_few = self.ending["too_few"] or (bool(case.voters) and not case.is_majority(len(running)))
+        too_few = self.ending["too_few"] or (bool(case.voters) and not is_majority(running, case.voters))
         has_name = case.node not in ("", known_id) and not case.node.startswith(UNNAMED)
         values = {
             **_place(case), **case.values,
@@ -936,7 +935,7 @@ class _Writer:
         }  # fmt: skip
         values |= raft_address(case, values["peer_url"])
         rest = {*case.voters} - {case.node}
-        values["is_needed"] = bool(rest) and not too_few and 2 * len(rest.intersection(running)) <= len(rest)
+        values["is_needed"] = bool(rest) and not too_few and not is_majority(running, rest)
         is_left_out = self._has_no_reserve(case.node) and case.node in self.ending["searching"]
         goes_on = self.outcomes[case].state is State.NO_SIGN_OF_AN_END
         values["is_shut_out"] = is_left_out and goes_on and rest <= {*case.others}

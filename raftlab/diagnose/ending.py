@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
+from raftlab.diagnose.history import History, is_majority
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.language import tr
-
-if TYPE_CHECKING:
-    from raftlab.diagnose.history import History
 
 _NO_LONGER_LEADS: Final = ("down", "search", "follower", "removed", "removed-still-running")
 _CONNECTION_NEWS: Final = ("connected", "connection-broke", "unreachable")
@@ -229,12 +227,12 @@ def state_at_the_end(history: History) -> dict[str, Any]:
         if leader and (len(owners) > 1 or leader.node in owners | taken_for):
             leader = None
     is_split = len(history.lone_leaders()) > 1 or (leader is not None and _has_rival(history, leader.node))
-    too_few = bool(voters) and 2 * len(voters.difference(down, searching)) <= len(voters)
-    stops_explain_too_little = too_few and 2 * len(voters.difference(down)) > len(voters)
+    too_few = bool(voters) and not is_majority(voters.difference(down, searching), voters)
+    stops_explain_too_little = too_few and is_majority(voters.difference(down), voters)
     name = leader.node if leader and (leader.node in history.files or not searching) else ""
     supporters = voters & _supporters(history, leader) - {*down, *searching} if leader and not is_split else set()
     return {
-        "has_majority": len(supporters) > 1 and 2 * len(supporters) > len(voters) and not history.shutdown,
+        "has_majority": len(supporters) > 1 and is_majority(supporters, voters) and not history.shutdown,
         "all_follow": len(supporters) > 1 and supporters == voters and not (down or searching),
         "is_split": is_split,
         "shutdown": bool(history.shutdown),

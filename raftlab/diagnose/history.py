@@ -24,6 +24,8 @@ from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.language import stored
 
 if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable
+
     from raftlab.trace import Timeline
 
 UNNAMED: Final = stored("the node in {file}", file="")
@@ -52,6 +54,11 @@ _NO_PROOF_OF_LIFE: Final = (
     "rare-heartbeats",
 )
 _STARTS: Final = ("started", "restarted")
+
+
+def is_majority(nodes: Iterable[str], voters: Collection[str]) -> bool:
+    """Return whether `nodes` contains more than half of the voters. Return False if the voters are unknown."""
+    return 2 * len(set(nodes).intersection(voters)) > len(voters)
 
 
 class History:
@@ -149,7 +156,7 @@ class History:
         """
         voters, at_us = self.voters(search.node, search.at_us), (search.at_us + search.end_us) // 2
         rest = [it for it in voters if not (self.period("down", it, at_us) or self.period("search", it, at_us))]
-        return bool(voters) and 2 * len(rest) <= len(voters)
+        return bool(voters) and not is_majority(rest, voters)
 
     def gone(self) -> set[str]:
         """Return the nodes that were removed, and that did not join again."""

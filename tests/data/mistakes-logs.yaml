@@ -90,11 +90,11 @@
   old: 'key=lambda it: -it.sign.at_us'
   new: 'key=lambda it: it.sign.at_us'
 - file: raftlab/diagnose/ending.py
-  old: (down, searching)) <= len(voters)
-  new: (down, searching)) < len(voters)
+  old: voters.difference(down, searching)
+  new: voters.difference(down)
 - file: raftlab/diagnose/ending.py
-  old: sorted(set(history.files) - history.gone())
-  new: sorted(history.files)
+  old: for it in history.files} - history.gone())
+  new: for it in history.files})
 - file: raftlab/diagnose/periods.py
   old: 'if sign.peer != sign.node and not won_pre_vote:'
   new: 'if sign.peer != sign.node:'

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from raftlab.core.model import is_etcd_id
 from raftlab.core.times import logged_duration
 from raftlab.diagnose.case import Case, election_before, is_handover
-from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS
+from raftlab.diagnose.history import EVER, MOMENT, OLD_NEWS, is_majority
 from raftlab.diagnose.signs import SECOND, Sign
 
 _ROLES: Final = ("leads", "follows", "follower", "election", "lost-majority", "started", "restarted")
@@ -277,7 +277,7 @@ def needs_the_new_voter(case: Case) -> bool:
     if stop := next((it for it in downs if it and it.values["how"] == "signal"), None):
         case.mark("stopped", stop)
         case.mark("restarted", stop.marks.get("back") if stop.end_us <= case.end_us else None)
-    return 2 * len(old.difference(silent)) > len(old) and case.mark("added", added)
+    return is_majority(old.difference(silent), old) and case.mark("added", added)
 
 
 def _out_of_reach(case: Case) -> list[str]:
