@@ -1,22 +1,41 @@
-"""Choose the advice for a case. The advice must not wipe a node that works again."""
+"""Write the advice of a diagnosis. The advice must not wipe a node that works again."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Callable
 from itertools import chain
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final
 
 from msgspec.structs import replace
 
+from raftlab.core.etcd_flags import DEFAULT_PEER_URL
+from raftlab.core.model import is_etcd_id
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.history import History, is_majority
+from raftlab.diagnose.changes import Change, never_answered
+from raftlab.diagnose.filling import fill
+from raftlab.diagnose.history import MOMENT, UNNAMED, History, is_majority
 from raftlab.diagnose.outcome import Outcome, State, comeback
-from raftlab.diagnose.playbook import Advice, System
-from raftlab.language import tr
+from raftlab.diagnose.playbook import Action, Advice, System, kinds
+from raftlab.diagnose.signs import SECOND, Sign
+from raftlab.language import listed, sentences, tr
+
+if TYPE_CHECKING:
+    from raftlab.diagnose.answer import Finding
 
 _DATA_IS_GONE: Final = ("wiped", "already-bootstrapped", "entries-missing", "files-gone")
 _DATA_IS_DAMAGED: Final = ("damaged-files", "inconsistent-data", "memory-fault", "unknown-peer-removal")
+_NO_FAILED_STARTS: Final = ("down", "started", "leads")
+"""Trouble that begins with one of these events is about a stop or a restore. New flags are normal in both cases."""
+_NEED_NO_FLAG: Final = ("rolling-restart", "forced-new-cluster", "plain-http", "other-address")
+"""These kinds of trouble already have an explanation, so the advice doesn't suspect a new flag."""
+_NEED_ONLY_A_START: Final = ("majority-lost", "stopped", "killed", "heartbeat-late", "overloaded")
+"""After these kinds of trouble, a node can start with its old data."""
+REFUSALS: Final = ("certificate-expired", "certificate-early", "trusts-nobody", "tls-rejected", "own-certificate")
+"""These kinds of trouble can cost the majority, and then no other finding reports this loss."""
+_TLS_FLAG: Final = re.compile("cert-|ca-file|key-file")
+"""It is safe to undo a change of such a flag. Another flag, such as `--force-new-cluster`, can destroy data."""
+_RIGHT_AFTER: Final = 60 * SECOND
 _PLACEHOLDERS: Final = {
     "ALL": tr("ALL lists the name and peer URL of each node, as in `n1=http://10.0.0.1:2380,n2=…`."),
     "BACKUP_DIR": tr("BACKUP_DIR is a new directory for the copy."),
@@ -53,7 +72,205 @@ _PLACEHOLDERS: Final = {
 """The reason of an action must explain each other placeholder in its command."""
 
 
-def advice_for(case: Case, outcome: Outcome, system: System, applies: Callable[[Advice], object]) -> list[Advice]:
+class Adviser:
+    """Writes the advice for one trace. `ending` is the state at the end, and `outcomes` says how each case ended."""
+
+    def __init__(
+        self, history: History, system: System, voters: set[str], ending: dict[str, Any], outcomes: dict[Case, Outcome]
+    ) -> None:
+        self.history, self.system, self.voters, self.ending, self.outcomes = history, system, voters, ending, outcomes
+
+    def actions(self, case: Case, values: dict[str, Any]) -> tuple[Action, ...]:
+        """Return the playbook's actions for a case, with these values."""
+        values = values | self._other_repairs(values["to_start"])
+        advice = _advice_for(case, self.outcomes[case], self.system, lambda it: fill(it.text, values))
+        return _with_endpoints_note([filled(it, values) for it in advice])
+
+    def _other_repairs(self, to_start: list[str]) -> dict[str, Any]:
+        """Return the values that separate the nodes which need a repair from the nodes which only need a start."""
+        failed = set()
+        for it, outcome in self.outcomes.items():
+            is_down = "ends" in it.marks and not self.history.first("started", it.node, it.last.at_us + 1)
+            # If both repairs delete data, each finding could tell the reader to follow the other one first.
+            wipes = any(action.wipes for action in self.system.advice.get(it.kind, ()))
+            if it.node in to_start and is_down and not wipes and not outcome.works_again:
+                failed.add(it.node)
+        return {"to_start": [it for it in to_start if it not in failed], "to_repair": sorted(failed)}
+
+    def with_change_check(
+        self, finding: Finding, changes: list[Change], main_us: int, time_text: Callable[[int], str]
+    ) -> Finding:
+        """If one of the changes could be the cause, add the advice to check it. `main_us` is the main step's time."""
+        if not (suspects := self._suspects(finding, changes, main_us)):
+            return finding
+        first, *rest = suspects
+        text = tr(
+            "Look at what happens at {time}: {change} Ask your team whether this change was a mistake.",
+            time=time_text(first.sign.at_us),
+            change=fill(first.text, first.values),
+        )
+        place = 0
+        if _TLS_FLAG.search(first.values.get("flag", "")):
+            place = self._first_place_for_a_restart(finding)
+            text = sentences(text, _how_to_undo(first.node, changes))
+        more = (tr("Also ask about this change: {change}", change=fill(it.text, it.values)) for it in rest)
+        reason = sentences(*more, tr("The files don't prove that a change caused the trouble."))
+        # Without a majority, nobody can undo a membership change. So the start of the missing nodes comes first.
+        if finding.kind == "no-majority" and first.sign.name == "voters":
+            place = len(finding.do_first)
+        return _with_action(finding, place, Action(text, "", reason))
+
+    def _suspects(self, finding: Finding, changes: list[Change], main_us: int) -> list[Change]:
+        """Return the changes that could have caused the trouble, usually flags that a node got just before.
+
+        If the finding names only a symptom, any kind of change can be the cause.
+        """
+        kind = kinds()[finding.kind]
+        nodes = finding.nodes or (() if kind.symptom else self.history.files)
+        own = [it for it in changes if it.is_new_flag and it.sign.node in nodes]
+        recent = [it for it in own if self._has_just_started(it.sign, main_us)]
+        if recent and kind.sign not in _NO_FAILED_STARTS and finding.kind not in _NEED_NO_FLAG:
+            return recent[:3]
+        # A membership change worked if the last added node has answered, or has replaced the node with the trouble.
+        answered = {*self.history.files, *(it.peer for it in self.history.all("connected"))}
+        commands = [it for it in changes if it.sign.name == "voters"]
+        if last := max(commands, key=lambda it: it.sign.at_us, default=None):
+            members = {*last.sign.values["voters"], *last.sign.values.get("learners", ())}
+            is_replaced = any(it.values["node"] in set(finding.nodes) - members for it in commands)
+            if last.values["node"] in (members if is_replaced else members & answered):
+                changes = [it for it in changes if it not in commands]
+        return changes[:1] if kind.symptom else []
+
+    def _has_just_started(self, start: Sign, at_us: int) -> bool:
+        """Return whether the node started in the minute before `at_us`, with no signal or fatal error after that."""
+        if start.at_us < at_us - _RIGHT_AFTER:
+            return False
+        lines = self.history.all("line", start.node, start.at_us, at_us - MOMENT)
+        return not any(it.name == "signal" or it.values.get("fatal") for it in lines)
+
+    def _first_place_for_a_restart(self, finding: Finding) -> int:
+        """Return how many actions of the finding must come before any restart."""
+        warnings = {fill(it.text, {}) for it in self.system.advice.get(finding.kind, ()) if it.forbids_restart}
+        return max((count for count, it in enumerate(finding.do_first, 1) if it.text in warnings), default=0)
+
+    def completed(
+        self, findings: tuple[Finding, ...], missing: list[str], surely_missing: tuple[str, ...]
+    ) -> tuple[Finding, ...]:
+        """Add the advice that depends on the whole cluster at the end. `missing` has the voters without log lines."""
+        if self.ending["too_few"] and not self.history.shutdown:
+            findings = self._with_starts(findings, missing)
+        main = self._with_removals(findings[0], surely_missing)
+        return (self._with_leader_check(main), *findings[1:])
+
+    def _with_starts(self, findings: tuple[Finding, ...], missing: list[str]) -> tuple[Finding, ...]:
+        """Advise to start the voters that are down but have no trouble of their own. The cluster has no majority."""
+        main, *rest = findings
+        text = tr("Start {nodes} with <nodes:its|their> old data.")
+        if quick := self._quick_repair(findings, missing):
+            reason = tr("A signal stopped {nodes}. With {nodes}, a majority is running again, even without {troubled}.")
+            start = filled(Action(text, "", reason), quick)
+            main = _with_action(main, 0, start)
+            rest = [_with_action(it, 0, start) if it.kind == "majority-lost" else it for it in rest]
+        if main.kind in ("wrong-id", "swapped"):
+            start = Action(fill(text, {"nodes": self._down_without_trouble(findings)}))
+            is_new = start.text and all(it.text != start.text for it in main.do_first)
+            if is_new and main.kind == "swapped":  # This repair needs no majority, so it can come first.
+                main = _with_action(main, len(main.do_first), start)
+            elif is_new:
+                reason = tr("A membership change works only if the cluster has a majority.")
+                main = _with_action(main, 0, replace(start, reason=reason))
+        return (main, *rest)
+
+    def _quick_repair(self, findings: tuple[Finding, ...], missing: list[str]) -> dict[str, list[str]]:
+        """Return the stopped `nodes` whose start gives a majority without the `troubled` nodes, or {}."""
+        down = {*self.ending["down"], *self.ending["also_down"]}
+        troubled = {node for it in findings if it.kind not in ("majority-lost", "stopped") for node in it.nodes}
+        refused = {node for it in findings if it.kind in REFUSALS for node in it.nodes}
+        nodes = _stopped_by_signal(self.history, (down & self.voters) - troubled)
+        running_then = self.voters.difference(down, troubled, missing).union(nodes)
+        helps = nodes and troubled and troubled <= down | refused and is_majority(running_then, self.voters)
+        return {"nodes": nodes, "troubled": sorted(troubled)} if helps else {}
+
+    def _down_without_trouble(self, findings: tuple[Finding, ...]) -> list[str]:
+        """Return the voters that are down, and that can start with their old data."""
+        troubled = {node for it in findings if it.kind not in _NEED_ONLY_A_START for node in it.nodes}
+        stops = (self.history.last("down", node) for node in sorted(self.voters - troubled))
+        return [it.node for it in stops if it and "back" not in it.marks]
+
+    def _with_removals(self, finding: Finding, surely_missing: tuple[str, ...]) -> Finding:
+        """If an added voter has never answered, add the advice to remove it. Without this, the repair is incomplete."""
+        missing = (it for it in surely_missing if it in self.ending["unreached"] and is_etcd_id(it))
+        nodes = [it for it in missing if never_answered(self.history, it)]
+        removals = (filled(it, {"new": node}) for node in nodes for it in self.system.advice.get("unused-voter", ()))
+        new = [it for it in removals if not any(it.command in old.command for old in finding.do_first)]
+        if not new or finding.kind == "new-voter-missing":  # This kind has its own advice about the voter.
+            return finding
+        return replace(finding, do_first=_with_endpoints_note([*finding.do_first, *new]))
+
+    def _with_leader_check(self, finding: Finding) -> Finding:
+        """If the files don't show whether the cluster has a leader at the end, add the advice to check this."""
+        is_unknown = self.ending["no_leader"] and not (self.ending["down"] or self.ending["searching"])
+        if not is_unknown or self.history.simulated or finding.kind == "many-groups":
+            return finding
+        (advice,) = _with_own_commands(self.system.advice["leader-unknown"], self.history, self.system)
+        check = filled(advice, {"group": self.ending["group"]})
+        actions = list(finding.do_first)
+        if not check.text or (check.command and any(check.command in it.command for it in actions)):
+            return finding
+        # A repair is more urgent than this check. But the advice for a returning node only prevents the next outage.
+        actions.insert(0 if finding.kind == "returning-node" else len(actions), check)
+        return replace(finding, do_first=_with_endpoints_note(actions))
+
+
+def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, ...]:
+    """Return the actions of the finding about `node`. If they name this node, advise to repeat them for all `nodes`."""
+    names = [rf"(?a)(?<!\w){re.escape(it.removeprefix(UNNAMED))}(?!\w)" for it in first.nodes]
+    if not any(re.search(name, it.text) for it in first.do_first for name in names):
+        return first.do_first
+    text = tr("The steps above are for {node}. Repeat them for {rest}.")
+    if any(re.search("--force-new-cluster|snapshot restore", it.command) for it in first.do_first):
+        text = tr("For {rest}, repeat only the steps that name {node}. Do the steps for the whole cluster only once.")
+    return (*first.do_first, Action(fill(text, {"node": node, "rest": [it for it in nodes if it not in first.nodes]})))
+
+
+def _with_action(finding: Finding, place: int, action: Action) -> Finding:
+    return replace(finding, do_first=(*finding.do_first[:place], action, *finding.do_first[place:]))
+
+
+def filled(advice: Action, values: dict[str, Any]) -> Action:
+    """Return the action with its values. Its reason explains each placeholder that is left in the command."""
+    # Users copy commands into a shell. So we put a word from a log file into a command only if it is harmless.
+    words = {key: it if re.fullmatch(r"[\w./:@-]+", str(it)) else key.upper() for key, it in values.items()}
+    text = fill(advice.text, values)
+    code = f"{advice.command} DATA_DIR" if "DATA_DIR" in text else advice.command
+    reason = sentences(*(fill(it, values) for it in _placeholder_notes(code, words)), fill(advice.reason, values))
+    return Action(text, fill(advice.command, words), reason, advice.is_fallback, risk=fill(advice.risk, values))
+
+
+def _with_endpoints_note(actions: list[Action]) -> tuple[Action, ...]:
+    """Explain `--endpoints` at the first action with an `etcdctl` command."""
+    actions = [replace(it, note="") for it in actions]
+    for place, it in enumerate(actions):
+        if "etcdctl" in it.command:
+            note = tr(
+                "Add your TLS flags to each `etcdctl` command. "
+                "Each command also needs the client URL of a running node, as in `--endpoints=http://HOST:2379`."
+            )
+            actions[place] = replace(it, note=note)
+            break
+    return tuple(actions)
+
+
+def _how_to_undo(node: str, changes: list[Change]) -> str:
+    """Return the advice to undo all new TLS flags of a node. A certificate works only with its own key."""
+    flags = sorted(it.values["flag"] for it in changes if it.is_new_flag and it.node == node)
+    names = [f"`--{it}`" for it in flags if _TLS_FLAG.search(it)]
+    if len(names) < 2:
+        return tr("If it was a mistake, undo the change and restart the node.")
+    return tr("If it was a mistake, undo the changes of {flags} together. Then restart the node.", flags=listed(names))
+
+
+def _advice_for(case: Case, outcome: Outcome, system: System, applies: Callable[[Advice], object]) -> list[Advice]:
     """Return the actions for a case, but only those for which `applies` is true."""
     advice = system.advice.get(case.kind, system.advice["other"])
     last = max((place for place, it in enumerate(advice) if it.wipes), default=len(advice))
@@ -63,10 +280,10 @@ def advice_for(case: Case, outcome: Outcome, system: System, applies: Callable[[
         advice = system.advice.get("removed-later", advice)
     elif outcome.state is State.PERHAPS_REPAIRED and any(it.wipes and applies(it) for it in advice):
         advice = system.advice["perhaps-repaired"] + advice
-    return [it for it in with_own_commands(advice, case.history, system) if applies(it)]
+    return [it for it in _with_own_commands(advice, case.history, system) if applies(it)]
 
 
-def with_own_commands(advice: tuple[Advice, ...], history: History, system: System) -> list[Advice]:
+def _with_own_commands(advice: tuple[Advice, ...], history: History, system: System) -> list[Advice]:
     """Return the actions with the commands of the program that wrote the files."""
     program = _program(history, system) if any(it.commands for it in advice) else ""
     return [replace(it, command=it.commands.get(program, it.command)) for it in advice]
@@ -79,11 +296,23 @@ def _program(history: History, system: System) -> str:
     return found[0] if len(found) == 1 else ""
 
 
-def placeholder_notes(command: str, words: dict[str, Any]) -> list[str]:
+def _placeholder_notes(command: str, words: dict[str, Any]) -> list[str]:
     """Return a sentence for each placeholder that is left in a command after `words` are filled in."""
     found = re.findall(r"\{(\w+)\}|([A-Z][A-Z_]+)", command)
     names = dict.fromkeys(name or str(words.get(key)) for key, name in found)
     return [_PLACEHOLDERS[it] for it in names if it in _PLACEHOLDERS]
+
+
+def place_of(case: Case) -> dict[str, Any]:
+    """Return the node's data directory, the URL in its flags (`url`), and the URL for a new start (`peer_url`)."""
+    flags = case.history.last("flags", case.node) if case.node else None
+    place = case.history.last("place", case.node, end_us=case.end_us) if case.node else None
+    is_old = any(it.peer == case.node for it in case.history.all("address-updated"))
+    known = place.values.get("url", "") if place and not is_old else ""
+    values = {"directory": place.values["directory"] if place else "DATA_DIR", **(flags.values if flags else {})}
+    if flags and flags.values["url"] != DEFAULT_PEER_URL:
+        return values | {"peer_url": flags.values["url"]}
+    return values | {"url": "PEER_URL", "peer_url": known}
 
 
 def nodes_with_data(case: Case, running: list[str]) -> dict[str, Any]:
@@ -131,7 +360,7 @@ def raft_address(case: Case, url: str) -> dict[str, str]:
     return {"tested": node, "raft_host": "RAFT_HOST", "raft_port": "RAFT_PORT"}
 
 
-def stopped_by_signal(history: History, nodes: set[str]) -> list[str]:
+def _stopped_by_signal(history: History, nodes: set[str]) -> list[str]:
     """Return the nodes whose last stop came from a signal, and that haven't tried to start since then."""
     stops = (it for node in sorted(nodes) if (it := history.last("down", node)))
     return [it.node for it in stops if it.values["is_signal"] and not history.first("flags", it.node, it.at_us)]

@@ -10,21 +10,13 @@ from typing import TYPE_CHECKING, Any, Final
 from msgspec import Struct
 from msgspec.structs import replace
 
-from raftlab.core.etcd_flags import DEFAULT_PEER_URL
 from raftlab.core.model import UNKNOWN, is_etcd_id, original_name
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.core.times import format_us
-from raftlab.diagnose.advice import (
-    advice_for,
-    nodes_with_data,
-    placeholder_notes,
-    raft_address,
-    stopped_by_signal,
-    with_own_commands,
-)
+from raftlab.diagnose.advice import REFUSALS, Adviser, filled, for_all_nodes, nodes_with_data, place_of, raft_address
 from raftlab.diagnose.case import Case, is_handover
 from raftlab.diagnose.chains import find_cases
-from raftlab.diagnose.changes import Change, changes_before, has_returned, is_added_again, is_correction, never_answered
+from raftlab.diagnose.changes import Change, changes_before, has_returned, is_added_again, is_correction
 from raftlab.diagnose.ending import (
     LAST_LEADER,
     LEADS,
@@ -38,12 +30,13 @@ from raftlab.diagnose.ending import (
     state_at_the_end,
     stopped_by_removal,
 )
+from raftlab.diagnose.filling import fill
 from raftlab.diagnose.history import MOMENT, OLD_NEWS, UNNAMED, History, is_majority
 from raftlab.diagnose.outcome import Outcome, State, outcome_of
 from raftlab.diagnose.periods import periods
-from raftlab.diagnose.playbook import Action, Sentences, System, kinds, system_of
+from raftlab.diagnose.playbook import Action, System, kinds, system_of
 from raftlab.diagnose.signs import SECOND, Sign, read_signs
-from raftlab.language import listed, sentences, shown, tr, tr_as, tr_count
+from raftlab.language import sentences, tr, tr_count
 from raftlab.view.clock_words import clock_sentences, span
 
 if TYPE_CHECKING:
@@ -55,7 +48,6 @@ if TYPE_CHECKING:
 MOST_STEPS: Final = 4
 MIXED_IDS: Final = ("second-process", "swapped", "wrong-id")
 """In these kinds of trouble, a process has the ID of another node. So messages can reach the wrong process."""
-_LONGEST_VALUE: Final = 160
 _NO_TROUBLE: Final = tr("raftlab found no trouble in these files.")
 _UNSEEN_TROUBLE: Final = tr(
     "Some pauses and failed requests don't appear in these files. "
@@ -85,29 +77,11 @@ _ABOUT_REMOVALS: Final = (
 )
 _FORCED_OUT: Final = ("forced-new-cluster", "majority-removed", "removal-unseen")
 """After a planned removal, it is normal that a node is down. After these kinds of trouble, it is news."""
-_NO_FAILED_STARTS: Final = ("down", "started", "leads")
-"""Trouble that begins with one of these events is about a stop or a restore. New flags are normal in both cases."""
-_NEED_NO_FLAG: Final = ("rolling-restart", "forced-new-cluster", "plain-http", "other-address")
-"""These kinds of trouble already have an explanation, so the advice doesn't suspect a new flag."""
-_NEED_ONLY_A_START: Final = ("majority-lost", "stopped", "killed", "heartbeat-late", "overloaded")
-"""After these kinds of trouble, a node can start with its old data."""
-_REFUSALS: Final = ("certificate-expired", "certificate-early", "trusts-nobody", "tls-rejected", "own-certificate")
-"""These kinds of trouble can cost the majority, and then no other finding reports this loss."""
-_TLS_FLAG: Final = re.compile("cert-|ca-file|key-file")
-"""It is safe to undo a change of such a flag. Another flag, such as `--force-new-cluster`, can destroy data."""
 _CLEANUP_FLAGS: Final = ("snapshot-count", "auto-compaction-retention", "auto-compaction-mode")
 """A valid value of such a flag can fill the memory or the disk, but it explains no other fatal error."""
 _ALARMS: Final = ("no-space", "corrupt-alarm")
-_RIGHT_AFTER: Final = 60 * SECOND
 _COMMAND_SIGNS: Final = ("voters", "removed", "address-updated")
-_VALUE: Final = re.compile(r"\{(\??)([a-z_.]+)\}")
-_NO_PERIODS: Final = {
-    tr_as("no period", "From {time} to {time}"): tr_as("no period", "At {time}"),
-    tr_as("no period", "from {time} to {time}"): tr_as("no period", "at {time}"),
-}
-_SPACE_IN_CHINESE: Final = re.compile(r"(?<=[\u4e00-\u9fff]) (?=[\u4e00-\u9fff])")
 _TIME_ZONE: Final = re.compile(r"[+-](?!00:?00)\d\d:?\d\d$")
-_CHOICE: Final = re.compile(r"<(\w+):([\w' ]+)\|([\w' ]+)>")
 
 
 class Step(Struct, frozen=True):
@@ -212,13 +186,13 @@ def diagnose(
         ends = "back" in cases[-1].marks, outcome.works_again, outcome.state is State.NO_SIGN_OF_AN_END
         alike.setdefault((headline, *ends) if headline else key, []).append(cases)
     findings = tuple(writer.with_changes(writer.joined(groups), groups[0][-1]) for groups in alike.values())
-    findings = writer.with_missing_starts(writer.with_quick_repair(tuple(map(writer.with_lost_majority, findings))))
+    findings = tuple(map(writer.with_lost_majority, findings))
     if timeline.header.has_unreliable_times:
         return _with_time_warning(findings, writer)
     findings = _with_name_notes(findings, writer)
     group = fill(tr("raftlab treats one Raft group as the cluster: {group}."), {"group": timeline.header.group})
     if findings:
-        findings = (writer.with_leader_check(writer.with_removals(findings[0])), *findings[1:])
+        findings = writer.adviser.completed(findings, writer.missing, writer.surely_missing())
         facts = writer.time_without_leader(findings), writer.side_facts(findings)
         remarks = group, *facts, writer.remarks(), writer.owners(), writer.zone(findings)
         cut = tr("The files are incomplete or damaged.") if timeline.cut_short else ""
@@ -244,7 +218,7 @@ def _with_time_warning(findings: tuple[Finding, ...], writer: _Writer) -> Diagno
         found = writer.without_findings()
         return replace(found, healthy=None, headline=sentences(warning, found.headline))
     effect = tr("Some times in the files can be wrong, so this finding can be wrong, too.")
-    advice = tuple(_action(it, {}) for it in system_of("etcd-log").advice["clock-difference"])
+    advice = tuple(filled(it, {}) for it in system_of("etcd-log").advice["clock-difference"])
     findings = tuple(replace(it, effect=effect, do_first=advice) for it in findings)
     first, *rest = _with_name_notes(findings, writer)
     first = replace(first, headline=sentences(warning, first.headline))
@@ -293,87 +267,6 @@ def diagnose_clusters(timelines: dict[str, Timeline]) -> Diagnosis:
     return Diagnosis(None, finding.headline, (finding,))
 
 
-def fill(choices: Sentences, values: dict[str, Any]) -> str:
-    """Translate and fill in the first sentence whose values are all known. Return "" if there is no such sentence.
-
-    The top of kinds.yaml explains the brackets in a sentence.
-    """
-
-    def choose(found: re.Match[str]) -> str:
-        return found[2 if len(values[found[1]]) == 1 else 3]
-
-    def insert(found: re.Match[str]) -> str:
-        text = "" if found[1] else _words(values[found[2]])
-        is_quoted = found.string.count("`", 0, found.start()) % 2
-        return text.replace("`", "'") if is_quoted else text  # A backtick would end the quotation.
-
-    for sentence in (choices,) if isinstance(choices, str) else choices:
-        if all(values.get(key) for _, key in _VALUE.findall(sentence)):
-            return _tidy(_VALUE.sub(insert, _CHOICE.sub(choose, tr(sentence))))
-    return ""
-
-
-def _tidy(text: str) -> str:
-    """Correct a sentence after its values are filled in: "from 10:00:05 to 10:00:05" becomes "at 10:00:05".
-
-    Also add a missing capital letter, and remove spaces between Chinese words and a doubled end of a quoted sentence.
-    """
-    text = re.sub(r"( \w+|\))\.(`[.。])", r"\1\2", text)
-    text = re.sub(r"(?<=\w\?`)\.", "", text)
-    for time in re.findall(r"\d\d:\d\d:\d\d", text):
-        for period, moment in _NO_PERIODS.items():
-            text = text.replace(period.format(time=time), moment.format(time=time))
-    return _SPACE_IN_CHINESE.sub("", re.sub(rf"(^|\. ){UNNAMED}", rf"\1{UNNAMED.capitalize()}", text))
-
-
-def _words(value: object) -> str:
-    items = value if isinstance(value, list) else [str(value)]
-    text = listed(shown(it) if it.startswith(UNNAMED) else it for it in items)
-    text = text.replace("\n", " ")
-    while text.endswith(")") and text.count(")") > text.count("("):
-        text = text[:-1]
-    if len(text) <= _LONGEST_VALUE:
-        return text
-    cause = text.rpartition(": ")[2]  # The cause of an error comes after the last colon. Keep all of it.
-    end = cause if 50 <= len(cause) <= 100 else re.sub(r"^\S{0,30} ", "", text[-50:])
-    start = re.sub(r" \S{0,30}$", "", text[: 150 - max(50, len(end))])  # Don't cut a word.
-    return f"{start} … {end}"
-
-
-def _action(advice: Action, values: dict[str, Any]) -> Action:
-    # Users copy commands into a shell. So we put a word from a log file into a command only if it is harmless.
-    words = {key: it if re.fullmatch(r"[\w./:@-]+", str(it)) else key.upper() for key, it in values.items()}
-    text = fill(advice.text, values)
-    code = f"{advice.command} DATA_DIR" if "DATA_DIR" in text else advice.command
-    reason = sentences(*(fill(it, values) for it in placeholder_notes(code, words)), fill(advice.reason, values))
-    return Action(text, fill(advice.command, words), reason, advice.is_fallback, risk=fill(advice.risk, values))
-
-
-def _with_endpoints_note(actions: list[Action]) -> tuple[Action, ...]:
-    """Explain `--endpoints` at the first action with an `etcdctl` command."""
-    for place, it in enumerate(actions):
-        if "etcdctl" in it.command:
-            note = tr(
-                "Add your TLS flags to each `etcdctl` command. "
-                "Each command also needs the client URL of a running node, as in `--endpoints=http://HOST:2379`."
-            )
-            actions[place] = replace(it, note=note)
-            break
-    return tuple(actions)
-
-
-def _place(case: Case) -> dict[str, Any]:
-    """Return the node's data directory, the URL in its flags (`url`), and the URL for a new start (`peer_url`)."""
-    flags = case.history.last("flags", case.node) if case.node else None
-    place = case.history.last("place", case.node, end_us=case.end_us) if case.node else None
-    is_old = any(it.peer == case.node for it in case.history.all("address-updated"))
-    known = place.values.get("url", "") if place and not is_old else ""
-    values = {"directory": place.values["directory"] if place else "DATA_DIR", **(flags.values if flags else {})}
-    if flags and flags.values["url"] != DEFAULT_PEER_URL:
-        return values | {"peer_url": flags.values["url"]}
-    return values | {"url": "PEER_URL", "peer_url": known}
-
-
 def _repeats_start(step: Step, changes: list[Change], kept: list[Step]) -> bool:
     """Return whether a step only says that a node restarts, and a `kept` step for a change describes this start."""
     starts = (it.sign for it in changes if it.sign.name == "setting" and it.sign.at_us in {new.at_us for new in kept})
@@ -381,15 +274,6 @@ def _repeats_start(step: Step, changes: list[Change], kept: list[Step]) -> bool:
         0 <= step.at_us - it.at_us < SECOND and step.text == fill(tr("{node} restarts."), {"node": it.node})
         for it in starts
     )
-
-
-def _how_to_undo(node: str, changes: list[Change]) -> str:
-    """Return the advice to undo all new TLS flags of a node. A certificate works only with its own key."""
-    flags = sorted(it.values["flag"] for it in changes if it.is_new_flag and it.node == node)
-    names = [f"`--{it}`" for it in flags if _TLS_FLAG.search(it)]
-    if len(names) < 2:
-        return tr("If it was a mistake, undo the change and restart the node.")
-    return tr("If it was a mistake, undo the changes of {flags} together. Then restart the node.", flags=listed(names))
 
 
 def _times(count: int) -> str:
@@ -407,8 +291,9 @@ class _Writer:
         self.voters = set(voters)
         self.missing = [node for node in voters if node not in history.files]
         region = timeline.header.group if "raft-rs" in timeline.header.source else ""
-        self.ending: dict[str, Any] = state_at_the_end(history) | {"region": region}
+        self.ending: dict[str, Any] = state_at_the_end(history) | {"region": region, "group": timeline.header.group}
         self.outcomes: dict[Case, Outcome] = {}
+        self.adviser = Adviser(history, system, self.voters, self.ending, self.outcomes)
         self.repeats: set[int] = set()  # The steps at these positions only say how often a fatal error was logged.
 
     def joined(self, groups: list[list[Case]]) -> Finding:
@@ -420,22 +305,14 @@ class _Writer:
         steps = [step for it in found for step in it.steps if step.event == it.main]
         steps.sort(key=lambda it: (it.at_us, it.event))
         values = {**groups[0][-1].values, "nodes": nodes, "node": groups[0][-1].node}
-        values["rest"] = [it for it in nodes if it not in first.nodes]
-        names = [rf"(?a)(?<!\w){re.escape(node.removeprefix(UNNAMED))}(?!\w)" for node in first.nodes]
-        names_one = any(re.search(name, it.text) for it in first.do_first for name in names)
-        repeat = tr("The steps above are for {node}. Repeat them for {rest}.")
-        if any(re.search("--force-new-cluster|snapshot restore", it.command) for it in first.do_first):
-            repeat = tr(
-                "For {rest}, repeat only the steps that name {node}. Do the steps for the whole cluster only once."
-            )
-        more = [Action(fill(repeat, values))] if names_one else []
         effect = self._when_shown([case.first.at_us for cases in groups for case in cases])
         lasts = [cases[-1] for cases in groups]
         effect = sentences(effect, self._writes_stop(lasts), self._how_it_ended(lasts))
         return replace(
             first, headline=fill(kinds()[first.kind].together, values), effect=effect,
             nodes=tuple(nodes), from_us=min(it.from_us for it in found), to_us=max(it.to_us for it in found),
-            steps=tuple(steps[:MOST_STEPS]), main=steps[0].event, do_first=(*first.do_first, *more),
+            steps=tuple(steps[:MOST_STEPS]), main=steps[0].event,
+            do_first=for_all_nodes(first, nodes, groups[0][-1].node),
         )  # fmt: skip
 
     def finding(self, cases: list[Case]) -> Finding:
@@ -477,25 +354,11 @@ class _Writer:
         # A restart has not ended the trouble if a later case follows.
         last = case if case in ended else cases[-1]
         effect = sentences(effect, self._writes_stop([case]), self._how_it_ended([last]))
-        values |= self._other_repairs(values["to_start"])
-        advice = advice_for(case, self.outcomes[case], self.system, lambda it: fill(it.text, values))
-        actions = _with_endpoints_note([_action(it, values) for it in advice])
         return Finding(
             case.kind, fill(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
-            tuple(ranked), next((it.event for it in ranked), case.first.position), actions,
-            can_be_earlier="unseen" in case.values,
+            tuple(ranked), next((it.event for it in ranked), case.first.position),
+            self.adviser.actions(case, values), can_be_earlier="unseen" in case.values,
         )  # fmt: skip
-
-    def _other_repairs(self, to_start: list[str]) -> dict[str, Any]:
-        """Return the values that separate the nodes which need a repair from the nodes which only need a start."""
-        failed = set()
-        for it, outcome in self.outcomes.items():
-            is_down = "ends" in it.marks and not self.history.first("started", it.node, it.last.at_us + 1)
-            # If both repairs delete data, each finding could tell the reader to follow the other one first.
-            wipes = any(action.wipes for action in self.system.advice.get(it.kind, ()))
-            if it.node in to_start and is_down and not wipes and not outcome.works_again:
-                failed.add(it.node)
-        return {"to_start": [it for it in to_start if it not in failed], "to_repair": sorted(failed)}
 
     def _how_it_ended(self, cases: list[Case]) -> str:
         """Return a sentence that says if the trouble has ended. `diagnose` joins only cases that ended alike."""
@@ -553,24 +416,8 @@ class _Writer:
             changes = [it for it in changes if not it.is_new_flag or it.sign.node in finding.nodes]
         changes.sort(key=lambda it: it.node not in finding.nodes)
         steps = [self._change_step(it, finding) for it in changes[:MOST_STEPS]]
-        if not self.outcomes[last].works_again and (suspected := self._suspects(finding, changes)):
-            suspects = [fill(it.text, it.values) for it in suspected]
-            text = tr(
-                "Look at what happens at {time}: {change} Ask your team whether this change was a mistake.",
-                time=self._time(suspected[0].sign.at_us),
-                change=suspects[0],
-            )
-            place = 0
-            if _TLS_FLAG.search(suspected[0].values.get("flag", "")):
-                place = self._first_place_for_a_restart(finding)
-                text = sentences(text, _how_to_undo(suspected[0].node, changes))
-            more = (tr("Also ask about this change: {change}", change=it) for it in suspects[1:])
-            reason = sentences(*more, tr("The files don't prove that a change caused the trouble."))
-            # Without a majority, nobody can undo a membership change. So the start of the missing nodes comes first.
-            if finding.kind == "no-majority" and suspected[0].sign.name == "voters":
-                place = len(finding.do_first)
-            actions = (*finding.do_first[:place], Action(text, "", reason), *finding.do_first[place:])
-            finding = replace(finding, do_first=actions)
+        if not self.outcomes[last].works_again:
+            finding = self.adviser.with_change_check(finding, changes, main_us, self._time)
         # Every node logs a membership change, so the finding can already have this step from another file.
         events = {it.event for it in finding.steps}
         told = [it.at_us for name in _COMMAND_SIGNS for it in self.history.all(name) if it.position in events]
@@ -579,11 +426,6 @@ class _Writer:
         kept = sorted(kept, key=lambda it: it.event in self.repeats)[:MOST_STEPS]
         kept = [it for it in kept if it.event == finding.main or not _repeats_start(it, changes, new[:1])]
         return replace(finding, steps=tuple(sorted(kept, key=lambda it: (it.at_us, it.event))))
-
-    def _first_place_for_a_restart(self, finding: Finding) -> int:
-        """Return how many actions of the finding must come before any restart."""
-        warnings = {fill(it.text, {}) for it in self.system.advice.get(finding.kind, ()) if it.forbids_restart}
-        return max((count for count, it in enumerate(finding.do_first, 1) if it.text in warnings), default=0)
 
     def _change_step(self, change: Change, finding: Finding) -> Step:
         """Return the step for a change. If the headline doesn't name the changed node, add a sentence of doubt."""
@@ -596,7 +438,7 @@ class _Writer:
 
     def _loss(self, kind: str, from_us: int, to_us: int) -> Sign | None:
         """Return the event in which the leader loses its majority during trouble with certificates, or None."""
-        searches = self.history.all("search", "", from_us, to_us) if kind in _REFUSALS else ()
+        searches = self.history.all("search", "", from_us, to_us) if kind in REFUSALS else ()
         losses = (it for it in searches if "gave_up" in it.marks and self.history.too_few_follow(it))
         return next((it.marks["gave_up"] for it in losses), None)
 
@@ -620,93 +462,6 @@ class _Writer:
         steps += (it for it in finding.steps if all(it.event != new.event for new in steps))
         kept = sorted(steps[:MOST_STEPS], key=lambda it: (it.at_us, it.event))
         return replace(finding, steps=tuple(kept))
-
-    def with_quick_repair(self, findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
-        """If a majority needs only the start of nodes that have no trouble, make this start the first advice."""
-        history, down = self.history, {*self.ending["down"], *self.ending["also_down"]}
-        troubled = {node for it in findings if it.kind not in ("majority-lost", "stopped") for node in it.nodes}
-        nodes = stopped_by_signal(history, (down & self.voters) - troubled)
-        running_then = self.voters.difference(down, troubled, self.missing).union(nodes)
-        restores_majority = self.ending["too_few"] and is_majority(running_then, self.voters)
-        refused = {node for it in findings if it.kind in _REFUSALS for node in it.nodes}
-        if history.shutdown or not (nodes and restores_majority and troubled and troubled <= down | refused):
-            return findings
-        text = tr("Start {nodes} with <nodes:its|their> old data.")
-        reason = tr("A signal stopped {nodes}. With {nodes}, a majority is running again, even without {troubled}.")
-        start = _action(Action(text, "", reason), {"nodes": nodes, "troubled": sorted(troubled)})
-        return tuple(
-            replace(it, do_first=(start, *it.do_first)) if it is findings[0] or it.kind == "majority-lost" else it
-            for it in findings
-        )
-
-    def with_missing_starts(self, findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
-        """If a process has a wrong ID and the majority is lost, also advise to start the voters that ended."""
-        has_wrong_id = findings and findings[0].kind in ("wrong-id", "swapped")
-        if not (has_wrong_id and self.ending["too_few"]) or self.history.shutdown:
-            return findings
-        first, *rest = findings
-        troubled = {node for it in findings if it.kind not in _NEED_ONLY_A_START for node in it.nodes}
-        stops = (self.history.last("down", node) for node in sorted(self.voters - troubled))
-        nodes = [it.node for it in stops if it and "back" not in it.marks]
-        text = fill(tr("Start {nodes} with <nodes:its|their> old data."), {"nodes": nodes})
-        if not text or any(it.text == text for it in first.do_first):
-            return findings
-        if first.kind == "swapped":  # This repair needs no majority, so it can come first.
-            return (replace(first, do_first=(*first.do_first, Action(text))), *rest)
-        start = Action(text, "", tr("A membership change works only if the cluster has a majority."))
-        return (replace(first, do_first=(start, *first.do_first)), *rest)
-
-    def with_removals(self, finding: Finding) -> Finding:
-        """If an added voter has never answered, add the advice to remove it. Without this, the repair is incomplete."""
-        missing = (it for it in self.surely_missing() if it in self.ending["unreached"] and is_etcd_id(it))
-        nodes = [it for it in missing if never_answered(self.history, it)]
-        removals = (_action(it, {"new": node}) for node in nodes for it in self.system.advice.get("unused-voter", ()))
-        new = [it for it in removals if not any(it.command in old.command for old in finding.do_first)]
-        if not new or finding.kind == "new-voter-missing":  # This kind has its own advice about the voter.
-            return finding
-        return replace(finding, do_first=_with_endpoints_note([replace(it, note="") for it in finding.do_first] + new))
-
-    def with_leader_check(self, finding: Finding) -> Finding:
-        """If the files don't show whether the cluster has a leader at the end, add the advice to check this."""
-        is_unknown = self.ending["no_leader"] and not (self.ending["down"] or self.ending["searching"])
-        if not is_unknown or self.history.simulated or finding.kind == "many-groups":
-            return finding
-        (advice,) = with_own_commands(self.system.advice["leader-unknown"], self.history, self.system)
-        check = _action(advice, {"group": self.timeline.header.group})
-        actions = [replace(it, note="") for it in finding.do_first]
-        if not check.text or (check.command and any(check.command in it.command for it in actions)):
-            return finding
-        # A repair is more urgent than this check. But the advice for a returning node only prevents the next outage.
-        actions.insert(0 if finding.kind == "returning-node" else len(actions), check)
-        return replace(finding, do_first=_with_endpoints_note(actions))
-
-    def _suspects(self, finding: Finding, changes: list[Change]) -> list[Change]:
-        """Return the changes that could have caused the trouble, usually flags that a node got just before.
-
-        If the finding names only a symptom, any kind of change can be the cause.
-        """
-        kind, main = kinds()[finding.kind], self.timeline.event(finding.main)
-        nodes = finding.nodes or (() if kind.symptom else self.history.files)
-        own = [it for it in changes if it.is_new_flag and it.sign.node in nodes]
-        recent = [it for it in own if self._has_just_started(it.sign, main.at_us)]
-        if recent and kind.sign not in _NO_FAILED_STARTS and finding.kind not in _NEED_NO_FLAG:
-            return recent[:3]
-        # A membership change worked if the last added node has answered, or has replaced the node with the trouble.
-        answered = {*self.history.files, *(it.peer for it in self.history.all("connected"))}
-        commands = [it for it in changes if it.sign.name == "voters"]
-        if last := max(commands, key=lambda it: it.sign.at_us, default=None):
-            members = {*last.sign.values["voters"], *last.sign.values.get("learners", ())}
-            is_replaced = any(it.values["node"] in set(finding.nodes) - members for it in commands)
-            if last.values["node"] in (members if is_replaced else members & answered):
-                changes = [it for it in changes if it not in commands]
-        return changes[:1] if kind.symptom else []
-
-    def _has_just_started(self, start: Sign, at_us: int) -> bool:
-        """Return whether the node started in the minute before `at_us`, with no signal or fatal error after that."""
-        if start.at_us < at_us - _RIGHT_AFTER:
-            return False
-        lines = self.history.all("line", start.node, start.at_us, at_us - MOMENT)
-        return not any(it.name == "signal" or it.values.get("fatal") for it in lines)
 
     def without_findings(self) -> Diagnosis:
         """Return the diagnosis if no trouble was found.
@@ -919,7 +674,7 @@ class _Writer:
         too_few = self.ending["too_few"] or (bool(case.voters) and not is_majority(running, case.voters))
         has_name = case.node not in ("", known_id) and not case.node.startswith(UNNAMED)
         values = {
-            **_place(case), **case.values,
+            **place_of(case), **case.values,
             "id": known_id or "ID", "name": case.node if has_name else "NAME",
             "node": case.node, "nodes": case.nodes, "others": case.others, "size": len(case.voters),
             "how_many": len(case.nodes), "count": len(case.signs), "times": _times(len(case.signs)),

@@ -8,7 +8,8 @@ from pathlib import Path
 import pytest
 
 from raftlab.diagnose import as_text
-from raftlab.diagnose.answer import _action, fill
+from raftlab.diagnose.advice import filled
+from raftlab.diagnose.filling import fill
 from raftlab.diagnose.playbook import kinds, system_of
 from tests.diagnose.test_outages import OUTAGES, diagnosed
 from tests.diagnose.test_short_outages import write_logs
@@ -22,7 +23,7 @@ def test_each_placeholder_in_a_command_is_explained(source: str, directory: str)
     for advice in (it for actions in system_of(source).advice.values() for it in actions):
         # A command gets a placeholder instead of a value with a space.
         values = dict.fromkeys(re.findall(r"\{\??([a-z_.]+)\}", advice.command + advice.reason), "a b")
-        action = _action(advice, values | {"directory": directory, "tested": "n1"})
+        action = filled(advice, values | {"directory": directory, "tested": "n1"})
 
         for name in set(re.findall(r"\b[A-Z][A-Z_]+\b", action.command)) - NO_PLACEHOLDERS:
             assert re.search(rf"\b{name}\b", action.reason), action.command

@@ -7,8 +7,9 @@ from pathlib import Path
 import pytest
 
 from raftlab.diagnose import as_text, diagnose
-from raftlab.diagnose.answer import fill, history_of
+from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.changes import changes_before
+from raftlab.diagnose.filling import fill
 from raftlab.diagnose.periods import periods
 from raftlab.importers.etcd.log.server_texts import settings
 from raftlab.session import open_traces

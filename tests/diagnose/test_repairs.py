@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from raftlab.diagnose import Finding, as_text, diagnose
-from raftlab.diagnose.answer import fill
+from raftlab.diagnose.filling import fill
 from raftlab.diagnose.playbook import Sentences, kinds, system_of
 from raftlab.diagnose.rendering import as_markdown
 from raftlab.session import open_traces

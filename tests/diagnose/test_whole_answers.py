@@ -11,7 +11,7 @@ from raftlab.core import events as e
 from raftlab.core.commands import Crash
 from raftlab.core.origin import LIVE_ETCD
 from raftlab.diagnose import as_markdown, as_text, diagnose, diagnose_clusters
-from raftlab.diagnose.answer import fill
+from raftlab.diagnose.filling import fill
 from raftlab.session import open_traces
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
