@@ -51,7 +51,8 @@ def diagnose_recording(timeline: Timeline, name: str) -> Diagnosis:
         return Diagnosis(None, tr("To see the states of the nodes, also give raftlab the recording of the same run."))
     if timeline.header.unit == "clock" and (unrest := timers.find_unrest(timeline.events(0, len(timeline)))):
         action = Action(timers.LOOK_AT, reason=timers.ADVICE)
-        return found("timer-not-reset", timers.HEADLINE, unrest.effect, unrest.steps, unrest.steps[1][0], action)
+        main = unrest.steps.election.position
+        return found("timer-not-reset", timers.HEADLINE, unrest.effect, unrest.steps, main, action)
     if not timeline.postings("BecameLeader"):
         return Diagnosis(None, tr("raftlab finds no broken rule in this recording, but no node becomes the leader."))
     logs = {name: it.log for name, it in timeline.state(len(timeline) - 1).nodes.items()}

@@ -150,7 +150,7 @@ def is_one_cluster(answers: Sequence[Answer | None]) -> bool:
 
 
 def _timer_hints(unrest: timers.Unrest, trace: Imported) -> tuple[str, ...]:
-    (won, _), (asked, _), _ = unrest.steps
+    won, asked = unrest.steps.win.position, unrest.steps.election.position
     origin = trace.origins[asked]
     assert origin is not None
     example = tr(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from itertools import groupby
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from msgspec import Struct
 
@@ -23,24 +23,39 @@ _SOON_US: Final = 30_000
 """An election counts only if the leader sees the candidate's new term within this time."""
 
 
+class Proof(NamedTuple):
+    """A proof is an event's position in the trace, and a sentence about this event."""
+
+    position: int
+    text: str
+
+
+class Disturbance(NamedTuple):
+    """A leader wins, another node starts an election, and the leader moves to the new term."""
+
+    win: Proof
+    election: Proof
+    new_term: Proof
+
+
 class Unrest(Struct, frozen=True):
-    """Elections that disturbed a leader. `steps` describes the first case, as (event position, sentence)."""
+    """Elections that disturbed a leader. `steps` describes the first case."""
 
     effect: str
-    steps: tuple[tuple[int, str], ...]
+    steps: Disturbance
 
 
 def find_unrest(events: Iterable[e.Event]) -> Unrest | None:
     """Return the longest series of elections that disturb a leader, or None if the series is too short."""
     leads: dict[str | None, tuple[int, e.BecameLeader]] = {}
     rivals: dict[int, tuple[int, e.BecameCandidate]] = {}  # the first candidate of each term
-    ends: dict[int, tuple[tuple[int, str], ...]] = {}  # by term: the proof of such an election, or ()
+    ends: dict[int, Disturbance | None] = {}  # by term: the election that disturbed its leader, or None
     committed = 0
     for position, event in enumerate(events):
         if type(event) is e.CommitAdvanced:
             committed = position
         elif type(event) is e.BecameLeader:
-            leads[event.node], ends[event.term] = (position, event), ()
+            leads[event.node], ends[event.term] = (position, event), None
         elif type(event) is e.BecameCandidate:
             rivals.setdefault(event.term, (position, event))
         elif type(event) is e.NodeRestarted:
@@ -53,14 +68,15 @@ def find_unrest(events: Iterable[e.Event]) -> Unrest | None:
             # With simulated time, all lines are close together. So the limit also depends on how long the leader led.
             is_soon = event.at_us - rival.at_us <= (min(_SOON_US, led_us / 10) if rival.term in ends else _SOON_US)
             if is_soon and rival.term == leader.term + 1 and asked > max(won, committed):
-                ends[leader.term] = (
-                    (won, tr("{node} becomes the leader of term {term}.", node=leader.node, term=leader.term)),
-                    (asked, tr("{time:,} ms later, {node} starts an election.", time=led_us // 1000, node=rival.node)),
-                    (position, tr("{node} moves to term {term}.", node=leader.node, term=rival.term)),
+                ends[leader.term] = Disturbance(
+                    Proof(won, tr("{node} becomes the leader of term {term}.", node=leader.node, term=leader.term)),
+                    Proof(
+                        asked, tr("{time:,} ms later, {node} starts an election.", time=led_us // 1000, node=rival.node)
+                    ),
+                    Proof(position, tr("{node} moves to term {term}.", node=leader.node, term=rival.term)),
                 )
-    longest = max(
-        (list(row) for is_disturbed, row in groupby(ends.values(), bool) if is_disturbed), key=len, default=[]
-    )
+    rows = ([it for it in row if it] for _, row in groupby(ends.values(), bool))
+    longest = max(rows, key=len, default=[])
     if len(longest) < max(_IN_A_ROW, min(10, 0.6 * len(ends))):
         return None
     effect = tr(
