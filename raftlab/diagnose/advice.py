@@ -183,7 +183,7 @@ class Adviser:
 
     def _quick_repair(self, findings: tuple[Finding, ...], missing: list[str]) -> dict[str, list[str]]:
         """Return the stopped `nodes` whose start gives a majority without the `troubled` nodes, or {}."""
-        down = {*self.ending["down"], *self.ending["also_down"]}
+        down = set(self.ending["down"])
         troubled = {node for it in findings if it.kind not in ("majority-lost", "stopped") for node in it.nodes}
         refused = {node for it in findings if it.kind in REFUSALS for node in it.nodes}
         nodes = _stopped_by_signal(self.history, (down & self.voters) - troubled)

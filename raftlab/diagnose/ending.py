@@ -13,10 +13,10 @@ _CONNECTION_NEWS: Final = ("connected", "connection-broke", "unreachable")
 SPLIT: Final = tr("{?is_split}At the end of these files, there seem to be separate clusters, each with its own leader.")
 SENTENCES: Final = (
     tr(
-        "{?too_few}{?shutdown}The files end with a shutdown. "
+        "{?too_many_down}{?shutdown}The files end with a shutdown. "
         "Just before the shutdown, nobody can write: {down} <down:is|are> down."
     ),
-    tr("{?too_few}At the end of these files, nobody can write: {down} <down:is|are> down."),
+    tr("{?too_many_down}At the end of these files, nobody can write: {down} <down:is|are> down."),
     tr(
         "{?too_few}{?searching}{?shutdown}The files end with a shutdown. "
         "Just before the shutdown, no leader has a majority, so nobody can write."
@@ -24,11 +24,11 @@ SENTENCES: Final = (
     tr(
         "{?too_few}{?searching}At the end of these files, nobody can write: "
         "no leader has a majority of the {size} voters. "
-        "{also_down} <also_down:is|are> down, and connections to <unreached:voter|voters> {unreached} fail."
+        "{down} <down:is|are> down, and connections to <unreached:voter|voters> {unreached} fail."
     ),
     tr(
         "{?too_few}{?searching}At the end of these files, nobody can write: no leader has a majority. "
-        "{also_down} <also_down:is|are> down."
+        "{down} <down:is|are> down."
     ),
     tr("{?too_few}{?searching}At the end of these files, nobody can write: no leader has a majority."),
     tr(
@@ -208,7 +208,11 @@ def _supporters(history: History, leader: Sign) -> set[str]:
 
 
 def state_at_the_end(history: History) -> dict[str, Any]:
-    """Return the values for `SENTENCES` and `LAST_LEADER`. `too_few` says that the healthy voters are no majority."""
+    """Return the values for `SENTENCES` and `LAST_LEADER`.
+
+    `down` has all nodes that are down, and `searching` has the running nodes that find no leader.
+    `too_few` says that the other voters are no majority. `too_many_down` says that `down` alone causes this.
+    """
     leader = history.last("new-leader")
     voters = set(history.voters(leader.node if leader else ""))
     nodes = sorted({history.heir(it) for it in history.files} - history.gone())
@@ -228,7 +232,6 @@ def state_at_the_end(history: History) -> dict[str, Any]:
             leader = None
     is_split = len(history.lone_leaders()) > 1 or (leader is not None and _has_rival(history, leader.node))
     too_few = bool(voters) and not is_majority(voters.difference(down, searching), voters)
-    stops_explain_too_little = too_few and is_majority(voters.difference(down), voters)
     name = leader.node if leader and (leader.node in history.files or not searching) else ""
     supporters = voters & _supporters(history, leader) - {*down, *searching} if leader and not is_split else set()
     return {
@@ -238,8 +241,8 @@ def state_at_the_end(history: History) -> dict[str, Any]:
         "shutdown": bool(history.shutdown),
         "too_few": too_few,
         "enough": not too_few,
-        "down": [] if stops_explain_too_little else down,
-        "also_down": down if stops_explain_too_little else [],
+        "too_many_down": bool(voters) and not is_majority(voters.difference(down), voters),
+        "down": down,
         "unreached": _unreached(history, voters),
         "size": len(voters),
         "replaced": down[0] if len(down) == 1 and not history.shutdown and _is_replaced(history, down[0]) else "",
