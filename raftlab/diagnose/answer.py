@@ -30,7 +30,7 @@ from raftlab.diagnose.ending import (
     state_at_the_end,
     stopped_by_removal,
 )
-from raftlab.diagnose.filling import fill
+from raftlab.diagnose.filling import fill, shown_keys
 from raftlab.diagnose.history import MOMENT, OLD_NEWS, UNNAMED, History, is_majority
 from raftlab.diagnose.outcome import Outcome, State, outcome_of
 from raftlab.diagnose.periods import periods
@@ -79,6 +79,10 @@ _FORCED_OUT: Final = ("forced-new-cluster", "majority-removed", "removal-unseen"
 """After a planned removal, it is normal that a node is down. After these kinds of trouble, it is news."""
 _CLEANUP_FLAGS: Final = ("snapshot-count", "auto-compaction-retention", "auto-compaction-mode")
 """A valid value of such a flag can fill the memory or the disk, but it explains no other fatal error."""
+_LEADERLESS: Final = ("leaderless", "nobody_leads", "alone_for", "length")
+"""In an effect, these values say how long there was no leader."""
+_OTHER_LENGTH: Final = ("paused-leader", "killed", "stopped")
+"""In the effects of these kinds, `length` says only how long one node was away."""
 _ALARMS: Final = ("no-space", "corrupt-alarm")
 _COMMAND_SIGNS: Final = ("voters", "removed", "address-updated")
 _TIME_ZONE: Final = re.compile(r"[+-](?!00:?00)\d\d:?\d\d$")
@@ -109,6 +113,8 @@ class Finding(Struct, frozen=True):
     do_first: tuple[Action, ...]
     can_be_earlier: bool = False
     """A node ended or lost its role at an unknown time before the most important step."""
+    leaderless_us: tuple[int, ...] = ()
+    """The effect names these lengths of time without a leader."""
 
 
 class Diagnosis(Struct, frozen=True):
@@ -276,6 +282,14 @@ def _repeats_start(step: Step, changes: list[Change], kept: list[Step]) -> bool:
     )
 
 
+def _leaderless_us(case: Case, values: dict[str, Any]) -> tuple[int, ...]:
+    """Return the lengths of time without a leader that the effect of this case names."""
+    keys = shown_keys(kinds()[case.kind].effect, values) | shown_keys(_ALONE, values)
+    if case.kind in _OTHER_LENGTH:
+        keys.discard("length")
+    return tuple(values[f"{key}_us"] for key in _LEADERLESS if key in keys)
+
+
 def _times(count: int) -> str:
     return tr_count("once", "{count:,} times", count) if count else ""
 
@@ -312,7 +326,7 @@ class _Writer:
             first, headline=fill(kinds()[first.kind].together, values), effect=effect,
             nodes=tuple(nodes), from_us=min(it.from_us for it in found), to_us=max(it.to_us for it in found),
             steps=tuple(steps[:MOST_STEPS]), main=steps[0].event,
-            do_first=for_all_nodes(first, nodes, groups[0][-1].node),
+            do_first=for_all_nodes(first, nodes, groups[0][-1].node), leaderless_us=(),
         )  # fmt: skip
 
     def finding(self, cases: list[Case]) -> Finding:
@@ -358,6 +372,7 @@ class _Writer:
             case.kind, fill(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
             tuple(ranked), next((it.event for it in ranked), case.first.position),
             self.adviser.actions(case, values), can_be_earlier="unseen" in case.values,
+            leaderless_us=_leaderless_us(case, values),
         )  # fmt: skip
 
     def _how_it_ended(self, cases: list[Case]) -> str:
@@ -584,7 +599,7 @@ class _Writer:
             "The files show {count} periods without a leader, from {time} to {end}. "
             "Together they last at least {length}."
         )
-        if len(gaps) == 1 and length in findings[0].effect:
+        if len(gaps) == 1 and length in map(self._span, findings[0].leaderless_us):
             return ""  # The main finding already says it.
         return fill(several if len(gaps) > 1 else one, values | {"length": length})
 

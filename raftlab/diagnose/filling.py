@@ -35,10 +35,18 @@ def fill(choices: Sentences, values: dict[str, Any]) -> str:
         is_quoted = found.string.count("`", 0, found.start()) % 2
         return text.replace("`", "'") if is_quoted else text  # A backtick would end the quotation.
 
-    for sentence in (choices,) if isinstance(choices, str) else choices:
-        if all(values.get(key) for _, key in _VALUE.findall(sentence)):
-            return _tidy(_VALUE.sub(insert, _CHOICE.sub(choose, tr(sentence))))
-    return ""
+    sentence = _first_known(choices, values)
+    return _tidy(_VALUE.sub(insert, _CHOICE.sub(choose, tr(sentence)))) if sentence else ""
+
+
+def shown_keys(choices: Sentences, values: dict[str, Any]) -> set[str]:
+    """Return the names of the values that `fill` shows."""
+    return {key for is_hidden, key in _VALUE.findall(_first_known(choices, values)) if not is_hidden}
+
+
+def _first_known(choices: Sentences, values: dict[str, Any]) -> str:
+    texts = (choices,) if isinstance(choices, str) else choices
+    return next((it for it in texts if all(values.get(key) for _, key in _VALUE.findall(it))), "")
 
 
 def _tidy(text: str) -> str:
