@@ -32,7 +32,7 @@ from raftlab.diagnose.ending import (
 )
 from raftlab.diagnose.filling import fill, shown_keys
 from raftlab.diagnose.history import MOMENT, OLD_NEWS, UNNAMED, History, is_majority
-from raftlab.diagnose.outcome import Outcome, State, outcome_of
+from raftlab.diagnose.outcome import Outcome, State, later_start, outcome_of
 from raftlab.diagnose.periods import periods
 from raftlab.diagnose.playbook import Action, System, kinds, system_of
 from raftlab.diagnose.signs import SECOND, Sign, read_signs
@@ -40,7 +40,7 @@ from raftlab.language import sentences, tr, tr_count
 from raftlab.view.clock_words import clock_sentences, span
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Collection, Sequence
 
     from raftlab.core.invariants import Broken
     from raftlab.trace import Timeline
@@ -54,6 +54,8 @@ _UNSEEN_TROUBLE: Final = tr(
     "If clients get errors, send a test request to each node."
 )
 _TEST_REQUEST: Final = tr("For example, run `etcdctl endpoint health --cluster`.")
+_NO_END: Final = tr("raftlab found no sign that this trouble has ended.")
+_END_UNKNOWN: Final = tr("raftlab can't tell whether that ended the trouble.")
 _WRITES_UNKNOWN: Final = tr("raftlab can't tell whether writes succeed.")
 _WRITE_TEST: Final = tr("To test this now, run `etcdctl lease grant 10`. It writes a lease that expires by itself.")
 _QUIET: Final = tr(
@@ -290,6 +292,13 @@ def _leaderless_us(case: Case, values: dict[str, Any]) -> tuple[int, ...]:
     return tuple(values[f"{key}_us"] for key in _LEADERLESS if key in keys)
 
 
+def _earlier_restarts(cases: list[Case]) -> str:
+    """Return a sentence that names the nodes which restart just before their trouble. A failed start doesn't count."""
+    ran = (it for it in cases if "ends" not in it.marks or "start" in kinds()[it.kind].steps)
+    nodes = sorted(it.node for it in ran if "start" in it.marks)
+    return fill(tr("{nodes} restarted shortly before the files show <nodes:its|their> trouble."), {"nodes": nodes})
+
+
 def _times(count: int) -> str:
     return tr_count("once", "{count:,} times", count) if count else ""
 
@@ -321,7 +330,7 @@ class _Writer:
         values = {**groups[0][-1].values, "nodes": nodes, "node": groups[0][-1].node}
         effect = self._when_shown([case.first.at_us for cases in groups for case in cases])
         lasts = [cases[-1] for cases in groups]
-        effect = sentences(effect, self._writes_stop(lasts), self._how_it_ended(lasts))
+        effect = sentences(effect, _earlier_restarts(lasts), self._writes_stop(lasts), self._how_all_ended(lasts))
         return replace(
             first, headline=fill(kinds()[first.kind].together, values), effect=effect,
             nodes=tuple(nodes), from_us=min(it.from_us for it in found), to_us=max(it.to_us for it in found),
@@ -367,7 +376,7 @@ class _Writer:
             effect = sentences(effect, again.format(count=len(cases)), first.format(time=self._time(first_us)))
         # A restart has not ended the trouble if a later case follows.
         last = case if case in ended else cases[-1]
-        effect = sentences(effect, self._writes_stop([case]), self._how_it_ended([last]))
+        effect = sentences(effect, self._writes_stop([case]), self._how_it_ended(last))
         return Finding(
             case.kind, fill(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
             tuple(ranked), next((it.event for it in ranked), case.first.position),
@@ -375,34 +384,54 @@ class _Writer:
             leaderless_us=_leaderless_us(case, values),
         )  # fmt: skip
 
-    def _how_it_ended(self, cases: list[Case]) -> str:
-        """Return a sentence that says if the trouble has ended. `diagnose` joins only cases that ended alike."""
-        outcomes = [self.outcomes[it] for it in cases]
-        last = outcomes[-1]
-        if "back" in cases[-1].marks:
+    def _how_it_ended(self, case: Case) -> str:
+        """Return sentences that say if the trouble of one case has ended."""
+        outcome = self.outcomes[case]
+        if "back" in case.marks:
             return ""  # A step or the effect already says it.
-        if last.state is State.NO_SIGN_OF_AN_END:
-            return tr("raftlab found no sign that this trouble has ended.")
-        if last.works_again:
-            time = self._time(max(it.sign.at_us for it in outcomes if it.sign))
-            text = tr("The trouble has ended: at {time}, {nodes} <nodes:works|work> with other nodes again.")
-            if cases[-1].first.name == "search":  # This node only noticed the trouble.
-                text = tr("The trouble has ended: at {time}, the cluster has a leader again.")
-            return fill(text, {"time": time, "nodes": sorted({node for it in outcomes for node in it.nodes})})
-        return self._possible_repair(cases[-1], last.sign, last.nodes) if last.sign else ""
+        if outcome.works_again:
+            return self._proven_end([case])
+        if not outcome.sign:
+            return _NO_END if outcome.state is State.NO_SIGN_OF_AN_END else ""
+        start = outcome.sign
+        return sentences(self._later_starts(start, outcome.nodes), self._removal(case, start), _END_UNKNOWN)
 
-    def _possible_repair(self, case: Case, start: Sign, nodes: tuple[str, ...]) -> str:
-        """Return sentences about the later starts of `nodes`, and about the removal of a node that forced a cluster."""
-        values = {"node": start.node, "nodes": list(nodes), "time": self._time(start.at_us)}
+    def _how_all_ended(self, cases: list[Case]) -> str:
+        """Return sentences about the later starts and the end of a shared trouble. All cases have ended alike."""
+        outcomes = [self.outcomes[it] for it in cases]
+        starts = [start for it in cases if (start := later_start(it, self.outcomes[it]))]
+        if not starts and not outcomes[-1].works_again:
+            return _NO_END if outcomes[-1].state is State.NO_SIGN_OF_AN_END else ""
+        last = max(starts, key=lambda it: it.at_us, default=None)
+        nodes = {it.node for it in starts}.union(*(it.nodes for it in outcomes if not it.works_again))
+        later = self._later_starts(last, nodes) if last else ""
+        if outcomes[-1].works_again:
+            return sentences(later, self._proven_end(cases))
+        return sentences(later, self._removal(cases[-1], starts[-1]), _END_UNKNOWN)
+
+    def _proven_end(self, cases: list[Case]) -> str:
+        """Return a sentence that says when the nodes of these cases work again."""
+        outcomes = [self.outcomes[it] for it in cases]
+        time = self._time(max(it.sign.at_us for it in outcomes if it.sign))
+        text = tr("The trouble has ended: at {time}, {nodes} <nodes:works|work> with other nodes again.")
+        if cases[-1].first.name == "search":  # This node only noticed the trouble.
+            text = tr("The trouble has ended: at {time}, the cluster has a leader again.")
+        return fill(text, {"time": time, "nodes": sorted({node for it in outcomes for node in it.nodes})})
+
+    def _later_starts(self, last: Sign, nodes: Collection[str]) -> str:
         one = tr("Later, at {time}, {node} starts again.")
         several = tr("Later, {nodes} start again. The last start is at {time}.")
-        said = [fill(several if len(nodes) > 1 else one, values)]
+        values = {"node": last.node, "nodes": sorted(nodes), "time": self._time(last.at_us)}
+        return fill(several if len(nodes) > 1 else one, values)
+
+    def _removal(self, case: Case, start: Sign) -> str:
+        """Return a sentence if the node that forced a new cluster is removed after this start of another node."""
         removal = self.history.first("removed", case.node, start.at_us) if case.kind == "forced-new-cluster" else None
         voters = self.history.voters(start.node)
-        if removal and start.node in voters and case.node not in voters:
-            text = tr("At {time}, somebody removes {removed} from {node}'s cluster.")
-            said.append(fill(text, values | {"removed": case.node, "time": self._time(removal.at_us)}))
-        return sentences(*said, tr("raftlab can't tell whether that ended the trouble."))
+        if not (removal and start.node in voters and case.node not in voters):
+            return ""
+        text = tr("At {time}, somebody removes {removed} from {node}'s cluster.")
+        return fill(text, {"node": start.node, "removed": case.node, "time": self._time(removal.at_us)})
 
     def _when_shown(self, times_us: list[int]) -> str:
         """Return a sentence with the earliest time. It says "first" if the trouble begins at different times."""

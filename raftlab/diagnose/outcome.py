@@ -71,6 +71,16 @@ def outcome_of(case: Case, system: System) -> Outcome:
     return Outcome(State.NO_SIGN_OF_AN_END)
 
 
+def later_start(case: Case, outcome: Outcome) -> Sign | None:
+    """Return the last start that was perhaps a repair of this case, or None."""
+    if not (outcome.works_again or "back" in case.marks):
+        return outcome.sign
+    # The start with `--force-new-cluster` is the trouble itself.
+    after_us = case.last.at_us + OLD_NEWS if case.kind == "forced-new-cluster" else case.first.at_us + 1
+    starts = (case.history.last("started", it, after_us) for it in outcome.nodes or case.nodes)
+    return max(filter(None, starts), key=lambda it: it.at_us, default=None)
+
+
 def _repair(case: Case) -> Outcome | None:
     """Return the outcome `WORKS_AGAIN` if all nodes of the case are in the cluster again. Otherwise return None."""
     history = case.history

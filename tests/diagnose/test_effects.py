@@ -24,3 +24,34 @@ def test_the_time_that_a_node_is_down_does_not_hide_the_time_without_a_leader(do
 
     assert f"restarted {down_s} s later" in found.findings[0].effect
     assert "The files show no leader for 2 s" in found.remarks
+
+
+BOTH_STOP = "healthy; 10 bc stops"
+BOTH_FOLLOW = "50 a leads 3; 50 bc follows a 3"
+
+
+@pytest.mark.parametrize("error", ["something new", "walpb: crc mismatch"])
+@pytest.mark.parametrize("end", [BOTH_FOLLOW, "50 a asks 3"])
+def test_a_shared_finding_names_the_later_starts(error: str, end: str, tmp_path: Path) -> None:
+    found = diagnosed(f"{BOTH_STOP}; 20 bc fails {error}; 40 b starts 2; 45 c starts 2; {end}", tmp_path)
+
+    assert found.findings[0].nodes == ("b", "c")
+    assert "Later, b and c start again. The last start is at 02:00:45." in found.findings[0].effect
+
+
+@pytest.mark.parametrize(("starts", "named"), [("bc", "b and c"), ("c", "c")])
+def test_a_shared_finding_names_the_restarts_before_the_trouble(starts: str, named: str, tmp_path: Path) -> None:
+    restart = f"healthy; 10 {starts} stops; 12 {starts} starts 2"
+    errors = "14 b is-foreign-to c; 14 c is-foreign-to b"
+
+    found = diagnosed(f"{restart}; {errors}", tmp_path)
+
+    assert found.findings[0].nodes == ("b", "c")
+    assert f". {named} restarted shortly before" in found.findings[0].effect
+
+
+def test_a_shared_finding_names_no_restart_if_the_files_show_none(tmp_path: Path) -> None:
+    found = diagnosed("healthy; 20 bc fails something new", tmp_path)
+
+    assert found.findings[0].nodes == ("b", "c")
+    assert "start" not in found.findings[0].effect
