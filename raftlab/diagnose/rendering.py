@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from pathlib import PurePath
+from string import ascii_lowercase
 from textwrap import indent
 from typing import TYPE_CHECKING, Final
 
@@ -12,6 +13,8 @@ from raftlab.core.widths import cells, wrap
 from raftlab.language import sentences, tr
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from raftlab.diagnose.answer import Diagnosis, Finding
     from raftlab.diagnose.playbook import Action
 
@@ -46,8 +49,8 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
             add(f"{step.text}  ({place})", f"  {count}  {step.when}".rstrip() + "  ")
         lines.append("")
         add(AFTER_MAIN if number and finding.do_first else "", "  ")
-        for count, action in enumerate(finding.do_first):
-            head = f"  {count + 1}. " if len(finding.do_first) > 1 else "  "
+        for count, (action, mark) in enumerate(numbered(finding.do_first)):
+            head = f"  {mark}"
             below = " " * max(4, len(head))
             add(labelled(action, count, is_main=not number), head)
             add(_once(action.note, noted), below)
@@ -69,13 +72,32 @@ def as_markdown(diagnosis: Diagnosis) -> str:
         steps = enumerate(zip(finding.steps, places, strict=True), 1)
         parts.append("\n".join(f"{count}. {it.when} {_escaped(it.text)} (`{place}`)" for count, (it, place) in steps))
         parts.append(AFTER_MAIN if number and finding.do_first else "")
-        for count, action in enumerate(finding.do_first):
-            head = f"{count + 1}. " if len(finding.do_first) > 1 else ""
+        for count, (action, head) in enumerate(numbered(finding.do_first)):
             words = (head + label(action, count, is_main=not number)).rstrip()
             parts.append((f"**{words}** " if words else "") + _escaped(action.text))
             risk, reason = _escaped(action.risk), _escaped(action.reason)
             parts += [_once(action.note, noted), risk, indent(action.command, " " * 4), reason]
     return "\n\n".join(filter(None, parts)) or _escaped(diagnosis.headline)
+
+
+def numbered(actions: Sequence[Action]) -> list[tuple[Action, str]]:
+    """Return each action with its number, such as "1. ". Alternatives share a number: "2a. " and "2b. ".
+
+    A single action gets "".
+    """
+    if len(actions) == 1:
+        return [(actions[0], "")]
+    steps: list[list[Action]] = []
+    for action in actions:
+        if steps and action.is_fallback:
+            steps[-1].append(action)
+        else:
+            steps.append([action])
+    return [
+        (action, f"{number}{ascii_lowercase[place] if len(step) > 1 else ''}. ")
+        for number, step in enumerate(steps, 1)
+        for place, action in enumerate(step)
+    ]
 
 
 def label(action: Action, count: int, *, is_main: bool = True) -> str:

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from raftlab.diagnose import as_text
+from raftlab.diagnose import as_markdown, as_text
 from raftlab.diagnose.advice import filled
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.playbook import kinds, system_of
@@ -37,7 +37,7 @@ def test_each_placeholder_in_a_command_is_explained(source: str, directory: str)
         ("torn-35", "its Raft log on disk (the WAL), a record has an impossible length"),
         ("emptymajority-35", "Otherwise: Stop all nodes."),
         ("torn-35", "2. The cluster has another problem: data is missing on n1. Look for the old"),
-        ("forcenew-35", "Then start the other nodes with their old data."),
+        ("forcenew-35", "Start the other nodes with their old data. When the old cluster has a leader"),
     ],
 )
 def test_the_main_finding_has_each_step_of_the_repair(name: str, words: str) -> None:
@@ -114,10 +114,10 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
         ("addstop-35", "there is still no leader after 5 minutes"),
         ("newips-35", "If there is no leader after 5 minutes, stop all nodes."),
         ("emptyrepair-35", "Do this first: If n2 still runs, stop it at once."),
-        ("forcenew-35", "to its cluster one by one. Skip the next steps: they are only for the old cluster."),
+        ("forcenew-35", "to its cluster one by one.\n"),
         ("forcenew-35", "etcdctl member add NAME --peer-urls=PEER_URL"),
-        ("forcenew-35", "before you add the next one.\n  5. If you choose the old cluster"),
-        ("forcenew-35", "6. When the old cluster has a leader, remove n3"),
+        ("forcenew-35", "before you add the next one.\n  4b. Otherwise: If you choose the old cluster"),
+        ("forcenew-35", "When the old cluster has a leader, remove n3"),
         ("addwrongport-34", "Do this first: Correct the address in n2's `--initial-cluster`"),
         ("forcenew-35", "Risk: you lose the changes that only the other cluster has"),
         ("forcenew-35", "stop n3, and keep a copy"),
@@ -347,7 +347,7 @@ def test_the_check_for_a_leader_needs_no_leader(kind: str) -> None:
 @pytest.mark.parametrize(
     ("name", "pattern"),
     [
-        ("addstop-35", r"3\. Otherwise: If there is still no leader.*4\. Otherwise: Do this only if"),
+        ("addstop-35", r"2b\. Otherwise: If there is still no leader.*2c\. Otherwise: Do this only if"),
         ("nofile-34", r"\d\. When \w+ has run again for a few minutes, find the client"),
     ],
 )
@@ -420,3 +420,16 @@ def test_the_main_advice_removes_a_voter_that_never_answers(outage: str, is_advi
 
     assert "another process" in main.headline
     assert any(it.command == "etcdctl member remove 1234567890abcdef" for it in main.do_first) is is_advised
+
+
+@pytest.mark.parametrize(
+    ("name", "numbers"),
+    [("forcenew-35", "1 2 3 4a 4b"), ("torn-35", "1 2 3a 3b 4"), ("addstop-35", "1 2a 2b 2c")],
+)
+def test_alternatives_share_one_number(name: str, numbers: str) -> None:
+    found = diagnosed(OUTAGES / name)
+
+    in_terminal = re.findall(r"(?m)^  (\d\w?)\. ", as_text(found).partition("Also found")[0])
+    in_markdown = re.findall(r"(?m)^\*\*(\d\w?)\.", as_markdown(found).partition("Also found")[0])
+
+    assert in_terminal == in_markdown == numbers.split()

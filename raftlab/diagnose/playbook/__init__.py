@@ -24,7 +24,8 @@ _FILES: Final = {
 class Action(Struct, frozen=True, forbid_unknown_fields=True):
     """An action is one thing that the user should do. `reason` says why.
 
-    If `is_fallback` is true, the user needs this action only if the previous one is impossible or doesn't help.
+    If `is_fallback` is true, this action is an alternative to the previous one. The user needs it only if the
+    previous one doesn't apply, is impossible or doesn't help.
     The user must read `note` and `risk` before the command.
     """
 

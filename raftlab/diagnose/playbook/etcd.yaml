@@ -444,15 +444,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?only_one}{?no_side_chosen}Choose whose data you keep: the old cluster or {node}'s cluster."
       wipes: true
       risk: "Risk: you lose the changes that only the other cluster has, even if it confirmed them to a client."
-    - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Keep {node} running, and add the other nodes to its cluster one by one. Skip the next steps: they are only for the old cluster."
+    - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Keep {node} running, and add the other nodes to its cluster one by one."
       wipes: true
       command: &add-one etcdctl member add NAME --peer-urls=PEER_URL
       reason: &start-one "Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that the command printed. If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Wait until the node runs before you add the next one."
       risk: &start-one-risk "Risk: if the cluster has only one node, nobody can write until the added node runs. So check the URL first."
-    - text: "{?only_one}{?no_side_chosen}If you choose the old cluster, stop {node}, and keep a copy of its data. Then start the other nodes with their old data."
-      wipes: true
-      reason: "Don't start {node} with its data: the other nodes would stop."
-    - text: "{?only_one}{?no_side_chosen}When the old cluster has a leader, remove {node} from it. Add {node} again."
+    - text: "{?only_one}{?no_side_chosen}If you choose the old cluster, stop {node}, and keep a copy of its data. Don't start {node} with this data: the other nodes would stop. Start the other nodes with their old data. When the old cluster has a leader, remove {node} from it. Then add {node} again."
+      is_fallback: true
       wipes: true
       command: |-
         etcdctl member remove {id} &&
