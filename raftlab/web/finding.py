@@ -10,7 +10,7 @@ from typing import Final
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import Diagnosis, Finding, Step
 from raftlab.diagnose.playbook import Action
-from raftlab.diagnose.rendering import AFTER_MAIN, label
+from raftlab.diagnose.rendering import AFTER_MAIN, label, numbered
 from raftlab.language import tr
 from raftlab.web.elements import Child, Element, marked, tag
 
@@ -99,7 +99,7 @@ def command(text: str) -> Element:
     return tag("div.command", tag("pre", words), tag("button", tr("Copy"), data_copy=text))
 
 
-def _advice(first: Action, *later: Action, to_main: Child = None) -> Element:
+def _advice(*actions: Action, to_main: Child = None) -> Element:
     def how(action: Action) -> Child:
         return (
             bool(action.note) and tag("p.muted", _words(action.note)),
@@ -108,16 +108,16 @@ def _advice(first: Action, *later: Action, to_main: Child = None) -> Element:
             bool(action.reason) and tag("p.muted", _words(action.reason)),
         )
 
-    def then(number: int, action: Action) -> Child:
-        words = tag("b", f"{number}. {label(action, number - 1)}".rstrip()), " ", _words(action.text)
+    def then(place: int, action: Action, number: str) -> Child:
+        words = tag("b", (number + label(action, place)).rstrip()), " ", _words(action.text)
         if action.command or action.risk:
             return tag("p", words), how(action)
         return tag("p", words, " ", tag("span.muted", _words(action.reason)))
 
-    number = "1. " if later else ""
+    (first, number), *later = numbered(actions)
     above = to_main or tag("p.muted", number + tr("Do this first"))
     title = tag("h2", number if to_main else "", _words(first.text))
-    return tag("aside", above, title, how(first), (then(*it) for it in enumerate(later, 2)))
+    return tag("aside", above, title, how(first), (then(place, *it) for place, it in enumerate(later, 1)))
 
 
 def _words(text: str) -> Child:

@@ -1618,3 +1618,10 @@ def test_a_step_down_shows_the_message_of_its_line_and_no_bar_has_a_bare_number(
 
     assert texts(reader, "blockquote")[0].endswith('stepped down to follower since quorum is not active"')
     assert not [it for it in texts(reader, "is-leads") if it.strip().isdigit()]
+
+
+def test_alternatives_in_the_advice_share_one_number():
+    advice = dropped(*(OUTAGES / "forcenew-35").glob("*.gz")).view.text
+
+    assert "4a. " in advice
+    assert "4b. Otherwise" in advice

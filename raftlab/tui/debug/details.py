@@ -14,7 +14,7 @@ from raftlab.core.events import CommandGiven
 from raftlab.core.log import UNKNOWN
 from raftlab.core.widths import padded
 from raftlab.diagnose.answer import id_warning
-from raftlab.diagnose.rendering import labelled
+from raftlab.diagnose.rendering import labelled, numbered
 from raftlab.language import sentences, tr, tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.session.clock import full_time, row_time
@@ -66,8 +66,7 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
             text = f"{number}  {step.when}  {step.text}  {step.file.rpartition('/')[2]}:{step.line}"
             lines.append((Said(text, "ink", BOLD if step.event == view.position else 0),))
         lines.append(())
-        for number, action in enumerate(finding.do_first):
-            head = f"{number + 1}. " if len(finding.do_first) > 1 else ""
+        for number, (action, head) in enumerate(numbered(finding.do_first)):
             advice: list[Line] = [(Said(head + labelled(action, number), "gold_text", BOLD),)]
             advice += _muted(action.note) if action.note else []
             advice += _muted(action.risk) if action.risk else []
