@@ -936,7 +936,7 @@ def test_nodes_keep_their_whole_names_if_the_short_names_are_equal():
 def test_only_advice_with_several_actions_has_numbers():
     actions = Action("A."), Action("B."), Action("C.", is_fallback=True)
 
-    assert _advice(*actions).text == "1. Do this firstA.2. B. 3. Otherwise: C. "
+    assert _advice(*actions).text == "1. Do this firstA.2a. B. 2b. Otherwise: C. "
     assert _advice(actions[0]).text == "Do this firstA."
 
 
