@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from itertools import islice, pairwise
+from itertools import filterfalse, islice, pairwise
 from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import asdict
@@ -107,6 +107,8 @@ class AllRuns(SearchedRuns):
         path = self.search.path()
         name = self.model.broken(path[-1]) if path else None
         timeline, sentences = self._found(path, name) if name else (None, list(self.not_found()))
+        for it in () if self.reach else filter(needs_clocks, self.off):
+            sentences.append(tr("This search has no clocks, so it can't show what `{variant}` breaks.", variant=it))
         if self.guarantee:
             sentences.append(tr("This search checks only {guarantee}.", guarantee=shown(self.guarantee)))
         if not (path and self._is_standard):
@@ -232,10 +234,8 @@ class AllRuns(SearchedRuns):
         if self.done:
             yield from self._never_happened()
             yield tr("With larger limits, the result can be different.")
-        for variant in () if self.reach else self.off:
-            if needs_clocks(variant):
-                yield tr("This search has no clocks, so it can't show what `{variant}` breaks.", variant=variant)
-            elif self.guarantee not in (None, AIMS.get((variant,))):
+        for variant in () if self.reach else filterfalse(needs_clocks, self.off):
+            if self.guarantee not in (None, AIMS.get((variant,))):
                 yield (
                     tr("But `{variant}` is not safe. To see what it breaks, search without `--property`.")
                     if self._is_standard
@@ -329,6 +329,10 @@ def _typed(name: str) -> str:
 def _guarantee(text: str) -> str:
     names = {_typed(name): name for name in GUARANTEES}
     name = names.get(_typed(text))
+    if _typed(text) == "liveness":
+        raise RaftlabError(
+            tr("this search has no clocks, so it can't check Liveness. Try `raftlab explore --off same-timeout`")
+        )
     if name is None:
         raise RaftlabError(
             tr("this search can't check {text!r}. Choose one of {names}", text=text, names=", ".join(names))

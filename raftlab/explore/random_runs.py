@@ -81,8 +81,8 @@ SETTINGS: Final = {
         tuple(SetLink(one, other, cut=True) for one, other in permutations(_THREE, 2)),
         (
             tr(
-                "These nodes lack a rule from section 6 of the Raft paper (`vote-heeds-leader: false`). With that "
-                "rule, a node ignores vote requests while it hears from a leader. That can prevent this problem, too."
+                "The setting `vote-heeds-leader: true` can prevent this problem, too, but no run here uses it. With "
+                "it, a node ignores vote requests while it hears from a leader (section 6 of the Raft paper)."
             ),
             tr("These runs use the setting `pre-vote: true`."),
         ),
@@ -182,7 +182,7 @@ class RandomRuns:
             text = tr("A run breaks Liveness. At the end of this run, a client sends the commands `x=1` to `{last}`.")
             sentences = [
                 text.format(last=[it.text for it in timeline if isinstance(it, ClientAsked)][-1]),
-                tr("With all rules on, the cluster confirms at least 90% of these commands."),
+                tr("Without `--off`, the cluster confirms at least 90% of these commands."),
             ]
         else:
             sentences = [tr("A run breaks {name}: a node answers a read with old data.", name=shown(name))]
