@@ -182,7 +182,7 @@ class Show:
             if beat.kind in ("elect.start", "elect.two") and beat.reason not in self._own_reasons:
                 beat.reason, ring = ring, ""  # Explain the ring only once.
             elif tr("term") in beat.reason:
-                beat.reason = "" if beat.facts.get("with_older") else beat.facts.get("reason_without_term", "")
+                beat.reason = ""
             if beat.kind == "elect.win" and (old := self.timeline.state(beat.position).leaders()[1:]):
                 text = tr("The grey crown marks the old leader, {node}. It doesn't know about this election.")
                 beat.reason = sentences(beat.reason, text.format(node=old[0].name))

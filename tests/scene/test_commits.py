@@ -51,10 +51,10 @@ def test_the_debugger_counts_a_leader_when_its_disk_has_the_entry() -> None:
     assert bars[0].counted == ()
 
 
-def test_a_majority_is_enough_only_for_an_entry_of_the_leaders_own_term() -> None:
+def test_a_commit_does_not_claim_that_a_majority_is_always_enough() -> None:
     commit = next(it for it in show("healthy-cluster").beats if it.kind == "entry.commit")
 
-    assert commit.reason.endswith(f"That is enough for an entry of {commit.facts['node']}'s own term.")
+    assert commit.reason.endswith("have confirmed entry 1.")
 
 
 def test_a_commit_keeps_its_count_if_the_terms_are_hidden() -> None:

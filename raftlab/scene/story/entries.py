@@ -229,8 +229,7 @@ class Entries:
                 if len(have) > len(enough(config, have)):
                     because = sentences(itself, tr("So the entry has more copies than it needs."), can_commit)
                 walk.note("entry.yes", walk.position - 1, **facts, **subject(others), because=because)
-            because = sentences(confirmed, tr("That is enough for an entry of {node}'s own term.", node=leader.name))
-            facts["reason_without_term"] = confirmed
+            because = confirmed
             known = walk.timeline.state(walk.position - 1).nodes[leader.name].commit_index
             older = () if known is UNKNOWN else leader.log.between(max(known + 1, entry.index - 1), entry.index)
             with_older = not is_own or any(it.term != entry.term for it in older)
