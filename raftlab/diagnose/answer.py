@@ -85,6 +85,8 @@ _LEADERLESS: Final = ("leaderless", "nobody_leads", "alone_for", "length")
 """In an effect, these values say how long there was no leader."""
 _OTHER_LENGTH: Final = ("paused-leader", "killed", "stopped")
 """In the effects of these kinds, `length` says only how long one node was away."""
+_ABOUT_NO_LEADER: Final = ("new-voter-missing", "no-majority")
+"""The effect of these kinds says since when there is no leader."""
 _ALARMS: Final = ("no-space", "corrupt-alarm")
 _COMMAND_SIGNS: Final = ("voters", "removed", "address-updated")
 _TIME_ZONE: Final = re.compile(r"[+-](?!00:?00)\d\d:?\d\d$")
@@ -620,17 +622,21 @@ class _Writer:
         if not gaps:
             return ""
         length = self._span(sum(it.to_us - it.from_us for it in gaps))
-        values = {"count": len(gaps), "time": self._time(gaps[0].from_us), "end": self._time(gaps[-1].to_us)}
+        time, last, end = map(self._time, (gaps[0].from_us, gaps[-1].from_us, gaps[-1].to_us))
         one = tr("The files show no leader for {length}, from {time} to {end}.")
         if gaps[-1].to_us >= self.history.end_us:
             one = tr("From {time} on, the files show no leader for at least {length}.")
         several = tr(
-            "The files show {count} periods without a leader, from {time} to {end}. "
-            "Together they last at least {length}."
+            "The files show {count} periods without a leader. Together they last at least {length}. "
+            "The first begins at {time}, and the last at {last}."
         )
-        if len(gaps) == 1 and length in map(self._span, findings[0].leaderless_us):
+        main = findings[0]
+        # The ending says that nobody can write, and the effect says since when.
+        is_said = self.ending["too_few"] and main.kind in _ABOUT_NO_LEADER and time in main.effect
+        if len(gaps) == 1 and (is_said or length in map(self._span, main.leaderless_us)):
             return ""  # The main finding already says it.
-        return fill(several if len(gaps) > 1 else one, values | {"length": length})
+        values = {"count": len(gaps), "length": length, "time": time, "last": last, "end": end}
+        return fill(several if len(gaps) > 1 else one, values)
 
     def side_facts(self, findings: Sequence[Finding]) -> str:
         """Return sentences about events that are no finding, such as a leadership transfer or a removed node."""

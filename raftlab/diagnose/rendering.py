@@ -73,7 +73,7 @@ def as_markdown(diagnosis: Diagnosis) -> str:
         parts.append("\n".join(f"{count}. {it.when} {_escaped(it.text)} (`{place}`)" for count, (it, place) in steps))
         parts.append(AFTER_MAIN if number and finding.do_first else "")
         for count, (action, head) in enumerate(numbered(finding.do_first)):
-            words = (head + label(action, count, is_main=not number)).rstrip()
+            words = (head + _label(count, is_main=not number)).rstrip()
             parts.append((f"**{words}** " if words else "") + _escaped(action.text))
             risk, reason = _escaped(action.risk), _escaped(action.reason)
             parts += [_once(action.note, noted), risk, indent(action.command, " " * 4), reason]
@@ -100,16 +100,14 @@ def numbered(actions: Sequence[Action]) -> list[tuple[Action, str]]:
     ]
 
 
-def label(action: Action, count: int, *, is_main: bool = True) -> str:
-    """Return a label such as "Otherwise:", or "" if the action needs none. `count` is the number of earlier actions."""
-    if not count:
-        return tr("Do this first:") if is_main else ""
-    return tr("Otherwise:") if action.is_fallback else ""
+def _label(count: int, *, is_main: bool) -> str:
+    """Return the label of the main finding's first action, or else "". `count` is the number of earlier actions."""
+    return tr("Do this first:") if is_main and not count else ""
 
 
 def labelled(action: Action, count: int, *, is_main: bool = True) -> str:
     """Return the action's text after its label."""
-    return f"{label(action, count, is_main=is_main)} {action.text}".replace("： ", "：", 1).lstrip()
+    return f"{_label(count, is_main=is_main)} {action.text}".replace("： ", "：", 1).lstrip()
 
 
 def _once(note: str, noted: set[str]) -> str:

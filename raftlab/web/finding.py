@@ -10,7 +10,7 @@ from typing import Final
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import Diagnosis, Finding, Step
 from raftlab.diagnose.playbook import Action
-from raftlab.diagnose.rendering import AFTER_MAIN, label, numbered
+from raftlab.diagnose.rendering import AFTER_MAIN, numbered
 from raftlab.language import tr
 from raftlab.web.elements import Child, Element, marked, tag
 
@@ -108,8 +108,8 @@ def _advice(*actions: Action, to_main: Child = None) -> Element:
             bool(action.reason) and tag("p.muted", _words(action.reason)),
         )
 
-    def then(place: int, action: Action, number: str) -> Child:
-        words = tag("b", (number + label(action, place)).rstrip()), " ", _words(action.text)
+    def then(action: Action, number: str) -> Child:
+        words = tag("b", number.rstrip()), " ", _words(action.text)
         if action.command or action.risk:
             return tag("p", words), how(action)
         return tag("p", words, " ", tag("span.muted", _words(action.reason)))
@@ -117,7 +117,7 @@ def _advice(*actions: Action, to_main: Child = None) -> Element:
     (first, number), *later = numbered(actions)
     above = to_main or tag("p.muted", number + tr("Do this first"))
     title = tag("h2", number if to_main else "", _words(first.text))
-    return tag("aside", above, title, how(first), (then(place, *it) for place, it in enumerate(later, 1)))
+    return tag("aside", above, title, how(first), (then(*it) for it in later))
 
 
 def _words(text: str) -> Child:

@@ -33,15 +33,21 @@ def test_each_placeholder_in_a_command_is_explained(source: str, directory: str)
     ("name", "words"),
     [
         ("torn-35", "copy n3's data directory to a safe place. Start n3 with `--force-new-cluster`"),
-        ("torn-35", "Otherwise: If only n3 has good data"),
+        ("torn-35", "3b. If there is still no majority and only n3 has good data"),
         ("torn-35", "its Raft log on disk (the WAL), a record has an impossible length"),
-        ("emptymajority-35", "Otherwise: Stop all nodes."),
+        ("emptymajority-35", "2b. If you don't find all old data, stop all nodes."),
         ("torn-35", "2. The cluster has another problem: data is missing on n1. Look for the old"),
         ("forcenew-35", "Start the other nodes with their old data. When the old cluster has a leader"),
     ],
 )
 def test_the_main_finding_has_each_step_of_the_repair(name: str, words: str) -> None:
     assert words in as_text(diagnosed(OUTAGES / name), 500).partition("Also found")[0]
+
+
+def test_each_alternative_begins_with_its_condition() -> None:
+    for advice in system_of("etcd").advice.values():
+        for text in (it.text for it in advice if it.is_fallback):
+            assert re.match(r"(\{\?\w+\})*(If|Or, if) ", text), text
 
 
 def test_the_advice_starts_only_nodes_whose_data_can_be_good(tmp_path: Path) -> None:
@@ -116,7 +122,7 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
         ("emptyrepair-35", "Do this first: If n2 still runs, stop it at once."),
         ("forcenew-35", "to its cluster one by one.\n"),
         ("forcenew-35", "etcdctl member add NAME --peer-urls=PEER_URL"),
-        ("forcenew-35", "before you add the next one.\n  4b. Otherwise: If you choose the old cluster"),
+        ("forcenew-35", "before you add the next one.\n  4b. Or, if you choose the old cluster"),
         ("forcenew-35", "When the old cluster has a leader, remove n3"),
         ("addwrongport-34", "Do this first: Correct the address in n2's `--initial-cluster`"),
         ("forcenew-35", "Risk: you lose the changes that only the other cluster has"),
@@ -240,7 +246,7 @@ def test_the_last_good_node_is_used_even_if_it_is_down(tmp_path: Path) -> None:
     story = "healthy; 5 b stops; 8 a stops; 9 c stops"
     text = advice_after(tmp_path / "logs", story, a=f"20.000000 {WRONG_CHECKSUM}", b=f"15.000000 {WRONG_CHECKSUM}")
 
-    assert "If only c has good data" in text
+    assert "no majority and only c has good data" in text
     assert "The cluster needs a majority" not in text
 
 
@@ -347,7 +353,7 @@ def test_the_check_for_a_leader_needs_no_leader(kind: str) -> None:
 @pytest.mark.parametrize(
     ("name", "pattern"),
     [
-        ("addstop-35", r"2b\. Otherwise: If there is still no leader.*2c\. Otherwise: Do this only if"),
+        ("addstop-35", r"2\. If the cluster has a leader again.*3\. If there is still no leader.*4\. Do this only if"),
         ("nofile-34", r"\d\. When \w+ has run again for a few minutes, find the client"),
     ],
 )
@@ -424,7 +430,7 @@ def test_the_main_advice_removes_a_voter_that_never_answers(outage: str, is_advi
 
 @pytest.mark.parametrize(
     ("name", "numbers"),
-    [("forcenew-35", "1 2 3 4a 4b"), ("torn-35", "1 2 3a 3b 4"), ("addstop-35", "1 2a 2b 2c")],
+    [("forcenew-35", "1 2 3 4a 4b"), ("torn-35", "1 2 3a 3b 4"), ("addstop-35", "1 2 3 4")],
 )
 def test_alternatives_share_one_number(name: str, numbers: str) -> None:
     found = diagnosed(OUTAGES / name)

@@ -265,7 +265,7 @@ def test_a_slow_request_is_logged_after_the_election_but_began_before_it(tmp_pat
 
     steps = diagnosed(tmp_path / "logs").findings[0].steps
 
-    assert steps[0].text.startswith("b begins to handle a slow request. The log file shows this request when it ends")
+    assert steps[0].text.startswith("b begins a request that takes 2 s. The log file shows this request when it ends")
     assert steps[0].at_us < steps[1].at_us
 
 
@@ -339,8 +339,10 @@ def test_rare_heartbeats_explain_why_this_leader_steps_down(tmp_path: Path) -> N
 def test_the_first_advice_for_rare_heartbeats_is_the_repair() -> None:
     finding = diagnosed(OUTAGES / "slowbeat-35").findings[0]
 
-    assert finding.do_first[0].text.startswith("Give all nodes the same")
-    assert "waited 5 s between heartbeats" in finding.headline
+    assert finding.do_first[0].text.startswith(
+        "Give n2 the same `--heartbeat-interval` and `--election-timeout` as n1."
+    )
+    assert "was set to send a heartbeat only every 5 s" in finding.headline
 
 
 @pytest.mark.parametrize(

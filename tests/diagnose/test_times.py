@@ -1,5 +1,6 @@
 """The answer says when a leader stepped down, how long there was no leader, and what ends the outage first."""
 
+import re
 from pathlib import Path
 
 import pytest
@@ -26,7 +27,16 @@ def test_a_leader_that_logs_why_it_steps_down_is_no_mystery() -> None:
 
 
 def test_the_time_without_a_leader_is_named_whatever_the_cause_is() -> None:
-    assert "3 periods without a leader, from 07:45:27 to 07:46:03" in diagnosed(OUTAGES / "slowvotes-35").remarks
+    remarks = diagnosed(OUTAGES / "slowvotes-35").remarks
+
+    assert re.search(r"3 periods without a leader\. Together .* The first begins at 07:45:27, and the last at", remarks)
+
+
+def test_the_remarks_do_not_repeat_the_time_without_a_leader() -> None:
+    found = diagnosed(OUTAGES / "addstop-35")
+
+    assert "it found no new leader" in found.findings[0].effect
+    assert "no leader" not in found.remarks
 
 
 def test_the_file_of_one_node_does_not_show_that_the_cluster_has_no_leader(tmp_path: Path) -> None:

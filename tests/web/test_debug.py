@@ -314,7 +314,7 @@ def test_the_search_goes_on_at_the_start_and_a_stopped_node_has_not_crashed():
         ("removed-35", "n1 stops itself.", {"statusup downupup"}),
         ("twice-34", "n2 logs", {"statusupupup"}),
         ("frozen-35", "n2 is paused.", {"statusupup pausedup"}),
-        ("pause-34", "n3 sees the higher term", {"statusupupup", "roleleaderfollowerleader follower"}),
+        ("pause-34", "n3 sees a higher term", {"statusupupup", "roleleaderfollowerleader follower"}),
         ("oneway-35", "n3 ignores one more", {"log ends atunknown8, term 2unknown"}),
     ],
 )
@@ -472,7 +472,7 @@ def test_a_step_shows_the_line_that_proves_it():
 def test_a_message_with_unknown_entries_is_not_called_a_heartbeat():
     reader = dropped(*sorted((OUTAGES / "frozen-35").glob("*.gz")))
 
-    reader.use("sees the higher term")
+    reader.use("sees a higher term")
 
     assert "receives AppendEntries" in texts(reader, "cause")[-2]
 
@@ -741,7 +741,7 @@ def test_a_voter_that_never_started_is_in_the_picture_the_table_and_the_reasons(
 def test_an_action_that_replaces_another_starts_with_otherwise():
     reader = dropped(*sorted((OUTAGES / "emptymajority-35").glob("n*")))
 
-    assert "Otherwise: Stop all nodes." in texts(reader, "aside")[0]
+    assert "2b. If you don't find all old data, stop all nodes." in texts(reader, "aside")[0]
 
 
 def test_a_message_to_a_node_that_is_down_is_lost():
@@ -936,7 +936,7 @@ def test_nodes_keep_their_whole_names_if_the_short_names_are_equal():
 def test_only_advice_with_several_actions_has_numbers():
     actions = Action("A."), Action("B."), Action("C.", is_fallback=True)
 
-    assert _advice(*actions).text == "1. Do this firstA.2a. B. 2b. Otherwise: C. "
+    assert _advice(*actions).text == "1. Do this firstA.2a. B. 2b. C. "
     assert _advice(actions[0]).text == "Do this firstA."
 
 
@@ -1276,7 +1276,7 @@ def test_a_note_explains_the_stripes_that_replace_the_bar_of_a_snapshot():
 def test_a_short_id_does_not_look_like_a_number():
     short = run._short_names({"4587a0c8d9ee1f04", "5b6620c8d9ee1f04", "6587001234ee1f04"})
 
-    assert sorted(short.values()) == ["4587a", "5b6", "658…"]
+    assert sorted(short.values()) == ["458…", "5b6", "658…"]
 
 
 def test_a_note_gives_the_name_in_raft_for_the_message_in_a_log_line():
@@ -1624,4 +1624,4 @@ def test_alternatives_in_the_advice_share_one_number():
     advice = dropped(*(OUTAGES / "forcenew-35").glob("*.gz")).view.text
 
     assert "4a. " in advice
-    assert "4b. Otherwise" in advice
+    assert "4b. Or, if" in advice

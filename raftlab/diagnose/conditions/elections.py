@@ -148,6 +148,8 @@ def note_earlier_trouble(case: Case) -> bool:
         # A request that begins later can be slow only because the node has no leader.
         slow = history.all("slow-requests", case.node, asks.at_us - SECOND, sign.at_us)
         case.mark("slow", next((it for it in slow if it.start_us < min(asks.at_us, it.at_us - SECOND)), None))
+    if request := case.marks.get("slow"):
+        case.values["request_us"] = request.at_us - request.start_us
     return True
 
 

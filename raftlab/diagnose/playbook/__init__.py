@@ -24,8 +24,8 @@ _FILES: Final = {
 class Action(Struct, frozen=True, forbid_unknown_fields=True):
     """An action is one thing that the user should do. `reason` says why.
 
-    If `is_fallback` is true, this action is an alternative to the previous one. The user needs it only if the
-    previous one doesn't apply, is impossible or doesn't help.
+    If `is_fallback` is true, this action is an alternative to the previous one. The user needs only one of
+    them, so its text must begin with its condition.
     The user must read `note` and `risk` before the command.
     """
 

@@ -197,12 +197,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "The column `ID` shows the ID of each process. The ID of {node} is `{id}`."
     - text: "If another process has this ID, stop that process. Then start {node} with its old data."
       reason: "If {node} then stops with the error `tocommit`, restart the leader, and start {node} again."
-    - {text: "Give raftlab the log files of all nodes. Each file must include the same 5 minutes.", is_fallback: true}
+    - {text: "If no other process has this ID, give raftlab the log files of all nodes. Each file must include the same 5 minutes.", is_fallback: true}
   empty-majority:
     - text: "If {rest} still <rest:runs|run>, stop <rest:it|them> at once. Then copy <rest:its|their> data <rest:directory|directories> to a safe place."
       reason: The new leader can send entries to each running node. These entries can change the node's old data, even if no client uses this node. To check your copy, run `grep -cF OLD_KEY member/snap/db` in it. OLD_KEY is the name of an old key. If the result is above 0, you can probably restore this key.
     - text: Look for the old data on the machines of the empty nodes. Perhaps only `--data-dir` or a mount is wrong. If you find all old data, start the nodes with it, and skip the restore.
-    - text: Stop all nodes. Restore each node from the same snapshot file. This file must contain the old keys.
+    - text: If you don't find all old data, stop all nodes. Restore each node from the same snapshot file. This file must contain the old keys.
       wipes: true
       is_fallback: true
       command: &restore |-
@@ -234,14 +234,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         reason: *needs-majority
       - text: "{?too_few}{?several}If the cluster has a majority again, remove {node}. Add it again with an empty directory."
         wipes: true
-      - text: "{?too_few}If only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
+      - text: "{?too_few}If there is still no majority and only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
         wipes: true
         is_fallback: true
         command: &force |-
           cp -a DATA_DIR BACKUP_DIR &&
           etcd FLAGS --force-new-cluster
         reason: &after-force "After this start, remove the flag. Add the other nodes again, each with an empty data directory."
-        risk: &after-force-risk "Risk: you lose all changes that the started node doesn't have."
+        risk: &after-force-risk "Risk: the cluster keeps only this node's data. You lose all changes that this node doesn't have."
       - text: "{?too_few}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and add `--force-new-cluster`."
         wipes: true
         is_fallback: true
@@ -311,10 +311,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   aborted:
     - {text: "Find out where the signal came from: a person, a watchdog, or a bug in the program."}
     - text: "{?not_back}Start {node} with its old data."
-  short-timeout: &timers
+  short-timeout:
     - text: Give all nodes the same `--heartbeat-interval` and `--election-timeout`. When all nodes are running, restart them one by one. Wait until each node is healthy before you restart the next node.
-      reason: By default, the interval is 100 ms and the timeout is 1000 ms. The timeout should be at least 10 times as long as a round trip between two nodes.
-  rare-heartbeats: *timers
+      reason: &default-timers By default, the interval is 100 ms and the timeout is 1000 ms. The timeout should be at least 10 times as long as a round trip between two nodes.
+  rare-heartbeats:
+    - text: "Give {node} the same `--heartbeat-interval` and `--election-timeout` as {asks}. When all nodes are running, restart {node}. If another node also has different values, wait until {node} is healthy. Then change that node in the same way."
+      reason: *default-timers
   access-denied:
     - text: Give the client the current password. Check the client's user name and roles. Ask your team whether somebody has turned on authentication.
       command: etcdctl --user root user get USER --detail
@@ -449,7 +451,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: &add-one etcdctl member add NAME --peer-urls=PEER_URL
       reason: &start-one "Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that the command printed. If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Wait until the node runs before you add the next one."
       risk: &start-one-risk "Risk: if the cluster has only one node, nobody can write until the added node runs. So check the URL first."
-    - text: "{?only_one}{?no_side_chosen}If you choose the old cluster, stop {node}, and keep a copy of its data. Don't start {node} with this data: the other nodes would stop. Start the other nodes with their old data. When the old cluster has a leader, remove {node} from it. Then add {node} again."
+    - text: "{?only_one}{?no_side_chosen}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Don't start {node} with this data: the other nodes would stop. Start the other nodes with their old data. When the old cluster has a leader, remove {node} from it. Then add {node} again."
       is_fallback: true
       wipes: true
       command: |-
@@ -590,8 +592,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl member list -w table
       reason: "A line without a name is a node that was added, but has never started. Such a line can be meant for {node}. Run `etcdctl member add` only if no line is meant for {node}."
     - <<: *copy-urls
-      text: "{?too_few}List the nodes with the command below. Copy their names and peer URLs to `--initial-cluster` and `--initial-advertise-peer-urls`. Without a majority, the command can fail."
-      is_fallback: true
+      text: "{?too_few}If {node} still can't start, list the nodes with the command below. Copy their names and peer URLs to `--initial-cluster` and `--initial-advertise-peer-urls`. Without a majority, the command can fail."
   already-running:
     - {text: "Find the other process on {node}'s machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process until you know whether it is a working node.}
     - text: "{?address}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."
@@ -608,16 +609,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: If a voter will never start, remove it. Next time, use `--learner` when you add a node.
     - text: "{?not_back}{?only_stopped}Start {also} with <also:its|their> old data."
     - text: "{?not_back}{?state_unknown}Check whether {also} <also:is|are> running. If a node is down, start it with its old data."
-    - text: "{?not_back}{?also}When the cluster has a leader again, remove {new}. If this works, skip all later steps."
+    - text: "{?not_back}{?also}If the cluster has a leader again, remove {new}. If this works, skip all later steps."
       command: "etcdctl member remove {new_id}"
     - text: "{?not_back}If there is still no leader and {new} isn't running, start {new} with `--initial-cluster-state=existing`. The cluster expects {new} at `{new_address}`."
-      is_fallback: true
       reason: &all-urls "`--initial-cluster` must list the name and the peer URL of each node, including {new}. Without a majority, you can't remove {new} or change its address."
     - text: "{?not_back}{?no_address}If there is still no leader and {new} isn't running, start {new} with `--initial-cluster-state=existing`. Use the address that you gave to `etcdctl member add`."
-      is_fallback: true
       reason: *all-urls
     - text: "{?not_back}Do this only if the earlier steps have failed, and there is still no leader after 5 minutes. Stop all nodes, and copy {node}'s data. Start {node} with `--force-new-cluster`. Use this flag for only one start."
-      is_fallback: true
       wipes: true
       command: *force
       risk: "Risk: you lose all changes that {node} doesn't have. The flag also removes all other nodes from the cluster. Later, add them again one by one, each with an empty data directory. Next time, use `--learner` when you add a node."
@@ -648,7 +646,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: "Measure the speed of {node}'s disk."
       command: curl -s CLIENT_URL/metrics | grep wal_fsync_duration
       reason: Divide the number in the line with `le="0.008"` (writes within 8 ms) by the number in the line with `_count` (all writes). If the result is below 0.99, the disk is probably too slow for etcd.
-    - text: Let other programs use another disk, or give etcd its own SSD.
+    - text: Move other programs to another disk, or give etcd its own SSD.
   slow-disks:
     - text: "Check what these nodes share: a disk, a storage system, or a job such as a backup."
       command: iostat -x 1 5

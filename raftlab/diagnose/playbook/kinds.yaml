@@ -596,7 +596,7 @@ short-timeout:
     stop: *stops
 rare-heartbeats:
   when: [followers_lose_patience]
-  headline: "Leader {node} waited {setting} between heartbeats, and {asks} started an election."
+  headline: "Leader {node} was set to send a heartbeat only every {setting}, and {asks} started an election."
   effect: ["For this reason, followers asked for votes at least {rounds} times. The first time was at {asks.time}.", "This election begins at {asks.time}."]
   steps: {first: "{node} starts with a heartbeat interval of {setting}.", timeout: "{timeout} starts with an election timeout of {timeout.value} ms. That is shorter than {node}'s heartbeat interval.", asks: "{asks} asks for votes.", new_leader: *leads, leads: "{node} becomes the leader.", stop: *stops}
 term-won-twice:
@@ -728,7 +728,7 @@ slow-disk:
     <<: &takeover
       new_leader: *leads
       election: "{election} hears nothing from a leader, and starts an election."
-      step_down: "{node} sees the higher term and steps down."
+      step_down: "{node} sees a higher term and steps down."
     last: "Another slow write ends."
 slow-disks:  # chains.py makes this kind from several cases of `slow-disk`.
   headline: "The disks of {nodes} became slow at the same time."
@@ -952,7 +952,7 @@ returning-node:
     first: ["{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
     asks: "{node} asks for votes."
     heard: "{heard} ignores {node}'s request, because the cluster has a leader. But {node} keeps its higher term."
-    slow_begins: "{node} begins to handle a slow request. The log file shows this request when it ends, at {slow.time}. Perhaps {node} was slow, or it got no messages from the leader."
+    slow_begins: "{node} begins a request that takes {request}. The log file shows this request when it ends, at {slow.time}. Perhaps {node} was too busy. Or the request needed an answer from the leader, and this answer was late or lost."
     gave_up: *gives-up
     new_leader: *leads
     restarted: "{restarted} restarts."
@@ -1076,7 +1076,7 @@ log-behind:
     - "{node} could not become the leader: its log was behind."
   effect:
     - "After that, the cluster had no leader for {leaderless}. It had a leader again at {new_leader.time}."
-    - "{?callers}{?unreached}Each of these two problems can cost a candidate a vote. If nobody gets a majority, the cluster has no leader, and can't write."
+    - "{?callers}{?unreached}A candidate gets no vote from a node that it can't reach, or from a node with a newer log. If nobody gets a majority, the cluster has no leader, and can't write."
     - "{others} refused to vote for {node}, for example at {time}."
   steps:
     first: "{first} refuses to vote for {node}, whose log is behind."
@@ -1298,7 +1298,7 @@ leader-lost:
   unless: [any]
   headline: ["{?gave_up}{node} lost its majority and stepped down.", "{node} lost its role as the leader. raftlab can't tell why."]
   effect: ["{node} stepped down at {gave_up.time}. {first} won an election at {first.time}.", "{first} won an election at {time}."]
-  steps: {gave_up: *gives-up, first: ["{first} leads term {term}.", "{first} leads."], election: "{election} starts an election.", step_down: "{node} sees the higher term and steps down."}
+  steps: {gave_up: *gives-up, first: ["{first} leads term {term}.", "{first} leads."], election: "{election} starts an election.", step_down: "{node} sees a higher term and steps down."}
 many-groups:
   when: [in_many_groups]
   headline:

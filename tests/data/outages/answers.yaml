@@ -182,7 +182,7 @@ jwt-35:
 - 'n2 could not start because of a setting: `auth: invalid auth options`.'
 - 'n1 sent heartbeats too late. Perhaps its CPU or its disk was overloaded.'
 slowbeat-35:
-- Leader n2 waited 5 s between heartbeats, and n1 started an election.
+- Leader n2 was set to send a heartbeat only every 5 s, and n1 started an election.
 - 'n1 sent heartbeats too late. Perhaps its CPU or its disk was overloaded.'
 timeout-34:
 - n3 started with an election timeout of only 25 ms, and asked for votes at least 241 times.
@@ -305,5 +305,5 @@ delayed-34:
 delayedprevote-34:
 - "n2 asked for votes, but answers came too late: the election was already over."
 timers-34:
-- Leader n1 waited 1 s between heartbeats, and n3 started an election.
+- Leader n1 was set to send a heartbeat only every 1 s, and n3 started an election.
 - n3 was stopped with a signal, and then restarted.

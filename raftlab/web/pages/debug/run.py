@@ -215,9 +215,7 @@ def _goes_on_without_events(opened: Opened) -> bool:
 
 
 def _short_id(node: str) -> str:
-    """Return the start of an ID, as in the picture. Digits get a letter or "…", or they would look like a number."""
-    if short_name(node).isdigit() and (longer := re.match(r"\d{,5}[a-f]", node)):
-        return longer[0]
+    """Return the start of an ID, as in the picture. Digits get "…", or they would look like a number."""
     return re.sub(r"^\d+\b", r"\g<0>…", short_name(node))
 
 
