@@ -2,12 +2,12 @@
 words:
   - A **node** is one computer, such as n1. All nodes together are the **cluster**.
   - A **client** sends **commands**, such as `x=1`, or **reads** a value. A node lists commands in its **log**. Each is an **entry**, and its place is its **index**.
-  - The **leader** is the node that takes commands. It copies them to the other nodes, the **followers**. Its **heartbeat** is a message without entries.
+  - "The **leader** takes commands, and copies them to the other nodes (**followers**). Followers **confirm**: “I have it”. A **heartbeat** is a message without entries."
   - If a follower hears no leader, its **timer** runs out, and it starts an **election**. As a **candidate**, it votes for itself, and asks each node for a **vote**. A majority's votes make it the leader. The game has no timers.
   - A **majority** is more than half of the nodes, such as 2 of 3 nodes.
   - A **term** is a counter on each node. A candidate adds 1 to its term. A node that sees a higher term takes this term, and becomes a follower.
   - A leader **commits** an entry of its term when a majority has it. Now it must never be lost. Each node can **apply** it (run its command).
-  - A log is **behind** if its last entry is from an earlier leader (a lower term). In a tie, the shorter log is behind.
+  - Nodes identify an entry only by its index and term. A log is **behind** if its last entry has a lower term. In a tie, the shorter log is behind.
   - A **run** is one order of events. A **guarantee** must hold in every run.
   - A leader's crown is yellow, and an old leader's crown has no colour. A ring alone marks a candidate. The number beside a name is the term.
   - An entry's colour and number show its term. When a leader commits the entry, all its copies change from dashed to filled at the same time.
@@ -113,7 +113,7 @@ rules:
     sentence: A leader or candidate becomes a follower when it sees a higher term.
     protects: Election Safety
     also_breaks: [Leader Completeness, Linearizable Read]
-    why: A leader has won only its own term. A higher term can have a different leader. If both leaders use the higher term, the nodes can get different data.
+    why: When a node sees a higher term, it takes this term. But a leader has won only its old term. If it keeps leading, the higher term can get two leaders.
     with_rule: n1 sees term 2, and becomes a follower. So n2 is the only leader of term 2.
   vote-without-comparing:
     title: Compare logs before a vote
@@ -171,7 +171,7 @@ rules:
       8: n3 stores `x=1`. But this entry is from an older term, so n1 doesn't commit it.
   acknowledge-before-fsync:
     title: Save before you answer
-    sentence: A node saves its entries and its vote on disk before it answers.
+    sentence: A node saves its term, its vote and its entries on disk before it answers.
     protects: Leader Completeness
     also_breaks: [Election Safety, Log Matching, Linearizable Read]
     why: A leader commits an entry when a majority has confirmed it. But a crash deletes a copy that is only in memory. Then the nodes without the entry can be a majority.
@@ -300,7 +300,7 @@ experiments:
     purposes:
       cut n1: The next step cuts off n1, so that n1 misses the next election.
       elect n2: n2 and n3 are a majority, so they can elect a new leader without n1.
-      heal all: n1 still believes that it leads. That does no harm, because nodes in a higher term refuse n1. The next step lets n2 reach n1.
+      heal all: n1 still believes that it leads. But it reaches no majority, so it can't commit. The next step lets n2 reach n1.
       write n2: With all rules on, n1 becomes a follower, because n2's term is higher.
     predict: A client will send `x=1` to n2. Then n2 sends this entry to n1. With all rules on, does n1 **step down** (stop leading, and become a follower)?
     is_yes: true
@@ -321,7 +321,10 @@ experiments:
       - moves: [elect n2, write n2 y=2]
         sentence: n2 wins term 2, and commits `y=2` as entry 1.
         why: n1 has `y=2`, too. But n3 still has its own entry 1.
-      - moves: [crash n2, restart n2, elect n1]
+      - moves: [crash n2]
+        sentence: Now the experiment crashes the leader n2.
+        why: The experiment needs a new leader that already has an entry 1.
+      - moves: [restart n2, elect n1]
         sentence: n2 restarts as a follower, and n1 wins term 3.
         why: n1 doesn't know that n3 lacks `y=2`. At first, a new leader sends only new entries.
     moves: [heal all, write n1 z=3]
@@ -331,6 +334,7 @@ experiments:
     predict: "A client will send `z=3` to n1. Then n1 tells n3: “Store `z=3` as entry 2, after entry 1 from term 2.” With all rules on, does n3 accept this message?"
     answer: n1's message says that entry 1 is from term 2. n3's entry 1 is from term 1, so n3 refuses entry 2. Then n1 sends both entries. n3 can delete `x=1`, because it was never committed.
     finds: append-without-comparing
+    damage: [write n1 z=4]
     symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. In your own experiment, give two nodes different first entries. Then elect one of them.
     harm: "These logs give different data: only n3 sets `x`, and n3 misses the committed `y=2`."
     hint: Compare entry 1 on n3 and on n1. Should n3 accept entry 2?

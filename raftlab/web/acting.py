@@ -135,7 +135,7 @@ class Acting:
 
         The dialog can cover the page's `hint`, so the dialog repeats it.
         """
-        buttons = [button(label, partial(self._begin, it), data_keys=key) for key, label, it in self._buttons()]
+        buttons = [button(label, partial(self._begin, it), data_keys=key) for key, label, it in self.action_buttons()]
         row = tag("div.row", buttons, more, role="group", aria_label=tr("Change the cluster"))
         # After a refusal, the focus must leave the button. Otherwise, Enter and Space would press this button again.
         focus = self._was_refused and self._refusals
@@ -145,7 +145,8 @@ class Acting:
         """Return whether the actions in `_KEYS` get their own buttons. Otherwise they are in the menu "More"."""
         return self._step is not None
 
-    def _buttons(self) -> Iterator[tuple[str | None, str, Callable[[Menus], None]]]:
+    def action_buttons(self) -> Iterator[tuple[str | None, str, Callable[[Menus], None]]]:
+        """Yield the key, the label and the dialog of each action that the page offers."""
         yield from (it[1:] for it in _BUTTONS if self.offers(it[0]))
         if self.offers("propose"):
             yield "p", tr("Write a value"), partial(Menus.write, offer=self._step().offer if self._step else ())

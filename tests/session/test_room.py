@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import Heal, Partition, Propose, Read, Restart, SetTimer
 from raftlab.core.errors import CommandError, RaftlabError
+from raftlab.core.model import UP
 from raftlab.explore import AllRuns, default_limits, explore
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing import Drawing
@@ -193,7 +194,7 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
             "lead-on-in-higher-term",
             "6",
             "append-without-comparing",
-            "can't explain the problem that experiment 6 has shown",
+            "If this rule were off, experiment 6 would show a different problem: Two logs have the same entry",
         ),
         (
             "vote-twice",
@@ -299,7 +300,10 @@ async def test_all_words_fit_in_a_small_terminal_and_the_experiment_waits() -> N
         await pilot.press("1", "enter", "w")
         await pilot.pause()
         assert "A node is one computer" in words_on(app)
-        assert all(it in words_on(app) for it in ("heartbeat", "for itself", "no colour", "dashed", "same time."))
+        assert all(
+            it in words_on(app)
+            for it in ("heartbeat", "confirm", "identify", "for itself", "no colour", "dashed", "same time.")
+        )
         await pilot.press("escape")
         await pilot.pause()
         assert "n1 starts an election" in words_on(app)
@@ -464,10 +468,10 @@ def test_the_game_tells_that_a_follower_asks_the_leader_before_a_read() -> None:
     assert "n1 stores an empty entry 1." in story
 
 
-def captions_after(secret: str, moves: str) -> list[str]:
+def captions_after(secret: str, moves: str, only: str = "") -> list[str]:
     """Return the game's captions after moves such as "elect n1, read n2"."""
     commands = [MOVES[word][1](node, "x=1") for word, node in map(str.split, moves.split(", "))]
-    return [f"{it.sentence} {it.reason}".strip() for it in SecretRun(secret, commands).player.show.beats]
+    return [f"{it.sentence} {it.reason}".strip() for it in SecretRun(secret, commands, only=only).player.show.beats]
 
 
 @pytest.mark.parametrize("secret", ["vote-twice", "read-at-once"])
@@ -514,7 +518,7 @@ def test_the_game_says_if_a_node_refuses_to_vote_because_of_the_log() -> None:
 
 
 def test_the_game_says_why_a_leader_without_an_election_starts_no_election() -> None:
-    captions = captions_after("lead-on-in-higher-term", "elect n1, cut n2, elect n3, elect n1")
+    captions = captions_after("lead-on-in-higher-term", "elect n1, cut n2, elect n3, elect n1", "Election Safety")
     assert captions[-1] == "n1 is a leader, so it starts no election."
 
 
@@ -727,8 +731,8 @@ def test_experiment_6_begins_with_a_picture_for_each_term(secret: str) -> None:
 
     player = room.game.run.player
     leaders = [player.show.timeline.state(it.position).leader() for it in player.show.beats]
-    assert (player.beat, player.show.terms) == (0, (1, 2, 3))
-    assert [it.name for it in leaders if it] == ["n3", "n2", "n1"]
+    assert (player.beat, player.show.terms) == (0, (1, 2, 2, 3))
+    assert [it.name for it in leaders if it] == ["n3", "n2", "n3", "n1"]  # After the crash, only n3 leads.
     assert [it.commit_index for it in leaders[:2] if it] == [0, 1]
     assert room.game.cluster().nodes["n3"].log.entry(1).term == 1
     assert room.game.cluster().is_cut("n1", "n3")
@@ -741,10 +745,10 @@ def test_experiment_6_begins_with_a_picture_for_each_term(secret: str) -> None:
 def test_experiment_6_names_the_different_entry_and_commits_only_the_new_entry() -> None:
     beats = after_experiment("vote-twice", "6").game.run.player.show.beats
 
-    assert len(beats) == 8
-    assert beats[5].sentence == "n3 refuses n1's message: their logs differ at entry 1."
-    assert beats[5].reason == "n3 steps down. n1's entry 1 is from term 2, but n3's is from term 1."
-    assert beats[6].sentence == "n1 commits `z=3`."
+    assert len(beats) == 9
+    assert beats[6].sentence == "n3 refuses n1's message: their logs differ at entry 1."
+    assert beats[6].reason == "n3 steps down. n1's entry 1 is from term 2, but n3's is from term 1."
+    assert beats[7].sentence == "n1 commits `z=3`."
 
 
 def test_the_result_says_why_only_one_node_has_the_command() -> None:
@@ -1026,7 +1030,7 @@ def test_the_healthy_follower_has_the_new_entry_when_experiment_6_goes_wrong() -
 
 
 def test_a_candidate_that_follows_a_leader_is_said_to_get_its_votes_too_late() -> None:
-    run = SecretRun("lead-on-in-higher-term", [SetTimer("n1", 0), SetTimer("n2", 0)])
+    run = SecretRun("lead-on-in-higher-term", [SetTimer("n1", 0), SetTimer("n2", 0)], only="Election Safety")
 
     assert "This message arrives before the votes of n1 and n3." in run.player.show.beats[-1].reason
 
@@ -1405,3 +1409,76 @@ def test_the_picture_of_a_pre_vote_round_shows_no_election() -> None:
 
     assert {bar.label for it in rounds for bar in it.bars} == {"1 of 3 pre-votes"}
     assert {next(_row_in_words(it.rows[2], it)) for it in rounds} == {"n3 is a pre-candidate."}
+
+
+def test_experiment_6_shows_the_crash_before_the_restart() -> None:
+    show = after_experiment("vote-twice", "6").game.run.player.show
+
+    assert "crashes the leader n2" in show.beats[2].sentence
+    assert show.timeline.state(show.beats[2].position).nodes["n2"].status is not UP
+    assert show.beats[3].sentence.startswith("n2 restarts")
+
+
+def test_the_game_on_the_site_offers_no_local_read() -> None:
+    reader = Reader("#/break/game")
+    reader.use("Your own experiment")
+    reader.use("Read a value")
+
+    assert "Which node should answer?" in reader.view.text
+
+
+@pytest.mark.parametrize(
+    "moves", ["elect n1, elect n2", "elect n1, cut n1, elect n2, write n2, crash n2, heal all, elect n3"]
+)
+def test_a_leader_of_a_term_that_it_has_not_won_is_a_problem(moves: str) -> None:
+    room = game_with("lead-on-in-higher-term")
+    press(room, "7")
+    for word, node in map(str.split, moves.split(", ")):
+        room.game.give(MOVES[word][1](node, "x=1"))
+    room.game.hold()
+
+    assert "A node leads a term that it hasn't won." in room.panel().news
+    assert re.search(r"n1 leads term \d, but it has no votes", story_of(room)[-1])
+    press(room, "n")
+    assert "hasn't won" in room.panel().text
+
+
+@pytest.mark.parametrize("secret", ["vote-twice", "forget-vote-at-restart"])
+def test_a_leader_with_a_second_vote_has_won_its_term(secret: str) -> None:
+    captions = captions_after(secret, "cut n1, elect n1, crash n1, restart n1, cut n2, elect n3")
+
+    assert captions[-1].startswith("n3 becomes the leader of term 1.")
+
+
+def test_a_wrong_belief_of_a_leader_is_told_only_when_it_begins() -> None:
+    moves = "elect n1, cut n1, write n1, elect n2, write n2, heal all, elect n3, read n1"
+
+    assert " ".join(captions_after("append-without-comparing", moves)).count("now believes") == 1
+
+
+@pytest.mark.parametrize(("secret", "verdict"), [("forget-vote-at-restart", "is the"), ("vote-twice", "isn't the")])
+async def test_experiment_2_answers_whether_the_restart_is_the_cause(secret: str, verdict: str) -> None:
+    room = after_experiment(secret, "3")
+    press(room, "enter")
+    while not room.panel().news:
+        go_on(room)
+
+    assert room.panel().buttons[0].label == "Name the rule"
+    async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
+        await pilot.pause()
+        assert all(it in " ".join(words_on(app).split()) for it in (f"restart {verdict} cause", "Raft words"))
+
+
+def test_a_winner_can_watch_how_a_follower_applies_its_wrong_entry() -> None:
+    room = after_experiment("append-without-comparing", "6")
+
+    press(room, "n", str(suspects().index("append-without-comparing") + 1), "enter")
+
+    assert "n3 applies `x=1` (term 1) as entry 1." in story_of(room)[-1]
+    assert last_picture(room).marked == ("x=1", "y=2")
+
+
+def test_the_reason_after_a_repair_needs_only_one_line_of_a_small_terminal() -> None:
+    beats = after_experiment("vote-twice", "5").game.run.player.show.beats
+
+    assert len(next(it.reason for it in beats if it.sentence == "All links work again.")) <= SMALL[0] - 4

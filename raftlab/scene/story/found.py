@@ -329,9 +329,9 @@ def _unnoticed_conflict(step: NodeStep, message: m.Message | None) -> tuple[str,
     if (own := step.after.log.entry(sent.index)) is None or own == sent or own.term != sent.term:
         return None
     sentence = tr("{name} confirms {what}, but keeps {own}: both are entry {index} of term {term}.")
-    why = tr("{name} doesn't compare commands. With all rules on, a term has only one entry {index}.")
+    why = tr("Raft compares only index and term. With all rules on, that is enough.")
     values = {"name": step.name, "what": _content(sent), "own": _content(own), "index": sent.index, "term": sent.term}
-    return sentence.format(**values), why.format(**values)
+    return sentence.format(**values), why
 
 
 def _old_leader(node: Node, leaders: Iterable[Node]) -> Iterator[str]:
@@ -588,7 +588,9 @@ def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
             yield tr("{name} stores an empty entry {index}.", name=name, index=empty.index)
         for it in step.all(e.ProgressChanged)[:1]:
             log = step.timeline.state(step.start).nodes[it.peer].log
-            if it.match_index > log.snapshot_index and log.term_at(it.match_index) != new.log.term_at(it.match_index):
+            known = old.progress[it.peer].match_index if it.peer in old.progress else 0
+            is_news = it.match_index > max(known, log.snapshot_index)
+            if is_news and log.term_at(it.match_index) != new.log.term_at(it.match_index):
                 yield tr(
                     "{name} and {peer} differ at entry {index}. But {name} now believes that their logs match there.",
                     peer=it.peer,

@@ -16,7 +16,7 @@ from raftlab.language import listed, sentences, shown, tr, tr_count
 from raftlab.session.player import Player
 from raftlab.session.room.content import Experiment, content
 from raftlab.session.room.panel import Button, Panel, has_ended, is_last, paragraphs, start_at_difference, step_on
-from raftlab.session.room.secret_run import NODES, SecretRun
+from raftlab.session.room.secret_run import NODES, NOT_ELECTED, SecretRun
 
 ALLOWED: Final = ("timer", "propose", "read", "partition", "heal", "crash", "restart")
 """The player can give only these kinds of commands."""
@@ -45,8 +45,8 @@ _OWN: Final = Experiment(
     tr("Your own experiment"),
     tr("You decide everything. Can you make something go wrong?"),
     about=tr(
-        "Real Raft has timers, but here the timers are off. So a leader sends no regular heartbeats, and a "
-        "client never repeats a request."
+        "In this game, the timers are off. A new leader sends heartbeats at once, but not regularly. "
+        "A client never repeats a request."
     ),
 )
 _LEAVE: Final = Button(tr("Leave the game"), "", "L")  # Not `escape`: players could press that key by accident.
@@ -219,7 +219,7 @@ class Game:
         self.run = SecretRun(self._secret, commands, experiment, only="State Machine Safety")  # not for people
         last = self.run.player.show.beats[-1]
         last.sentence = _symptom(self.run.broken)  # No text here explains a guarantee's name.
-        last.marked = tuple(it.text for it in commands if isinstance(it, Propose))
+        last.marked = tuple(it.text for it in commands if isinstance(it, Propose))[:2]  # Both become entry 1.
         # The shorter run has the same beats, and then one beat that names the broken guarantee.
         self.run.player.go(len(_whole_run(self._secret, experiment).player.show.beats) - 2)
 
@@ -247,7 +247,11 @@ class Game:
                 answer = tr("This rule can't explain why experiment {number} went wrong.", number=number)
                 return sentences(answer, _why_harmless(variant, experiment))
             elif seen:
-                return tr("This rule can't explain the problem that experiment {number} has shown.", number=number)
+                return tr(
+                    "If this rule were off, experiment {number} would show a different problem: {symptom}",
+                    number=number,
+                    symptom=_symptom(expected),
+                )
             else:
                 return tr(
                     "Experiment {number} went well, so this rule is on. Without the rule, experiment {number} would "
@@ -332,27 +336,35 @@ class Game:
 
     def _with_result(self, panel: Panel, experiment: Experiment) -> Panel:
         """Add how the experiment has ended, and the button for what the player should do next."""
+        main, cause = replace(self._guess_button(), key="enter n"), self._cause(experiment)
         if not self.run.broken:
-            news = tr("**Nothing went wrong.** {answer}", answer=experiment.answer)
-            main = Button(tr("Try another experiment"), self._back_button().then, "enter")
-            return replace(panel, news=news, buttons=[main], look="good")
+            news = paragraphs(tr("**Nothing went wrong.** {answer}", answer=experiment.answer), cause)
+            another = Button(tr("Try another experiment"), self._back_button().then, "enter")
+            return replace(panel, news=news, buttons=[main if cause else another], look="good")
         stop = tr("The experiment stops at the first problem.")
         if command := self.run.uncopied:
             stop = tr("The experiment stops at the first problem, before another node stores `{text}`.", text=command)
         if experiment is not _OWN and content().rules[experiment.finds].protects != self.run.broken:
             stop = tr("We didn't expect this problem here. The experiment stops before it can answer its question.")
-        advice = sentences(stop, tr("The previous pictures show how the problem began."))
-        main = replace(self._guess_button(), key="enter n")
-        if number := experiment.compare_with:
-            if (other := content().experiments[number - 1]) not in self._results:
-                advice = tr("Is the restart the cause? Experiment {number} has no restart, so try it.", number=number)
-                main = Button(tr("Try experiment {number}", number=number), partial(self._try, other), "enter")
-            elif self._results[other]:
-                advice = tr("Experiment {number} had no restart, but it had the same problem.", number=number)
-            else:
-                advice = tr("Experiment {number} had no restart, and it went well.", number=number)
+        advice = cause or sentences(stop, tr("The previous pictures show how the problem began."))
+        if not cause and (number := experiment.compare_with):
+            other = content().experiments[number - 1]
+            advice = tr("Is the restart the cause? Experiment {number} has no restart, so try it.", number=number)
+            main = Button(tr("Try experiment {number}", number=number), partial(self._try, other), "enter")
         news = paragraphs(_explained(self.run.broken, experiment), "" if self._news else advice)
         return replace(panel, news=news, buttons=[main], look="bad")
+
+    def _cause(self, experiment: Experiment) -> str:
+        """Say whether a restart causes a problem. Return "" unless `experiment` is part of a finished comparison."""
+        for number, restarting in enumerate(content().experiments, 1):
+            if not (restarting.compare_with and self._results.get(restarting)):
+                continue
+            plain = content().experiments[restarting.compare_with - 1]
+            if plain in self._results and experiment in (restarting, plain):
+                no = tr("Experiments {plain} and {number} have the same problem. So the restart isn't the cause.")
+                yes = tr("Experiment {plain} went well, but experiment {number} didn't. So the restart is the cause.")
+                return (no if self._results[plain] else yes).format(plain=restarting.compare_with, number=number)
+        return ""
 
     def _guessing(self, before: Callable[[], Panel]) -> Panel:
         options = []
@@ -431,11 +443,15 @@ def _next_button(player: Player) -> Button:
 
 
 def _symptom(guarantee: str) -> str:
+    if guarantee == NOT_ELECTED:
+        return tr("A node leads a term that it hasn't won.")
     return content().symptoms.get(guarantee, shown(guarantee))
 
 
 def _explained(guarantee: str, experiment: Experiment) -> str:
     """Say in plain words what a broken guarantee means, and what harm follows."""
+    if guarantee == NOT_ELECTED:
+        return sentences(f"**{_symptom(guarantee)}**", tr("With all rules on, this never happens."))
     if guarantee not in content().symptoms:
         return tr("**{name}** means: {meaning}", name=shown(guarantee), meaning=GUARANTEES[guarantee])
     promise = tr("With all rules on, this never happens. That guarantee is called “{name}”.", name=shown(guarantee))

@@ -25,6 +25,8 @@ from raftlab.session.room.content import Experiment, Stage
 from raftlab.session.room.reads import unanswered_reads
 
 NODES: Final = ("n1", "n2", "n3")
+NOT_ELECTED: Final = "Election Quorum"  # not for people
+"""This invariant is no guarantee of Raft. But a player can see that it breaks, so the game reports it, too."""
 MOST_COMMANDS: Final = 40
 _MOST_EVENTS: Final = 10_000
 _TURN_US: Final = 1_000_000
@@ -64,6 +66,8 @@ class SecretRun:
         self.commands, self.broken, self.uncopied = commands, "", ""
         lane = Lane.begin(replace(_CLUSTER, off=(variant,) if variant else ()))
         timeline, start, checked = lane.timeline, 0, [only] if only else list(GUARANTEES)
+        if variant == "lead-on-in-higher-term" and not only:  # With double votes, its report would be confusing.
+            checked.append(NOT_ELECTED)
         beats, numbered = [], enumerate(commands, 1)
         for stage in (experiment and experiment.preparation) or [_NO_PREPARATION]:
             for number, command in islice(numbered, len(stage.moves)):
@@ -136,7 +140,7 @@ def _beat(lane: Lane, sentence: str, reason: str = "", client_waits_at: str = ""
 def _quiet_reason(command: AnyCommand) -> str:
     """Return the second line for a command that causes no beat, or ""."""
     if isinstance(command, Heal):  # A heartbeat here would end experiments 5 and 6 before their last move.
-        return tr("A real leader sends messages regularly. In this game, nodes wait for your next step.")
+        return tr("A real leader sends messages regularly. Here, nodes wait for your step.")
     return ""
 
 

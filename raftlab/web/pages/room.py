@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator
 from functools import partial
 from itertools import groupby
 from typing import Any
 
 from raftlab.language import tr
 from raftlab.scene.colours import term_colour
+from raftlab.session.menus import Menus
 from raftlab.session.player import Player
 from raftlab.session.room import Button, Panel, Room
 from raftlab.session.room.game import ALLOWED
@@ -31,7 +33,12 @@ def open_page(browser: Browser, address: Address) -> Page:
 
 class _GameActing(Acting):
     def offers(self, word: str) -> bool:
-        return word in ALLOWED
+        return word in ALLOWED and word != "read"
+
+    def action_buttons(self) -> Iterator[tuple[str | None, str, Callable[[Menus], None]]]:
+        yield from super().action_buttons()
+        # A local read can be old with all rules on. So it says nothing about the secret, and the game has none.
+        yield "m", tr("Read a value"), partial(Menus.ask_for, name="read")
 
     def has_own_keys(self) -> bool:
         return True
