@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from itertools import cycle, pairwise
+from itertools import accumulate, cycle, pairwise
 from math import copysign, cos, inf, radians, sin
 from typing import TYPE_CHECKING, Final
 
@@ -269,11 +269,9 @@ class Painting:
         found = self._frames() + self._columns()
         for place in self.picture.cuts:
             y = (self.ys[place - 1] + self.ys[place]) / 2
-            # The partition line starts further right if it would cross an option, a crown or a bar.
+            # The partition line starts further right if it would cross a crown or a bar.
             left: float = self.places.margin
-            if self.picture.is_asked and not self.places.bars_on_top:
-                left += OPTION + 24
-            elif self.picture.rows[place].role != "follower":
+            if self.picture.rows[place].role != "follower":
                 is_small = self._neighbours(self.picture.rows[place], above=True)  # The crown fits below the line.
                 left = self.places.forward_x + (-64 if is_small else 100)
             elif not self.places.bars_on_top and any(abs(self._bar_y(bar) - y) < 120 for bar in self.picture.bars):
@@ -305,14 +303,18 @@ class Painting:
     def free_place(self, needed: float) -> tuple[float, float]:
         """Return the top and the height of the largest free space at the left.
 
-        If this space is lower than `needed`, try the space that begins directly below the caption.
+        If this space is lower than `needed`, also use the room below the caption, or the room above the progress bar.
         """
-        busy = [self.y[row.name] for row in self.picture.rows if row.role != "follower"]
-        edges = [self.places.top - 110, *sorted(busy), self.places.bottom + 90]
-        gaps = [(other - one - 250, one + 130) for one, other in pairwise(edges)]
+        below = 130 if self.picture.bars else 84
+        nodes = (self.y[row.name] for row in self.picture.rows if row.role != "follower")
+        lines = ((self.ys[it - 1] + self.ys[it]) / 2 for it in self.picture.cuts)
+        busy = sorted([*((y - 120, y + below) for y in nodes), *((y - 4, y + 20) for y in lines)])
+        tops = accumulate([self.places.top + 20, *(end for _, end in busy)], max)
+        bottoms = [*(start for start, _ in busy), self.places.bottom - 30]
+        gaps = [(bottom - top, top) for top, bottom in zip(tops, bottoms, strict=True)]
         room, top = max(gaps)
         if room < needed:
-            room, top = max((room, top), (gaps[0][0] + 80, gaps[0][1] - 80))
+            room, top = max((room, top), (gaps[0][0] + 80, gaps[0][1] - 80), (gaps[-1][0] + 112, gaps[-1][1]))
         return top, room
 
     # -- rows -----------------------------------------------------------------------------------------------------

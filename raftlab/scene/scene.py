@@ -330,8 +330,9 @@ class Show:
         if self.beats[number].kind == "fault" and all(len(it.counted) == len(it.voters) for it in picture.bars):
             picture = replace(picture, bars=())  # The leader reaches every voter, so there is nothing to count.
         picture = with_buyers(picture, cluster, [it for it in sales if it not in untold], untold)
-        if self._follows_action:
-            picture = replace(picture, uncollected=uncollected(self.timeline, picture.position, self._sales))
+        picture = replace(picture, uncollected=uncollected(self.timeline, picture.position, self._sales))
+        if self.beats[number].kind == "client.told":  # The copies on the other nodes are the reason for the answer.
+            picture = picture.without_pale_nodes()
         if any(it.kind == "read.ask" for it in self.beats):
             # A node has room for only one client. So a buyer would seem to turn into the reader.
             picture = replace(picture, waiting=())
@@ -470,6 +471,13 @@ class Show:
         """Return the picture that is on the screen when a beat begins."""
         return self.act(number - 1).end if number else self.act(number).start
 
+    def _slow_messages(self, number: int) -> tuple[Flying, ...]:
+        """Return the messages that an earlier beat of a lecture has sent, and that are still on their way."""
+        if not self.is_lecture:
+            return ()
+        recent = (at for at in range(number) if self.clock_us(number) - self.beats[at].at_us < SOON_US)
+        return tuple(Flying(it, STAYS_AT) for at in recent for it in self.act(at).flights if it.is_late and it.stays)
+
     def scene(
         self,
         number: int,
@@ -494,6 +502,7 @@ class Show:
             for flight in act.flights
             if at > flight.after_ms and (flight.stays or at - flight.after_ms < FLIGHT_MS)
         )
+        flying = self._slow_messages(number) + flying
         if at_ms < self.stepping_ms(number):
             pictures, change = (before, act.start), ease(at_ms / STEP_MS)
         else:

@@ -19,20 +19,24 @@ if TYPE_CHECKING:
     from raftlab.scene.picture import Cell, Picture
     from raftlab.trace import Timeline
 
-_LEFT: Final = 720
-"""The tickets begin at this x, so that they don't touch a bar or a leader in the lowest row."""
+_LEFT: Final = 756
+"""The tickets begin at this x, so that they don't touch a bar, an option or a leader in the lowest row."""
 _TOP: Final = 956
 _SIZE: Final = 34
 
 
 class Sale(Struct, frozen=True):
-    """At `position`, `node` has told `client` that `command` is committed as the entry `index`."""
+    """At `position`, `node` has told `client` that `command` is committed as the entry `index`.
+
+    With `is_read`, the buyer got no answer at the commit, and has found the seat with a read.
+    """
 
     position: int
     node: str
     client: str
     command: str
     index: int
+    is_read: bool = False
 
 
 def buyer_of(command: str) -> str:
@@ -63,14 +67,18 @@ def buyer_without_ticket(timeline: Timeline, entry: Cell) -> str:
 
 
 def uncollected(timeline: Timeline, position: int, sales: list[Sale]) -> tuple[str, ...]:
-    """Return the buyers' commands that are committed at `position`, but that none of the `sales` confirms."""
+    """Return the buyers' commands that are committed at `position`, but that none of the `sales` confirms.
+
+    An answer to the buyer's request counts from the commit on. A read counts only after it has happened.
+    """
     events = ((at, timeline.event(at)) for at in timeline.postings("CommitAdvanced") if at <= position)
     commits = [(it.index, at, str(it.node)) for at, it in events if isinstance(it, CommitAdvanced)]
-    if not commits:
-        return ()
-    index, at, node = max(commits)
-    sold = {it.command for it in sales}
-    unsold = (it.text for it in timeline.state(at).nodes[node].log if it.index <= index and it.text not in sold)
+    highest = {node: (index, at) for index, at, node in sorted(commits)}  # Without a rule, the nodes can disagree.
+    entries = (
+        it for node, (index, at) in highest.items() for it in timeline.state(at).nodes[node].log if it.index <= index
+    )
+    sold = {it.command for it in sales if it.position <= position or not it.is_read}
+    unsold = dict.fromkeys(it.text for it in entries if it.text not in sold)
     return tuple(it for it in unsold if buyer_of(it) not in ("", YOU))
 
 
@@ -82,7 +90,7 @@ def _late_sales(timeline: Timeline) -> list[Sale]:
         if isinstance(it, ReadAnswered) and it.value == it.client:
             node, command = timeline.state(position).nodes[str(it.node)], f"{it.key}={it.client}"
             found += [
-                Sale(position, node.name, it.client, command, entry.index)
+                Sale(position, node.name, it.client, command, entry.index, is_read=True)
                 for entry in node.log
                 if entry.text == command
             ]

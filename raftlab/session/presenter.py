@@ -121,7 +121,7 @@ class Presenter:
         self._message = ""
         self._skipped = ""  # This is the sentence of a beat that the choice of a node or a cut has jumped to.
         self._helping = self._leaving = False
-        self._rule_waits = False  # The live scene's rule would give away the answer to a question that can still come.
+        self._rule_waits = False  # Before the live scene's rule, the teacher sees the keys for another action.
 
     @property
     def part(self) -> Part:
@@ -260,7 +260,7 @@ class Presenter:
             return
         if self.player.has_acted and not self._leaving:
             self._leaving = True
-            self._rule_waits = bool(self.part.rule and self.player.question_waits_for)
+            self._rule_waits = self.part.is_live and bool(self.part.rule)
         elif self._leaving and self._rule_waits:
             self._rule_waits = False
         elif not self.part.is_live and self.player.leave_actions():
@@ -428,7 +428,11 @@ class Presenter:
             "c": Crash(name), "r": Restart(name), "z": Resume(name) if status is PAUSED else Pause(name),
             "/": self._partition((name,)),
         }  # fmt: skip
-        if key in commands:
+        if key == "r" and status is not CRASHED:
+            self._message = tr("{node} hasn't crashed, so you can't restart it.", node=name)
+        elif key in ("c", "z") and status is CRASHED:
+            self._message = tr("{node} has already crashed.", node=name)
+        elif key in commands:
             self._do(commands[key])
         elif key == "w":
             self._write(name if self.player.state().nodes[name].role is LEADER and status is UP else None)
@@ -542,7 +546,10 @@ class Presenter:
         leave = ("PageDown", tr("end the scene") if self.part.is_live else tr("undo the changes"))
         if self.player.question_waits_for:
             return (self._node_hint(), ("c", tr("crash")), leave)
-        return (_WRITE, leave) if longer_logs(self.player.state()) else (leave,)
+        keys = (_WRITE, leave) if longer_logs(self.player.state()) else (leave,)
+        if self.part.is_live:
+            return (self._node_hint(), ("c", tr("crash")), ("r", tr("restart")), ("x", tr("repair")), *keys)
+        return keys
 
     def _needs_new_entry(self, scene: Scene) -> bool:
         """Return whether the teacher's action in a lecture ends with an older term's entry that isn't committed."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gzip
 from functools import cache
+from itertools import pairwise
 
 import pytest
 from msgspec.structs import replace
@@ -108,7 +109,7 @@ def test_each_of_the_two_owners_gets_the_seat_from_a_majority_that_the_hall_can_
 
 
 @pytest.mark.parametrize(
-    ("number", "names"), [(1, ["Ann", "Bob"]), (3, ["Ann"] * 6), (6, ["Bob", "Bob", "Eva", "Eva"])]
+    ("number", "names"), [(1, ["Ann", "Bob"]), (3, ["Ann"] * 5), (6, ["Bob", "Bob", "Eva", "Eva"])]
 )
 def test_the_hall_sees_the_buyers(number: int, names: list[str]) -> None:
     clients = [scene(number).act(step).end.client for step in range(len(scene(number).beats))]
@@ -493,7 +494,7 @@ def test_a_reader_takes_the_place_of_no_buyer() -> None:
     assert {it.name for end in ends for it in (end.client, *end.waiting) if it} == {"Dan"}
 
 
-@pytest.mark.parametrize(("number", "step"), [(3, 6), (4, 3), (12, 11)])
+@pytest.mark.parametrize(("number", "step"), [(3, 5), (4, 3), (12, 11)])
 def test_a_node_that_the_author_names_is_not_pale(number: int, step: int) -> None:
     assert "n4 and n5" in scene(number).beats[step - 1].reason
     assert not {"n4", "n5"} & {row.name for row in scene(number).act(step - 1).end.rows if row.is_dim}
@@ -668,11 +669,6 @@ def test_the_frame_of_a_majority_does_not_cross_the_leader() -> None:
     assert ring.y + ring.radius + 5 < frame.y + frame.height
 
 
-def test_options_below_the_picture_do_not_shorten_the_partition_line() -> None:
-    shapes = frame_at_end(scene(10), *steps(scene(10), "ask"))
-    assert shapes["cut 1"].points[0] < shapes["n3 disc"].x
-
-
 def test_the_question_about_seat_y_shows_no_entry_of_the_second_buyer() -> None:
     end = scene(6).act(*steps(scene(6), "ask")).end
     assert {it.text for row in end.rows for it in row.log} == {"x=Ann", "y=Bob"}
@@ -715,3 +711,48 @@ def test_the_term_of_a_node_is_as_large_as_other_labels() -> None:
 def test_if_the_tickets_do_not_fit_their_title_counts_all_of_them() -> None:
     picture = replace(scene(6).act(0).end, tickets=tuple(f"{seat}=Ann" for seat in "abcdefg"))
     assert draw_tickets(picture, DARK)[0].text == "7 sold tickets, including:"
+
+
+def test_slow_messages_stay_in_the_picture_until_they_arrive() -> None:
+    show = scene(3)
+    for step in range(2, len(show.beats)):
+        for now in (show.scene(step, 0), show.scene(step, show.result_ms(step))):
+            without_entry = [row.name for row in now.after.rows if not row.log]
+            assert [it.flight.target for it in now.flying if it.flight.kind == "entry"] == without_entry
+
+
+def test_each_step_of_the_first_sale_has_a_new_picture() -> None:
+    ends = [scene(3).act(step).end for step in range(len(scene(3).beats) - 1)]  # The last step is the rule.
+    assert all(one != other for one, other in pairwise(ends))
+
+
+def test_the_copies_that_make_a_ticket_safe_are_not_pale() -> None:
+    (step,) = steps(scene(4), "client.told")
+    assert not any(row.is_dim for row in scene(4).act(step).end.rows if row.log)
+
+
+def test_anns_ticket_is_not_collected_until_she_asks_for_it() -> None:
+    (step,) = steps(scene(9), "entry.more")
+    assert [scene(9).act(it).end.uncollected for it in (step - 1, step, step + 1)] == [(), ("x=Ann",), ()]
+
+
+def test_all_nodes_of_etcd_have_heard_of_term_7_when_the_caption_names_it() -> None:
+    end = scene(10).act(step_with("the colours repeat", scene(10))).end
+    assert [(row.role, row.term) for row in end.rows] == [("candidate", 7), ("follower", 7), ("follower", 7)]
+
+
+@pytest.mark.parametrize("number", [6, 7, 10])
+def test_a_question_moves_no_row_and_leaves_the_partition_line_whole(number: int) -> None:
+    (step,) = steps(scene(number), "ask")
+    before, asked = (frame_at_end(scene(number), it) for it in (step - 1, step))
+    ((key, line),) = [(key, it) for key, it in asked.items() if key.startswith("cut ") and key != "cut words"]
+    left, y = line.points[:2]
+
+    assert (left, y) == (72, before[key].points[1])
+    assert not any(it.y <= y <= it.y + it.height for it in (asked["option 0"], asked["option 1"]))
+
+
+def test_a_committed_entry_stays_a_sold_ticket_after_a_broken_rule_has_deleted_it() -> None:
+    part = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[7].without
+    show = part.begin().show
+    assert show.act(step_with("n5 commits `x=Bob`", show)).end.uncollected == ("x=Ann", "x=Bob")

@@ -217,7 +217,7 @@ def test_after_three_quick_crashes_the_third_one_has_its_picture_and_the_questio
 @pytest.mark.parametrize(
     ("name", "step", "reason"),
     [
-        ("9-new-entry-saves", 2, "No part of the network has a majority."),
+        ("9-new-entry-saves", 2, "No part of the network has enough running voters for a majority."),
         ("6-two-leaders", 3, ""),
     ],
 )
@@ -916,3 +916,32 @@ def test_after_the_last_step_the_teacher_gets_keys_and_the_students_keep_their_c
 
     assert (scene_of(it), it.view().message) == (last, "")
     assert [key for key, _ in it.view().keys] == ["1-5", "c", "PageDown"]
+
+
+@pytest.mark.parametrize("keys", ["2c", "/L", "2z", "2c3c4c2r"])
+def test_after_any_action_in_the_live_scene_the_keys_appear_before_the_rule(keys: str) -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, *keys)
+    it.player.go(99)
+
+    press(it, "pagedown")
+    assert not it.view().is_rule
+    assert ("c", "crash") in it.view().keys
+    press(it, "pagedown")
+    assert it.view().is_rule
+
+
+@pytest.mark.parametrize(
+    ("keys", "message"),
+    [
+        ("1r", "n1 hasn't crashed, so you can't restart it."),
+        ("1z1r", "n1 hasn't crashed, so you can't restart it."),
+        ("1c1c", "n1 has already crashed."),
+        ("1c1z", "n1 has already crashed."),
+    ],
+)
+def test_a_key_that_does_not_fit_the_node_gets_a_whole_sentence(keys: str, message: str) -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, *keys)
+
+    assert it.view().message == message

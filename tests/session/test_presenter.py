@@ -511,7 +511,7 @@ def test_after_live_actions_the_rule_stands_over_the_cluster_that_the_hall_has_s
     it = part_of_lecture("crash-any-node")
     press(it, "1", "c", "2", "c", "3", "c", "1", "r", "2", "r")
     it.player.go(len(it.player.show.beats) - 1)
-    press(it, "pagedown")
+    press(it, "pagedown", "pagedown")  # The first press shows the teacher's keys.
 
     assert it.view().scene.sentence == it.part.rule
     assert given(it)

@@ -181,7 +181,7 @@ def _no_majority(cluster: Cluster) -> str:
     # We use each node's own list of voters, because a node may have missed a membership change.
     if any(is_quorum(config_of(cluster, name), part) for part in sides(cluster, only_running=True) for name in part):
         return ""
-    return tr("No part of the network has a majority.")
+    return tr("No part of the network has enough running voters for a majority.")
 
 
 def _why_logs_differ(cluster: Cluster) -> str:
