@@ -499,10 +499,9 @@ class Painting:
         if not row.time_left:
             return []
         used = max(sum(cell.index in self.columns for cell in it.log) for it in self.picture.rows) if row.log else 0
-        x, is_first = self.places.log_x + used * self.places.column + 8, row.runs_out_next
-        text, colour = tr("timer: {time} left", time=row.time_left), self.theme.ink if is_first else self.theme.muted
-        size = size_to_fit(text, 40, self.places.right - x, bold=is_first)
-        return [Text(f"{row.name} time left", 1, x, y + size * 0.35, text, size, colour, bold=is_first)]
+        x, text = self.places.log_x + used * self.places.column + 8, tr("timer: {time} left", time=row.time_left)
+        size = size_to_fit(text, 40, self.places.right - x)
+        return [Text(f"{row.name} time left", 1, x, y + size * 0.35, text, size, self.theme.ink)]
 
     def _group(self, row: Row, y: float) -> list[Shape]:
         """Write the node's group at the left of the followers, unless votes or deleted entries need this room."""

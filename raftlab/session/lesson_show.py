@@ -484,7 +484,7 @@ class LessonShow:
                 reason = tr("Some time has passed.")
                 losers = [it.name for it in outdated if it.role == "candidate" and nodes[it.name].role is FOLLOWER]
                 if self.play.lesson.hides_terms and losers:
-                    text = tr("{node} is a follower again: a newer election has replaced its own.")
+                    text = tr("{node} is no longer a candidate.")
                     reason = sentences(reason, text.format(node=losers[0]))
                 if not self.play.lesson.hides_terms and any(it.role is CANDIDATE for it in nodes.values()):
                     reason = sentences(

@@ -623,7 +623,7 @@ def test_a_ring_that_vanishes_while_time_passes_gets_a_reason() -> None:
     show.do(Partition((("n1", "n2"), ("n3", "n4"))))
 
     assert told(show)[-1] == "n4 has only 2 of 4 votes."
-    assert "n4 is a follower again" in show.players[0].scene().reason
+    assert "n4 is no longer a candidate." in show.players[0].scene().reason
 
 
 def test_the_first_lesson_shows_the_message_that_changes_the_prices_of_the_followers() -> None:
