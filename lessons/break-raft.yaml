@@ -203,7 +203,7 @@ rules:
     sentence: With PreVote, a node starts an election only if a majority would vote for it.
     protects: Liveness
     why: "A node that can't hear the leader starts elections. Its higher term makes the leader step down. With PreVote, it keeps its term. These nodes lack a second rule that would help: ignore vote requests while you hear a leader."
-    with_rule: n3 first asks whether it could win, but hears no answer. So n3 stays in term 1, and n1 stays the leader. n1 commits all 30 commands.
+    with_rule: n3 first asks whether it could win. No answer arrives, because neither n1 nor n2 can reach n3. So n3 stays in term 1, and n1 stays the leader. n1 commits all 30 commands.
 
 famous:
   double-vote:

@@ -151,7 +151,7 @@ def _known_variants(context: click.Context, option: click.Parameter, off: tuple[
     if len(off) > 1:
         from raftlab.engine import Rules
 
-        Rules(off)  # This refuses two variants of the same rule before the command starts its work.
+        Rules(off)  # This refuses two variants of the same function before the command starts its work.
     return off
 
 

@@ -41,7 +41,7 @@ class Rules:
 
     Raises:
         KeyError: A name in `off` is not in the table.
-        RaftlabError: Two variants replace the same rule.
+        RaftlabError: Two variants replace the same function.
     """
 
     randomize_timeout = staticmethod(election.randomize_timeout)
@@ -151,7 +151,7 @@ class Rules:
             for name in off:
                 for rule, function in variants[name].items():
                     if replaced_by.setdefault(rule, name) != name:
-                        text = tr("`{one}` and `{other}` change the same rule. Use only one of these variants")
+                        text = tr("`{one}` and `{other}` replace the same function. Use only one of these variants")
                         raise RaftlabError(text.format(one=replaced_by[rule], other=name))
                     assert hasattr(self, rule), f"the variant {name} replaces {rule}, but there is no such rule"
                     setattr(self, rule, function)

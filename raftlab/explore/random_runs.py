@@ -79,13 +79,7 @@ SETTINGS: Final = {
     "no-pre-vote": Setting(
         replace(_LED, parameters=Parameters(pre_vote=True)),
         tuple(SetLink(one, other, cut=True) for one, other in permutations(_THREE, 2)),
-        (
-            tr(
-                "The setting `vote-heeds-leader: true` can prevent this problem, too, but no run here uses it. With "
-                "it, a node ignores vote requests while it hears from a leader (section 6 of the Raft paper)."
-            ),
-            tr("These runs use the setting `pre-vote: true`."),
-        ),
+        (tr("These runs use the setting `pre-vote: true`."),),
         mistake=("elect.start", tr("It should use PreVote first.")),
     ),
     "no-check-quorum": Setting(

@@ -215,6 +215,10 @@ def test_candidate_term_of_a_winner_is_in_no_log() -> None:
     assert broken(created, leads("n1", 2)) == []
 
 
+def test_a_second_vote_breaks_vote_once_but_the_winner_has_really_got_it() -> None:
+    assert broken(stands("n2", 1), stands("n1", 1), votes("n1", 1, "n2"), wins("n1", 1)) == ["Vote Once"]
+
+
 def test_an_event_without_a_term_is_of_its_nodes_term_if_the_trace_is_complete() -> None:
     in_term = [reaches(name, 1) for name in ("n1", "n2", "n3")]
     both_lead = [BecameLeader(0, name, None, None) for name in ("n1", "n2")]

@@ -54,7 +54,7 @@ def test_a_candidate_that_counts_answers_needs_a_majority_of_them(size: int) -> 
     assert (arena["n1"].role is LEADER) is (size == 5)
 
 
-def test_two_variants_cannot_replace_the_same_rule() -> None:
+def test_two_variants_cannot_replace_the_same_function() -> None:
     assert Rules(("vote-twice", "vote-by-length", "vote-twice")).vote_once is VARIANTS["vote-twice"]["vote_once"]
-    with pytest.raises(RaftlabError, match="`config-from-commit` and `forget-vote-at-restart` change the same rule"):
+    with pytest.raises(RaftlabError, match="`config-from-commit` and `forget-vote-at-restart` replace the same"):
         Rules(("config-from-commit", "vote-twice", "forget-vote-at-restart"))

@@ -315,7 +315,6 @@ def test_a_shortest_run_names_its_limits(variant: str) -> None:
         ("same-timeout", "start at the same moment"),
         ("timeout-below-round-trip", "15 to 20 ms"),
         ("no-pre-vote", "`pre-vote: true`"),
-        ("no-pre-vote", "`vote-heeds-leader: true`"),
         ("no-check-quorum", "`check-quorum: true`"),
         ("listen-to-anybody", "`vote-heeds-leader: true`"),
         ("learner-refuses-vote", "n3 starts as a learner"),
@@ -324,6 +323,11 @@ def test_a_shortest_run_names_its_limits(variant: str) -> None:
 )
 def test_random_runs_name_their_settings(variant: str, text: str) -> None:
     assert text in " ".join(explore((variant,)).result().sentences)
+
+
+def test_random_runs_advise_no_setting_that_a_variant_ignores() -> None:
+    sentences = explore(("no-pre-vote", "listen-to-anybody")).result().sentences
+    assert "can prevent" not in " ".join(sentences)
 
 
 @pytest.mark.parametrize(
@@ -436,6 +440,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--off acknowledge-past-message", 1, "But n2 believes that the entry is also on n1."),
         ("--off read-before-own-commit", 1, "n3 lacks entry 1, but accepts n2 as the leader."),
         ("--off read-before-own-commit --limit step=message", 1, "n2 checks that it still leads. n1 accepts n2 as"),
+        ("--off read-at-once --off read-before-own-commit", 1, "In the same step, n2 breaks another rule."),
         ("--off vote-twice --limit step=message", 1, "The run has 6 steps."),
         (
             "--limit terms=1 --limit snapshots=1 --reach n1.snapshot_index>0<n2.snapshot_index",
@@ -445,7 +450,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         (
             "--off commit-past-message",
             1,
-            "n2's heartbeat tells n1: “Entry 1 is committed”. It has no entries. Its previous index is 0",
+            "n2's heartbeat tells n1: “Entry 1 is committed”. The heartbeat has no entries. Its previous index is 0",
         ),
         ("--off acknowledge-before-fsync", 1, "n2 confirms `x=1` without waiting for its disk.\n  Here n2 makes a"),
         ("--off truncate-without-conflict --reach n1.commit>n1.last_index", 0, "as entry 1.\n  Here n1 makes a"),
@@ -474,7 +479,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
             0,
             "no read",
         ),
-        ("--off match-on-rejection", 1, "n2 sends nothing to n3: it still waits for an answer."),
+        ("--off match-on-rejection", 1, "n2 sends nothing to n3: n2 still waits for an answer."),
         ("--property linearizable-read --limit terms=5 --max-seconds 1", 0, "no client reads"),
         ("--off no-pre-vote", 1, "n1 and n2 will send their votes, but the network will lose them."),
         ("--off listen-to-anybody", 1, "n1 deletes `x=13`. No leader has committed it."),
@@ -696,7 +701,7 @@ def test_a_command_refuses_two_variants_of_one_rule(command: list[str]) -> None:
     result = CliRunner().invoke(main, [*command, "--off", "acknowledge-before-fsync", "--off", "vote-before-fsync"])
 
     assert result.exit_code == 2
-    assert "`acknowledge-before-fsync` and `vote-before-fsync` change the same rule" in result.output
+    assert "`acknowledge-before-fsync` and `vote-before-fsync` replace the same function" in result.output
 
 
 @pytest.mark.parametrize("goal", [{"guarantee": "election-safety"}, {"reach": "term > 3"}])

@@ -211,7 +211,7 @@ def test_an_author_is_told_when_a_line_is_not_true() -> None:
 @pytest.mark.parametrize(
     ("name", "sentence", "reason"),
     [
-        ("follower-read", "n3 asks leader n1 for its commit index.", "A follower can't know which entries"),
+        ("follower-read", "n3 asks leader n1 for the commit index.", "A follower can't know which entries"),
         ("acknowledge-before-fsync", "n1, n2 and n3 crash.", "n1, n2 and n3 lose their newest entries. These entries"),
         ("learner-promotion", "n4 crashes.", "It isn't a voter, so the size of a majority stays the same."),
         ("config-before-commit", "n3 crashes.", "2 of 3 voters still run."),

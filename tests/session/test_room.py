@@ -807,8 +807,8 @@ def story_of(room: Room) -> list[str]:
 
 
 WITH_THE_RULE = {
-    "vote-twice": "n2 refuses to vote for n3",
-    "forget-vote-at-restart": "n2 refuses to vote for n3",
+    "vote-twice": "n2 has already voted in term 1, so it refuses to vote for n3",
+    "forget-vote-at-restart": "n2 has already voted in term 1, so it refuses to vote for n3",
     "count-vote-twice": "another copy of n2's vote. n1 counts n2 only once",
     "stand-without-raising-term": "n2 becomes the leader of term 2",
     "lead-on-in-higher-term": "n1 steps down",
@@ -878,7 +878,7 @@ def test_a_refused_vote_has_its_reason() -> None:
     run = SecretRun("", [cut, SetTimer("n1", 0), Heal(), SetTimer("n3", 0)])
 
     reason = run.player.show.beats[-1].reason
-    assert reason == "n1 and n2 refuse to vote for n3: they have already voted in term 1."
+    assert reason == "n1 and n2 have already voted in term 1, so they refuse to vote for n3."
 
 
 @pytest.mark.parametrize("guess", "15")
@@ -985,7 +985,26 @@ def test_an_experiment_that_another_problem_stops_says_that_its_question_has_no_
 
 def test_the_game_says_why_nodes_refuse_a_candidate_from_an_older_term() -> None:
     captions = captions_after("vote-twice", "cut n3, elect n1, elect n2, heal all, elect n3")
-    assert "n1 and n2 refuse to vote for n3: they have a higher term." in captions[-2]
+    assert "n1 and n2 refuse to vote for n3: n3 has a lower term." in captions[-2]
+
+
+def test_a_lost_election_says_so_even_if_more_beats_follow() -> None:
+    captions = captions_after("vote-twice", "cut n1, elect n2, elect n3, heal all, elect n1")
+    assert captions[-2].startswith("n1 starts an election in term 1, but doesn't win.")
+
+
+def test_the_first_heartbeat_of_a_leader_is_no_check_for_a_read() -> None:
+    captions = captions_after("vote-twice", "cut n2, elect n1, read n3, heal all, elect n3")
+    assert "n3 checks that it still leads" not in " ".join(captions)
+
+
+def test_the_game_says_that_a_node_accepts_a_heartbeat_that_does_not_match_its_log() -> None:
+    moves = "elect n3, cut n3, write n3, elect n2, write n2, elect n1, heal all, elect n2"
+
+    assert captions_after("append-without-comparing", moves)[-2] == (
+        "n3 accepts n2's heartbeat, although their logs differ at entry 1. "
+        "n2's entry 1 is from term 2, but n3's is from term 1."
+    )
 
 
 def test_a_repair_without_a_cut_link_is_no_step() -> None:
@@ -1307,7 +1326,7 @@ def test_a_winner_can_watch_how_a_leader_without_a_committed_entry_overwrites_it
 
 def test_the_story_says_at_once_that_a_vote_leaves_before_it_is_saved() -> None:
     room = at_the_end("acknowledge-before-fsync", "2")
-    assert "n2 votes for n1 without waiting for its disk." in story_of(room)[0]
+    assert "n2 votes for n1 without waiting for its own disk." in story_of(room)[0]
 
     press(room, "enter", "enter")
     assert "without waiting" not in " ".join(story_of(room))

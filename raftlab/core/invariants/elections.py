@@ -33,6 +33,7 @@ class Elections:
         self._report = report
         self._leaders: dict[int, list[str]] = {}  # For each term, this table has the first leader of each cluster.
         self._known_voters: dict[str | None, set[str]] = {}
+        self._double_votes: set[tuple[str, int, str]] = set()  # Each has a voter, a term and a candidate.
         self._votes_are_told = False
 
     def config_changed(self, event: ConfigChanged) -> None:
@@ -124,7 +125,7 @@ class Elections:
     def _elected(self, mirror: Mirror, term: int, halves: tuple[tuple[str, ...], ...]) -> None:
         """Check that a majority has really voted for the leader. A joint configuration needs two majorities."""
         name = mirror.name
-        backed = [voter for voter in mirror.granted if self._voted(voter, term) == name]
+        backed = [voter for voter in mirror.granted if self._has_voted(voter, term, name)]
         if backed:
             text = stored(
                 "{name} leads term {term}, but it has votes only from {backed}. It needs votes from a majority of "
@@ -140,9 +141,11 @@ class Elections:
                 )
                 return
 
-    def _voted(self, voter: str, term: int) -> str | None:
+    def _has_voted(self, voter: str, term: int, candidate: str) -> bool:
+        """Return whether `voter` has voted for `candidate`. A second vote counts, too: Vote Once reports it."""
         mirror = self._nodes[voter]
-        return mirror.votes.get(term) or mirror.lost.get(term)
+        vote = mirror.votes.get(term) or mirror.lost.get(term)
+        return vote == candidate or (voter, term, candidate) in self._double_votes
 
     # -- Vote Once -------------------------------------------------------------------------------------------
 
@@ -199,6 +202,7 @@ class Elections:
         return saved or mirror.counted_by.get(term) == vote or mirror.name in self._leaders.get(term, ())
 
     def _twice(self, voter: str, first: str, second: str, term: int) -> None:
+        self._double_votes |= {(voter, term, first), (voter, term, second)}
         self._report(
             "Vote Once",
             stored(

@@ -309,16 +309,22 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
 
 
 def _conflict(step: NodeStep, event: e.MessageReceived) -> tuple[str, str] | None:
-    """Return a sentence and its reason if a node refuses entries because its previous entry has another term."""
-    message, log = event.message, step.before.log
-    is_refused = any(it.reason == "log" for it in step.all(e.AppendRefused))
-    if not (is_refused and isinstance(message, m.AppendEntries) and message.entries):
+    """Return a sentence and its reason if a message's previous entry has another term in the node's log."""
+    message, refusals = event.message, [it.reason for it in step.all(e.AppendRefused)]
+    if not isinstance(message, m.AppendEntries):
         return None
-    if (own := log.entry(message.prev_log_index)) is None:
+    own = step.before.log.entry(message.prev_log_index)
+    if own is None or own.term == message.prev_log_term:
+        return None
+    if message.entries and "log" in refusals:
+        sentence = _LOGS_DIFFER
+    elif not (message.entries or refusals) and step.after.leader == event.sender:
+        sentence = tr("{name} accepts {leader}'s heartbeat, although their logs differ at entry {index}.")
+    else:
         return None
     facts = {"name": step.name, "leader": event.sender, "index": own.index}
     why = tr("{leader}'s entry {index} is from term {term}, but {name}'s is from term {own_term}.")
-    return _LOGS_DIFFER.format(**facts), why.format(term=message.prev_log_term, own_term=own.term, **facts)
+    return sentence.format(**facts), why.format(term=message.prev_log_term, own_term=own.term, **facts)
 
 
 def _unnoticed_conflict(step: NodeStep, message: m.Message | None) -> tuple[str, str] | None:
@@ -446,9 +452,12 @@ def _sent(step: NodeStep) -> Iterator[str]:
             text = tr("{name}'s heartbeat tells {peer}: “Entry {index} is committed”.")
             yield text.format(name=name, peer=it.to, index=message.leader_commit)
             yield (
-                tr("It has no entries, and its previous entry is entry {index}.", index=message.prev_log_index)
+                tr(
+                    "The heartbeat has no entries. Its previous entry is entry {index}.",
+                    index=message.prev_log_index,
+                )
                 if message.prev_log_index
-                else tr("It has no entries. Its previous index is 0, so it checks no entry.")
+                else tr("The heartbeat has no entries. Its previous index is 0, so it checks no entry.")
             )
             return
     if sent and all(is_heartbeat(it.message) for it in sent):
@@ -492,7 +501,7 @@ def _missing(step: NodeStep) -> Iterator[str]:
         yield tr("Its messages wait for the disk.")
     elif step.all(e.ClientAsked) and step.new_entries():
         for peer in sorted(step.after.progress.keys() - {step.name, *(it.to for it in sent)}):
-            yield tr("{name} sends nothing to {peer}: it still waits for an answer.", name=step.name, peer=peer)
+            yield tr("{name} sends nothing to {peer}: {name} still waits for an answer.", name=step.name, peer=peer)
 
 
 def _arrival(step: NodeStep, event: e.MessageReceived, *, is_copy: bool, is_late: bool) -> str:
@@ -545,7 +554,7 @@ def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
     for vote in step.all(e.VoteGranted):
         is_unsaved = new.disk and (new.disk.term, new.disk.vote) != (new.current_term, vote.candidate)
         yield (
-            tr("{name} votes for {candidate} without waiting for its disk.", name=name, candidate=vote.candidate)
+            tr("{name} votes for {candidate} without waiting for its own disk.", name=name, candidate=vote.candidate)
             if is_unsaved and step.all(e.MessageSent)
             else tr("{name} votes for {candidate}.", name=name, candidate=vote.candidate)
         )
@@ -560,12 +569,11 @@ def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
             yield tr("{name} refuses to vote: it is a learner.", name=name)
         elif not steps_down:
             yield tr("{name} refuses to vote for {candidate}.", name=name, candidate=refusal.candidate)
-    if _confirms_the_lead(step):
+    if _is_read_check(step) and not step.all(e.AppendRefused):
         yield tr("{leader} checks that it still leads.", leader=new.leader)
         yield tr("{name} accepts {leader} as the leader.", name=name, leader=new.leader)
     for refused in step.all(e.AppendRefused):
-        is_checking = message and is_heartbeat(message)
-        if refused.reason == "log" and is_checking and step.timeline.state(step.start).nodes[refused.leader].reads:
+        if refused.reason == "log" and _is_read_check(step) and refused.prev_log_index > old.log.last_index:
             yield tr(
                 "{leader} checks that it still leads. {name} lacks entry {index}, but accepts {leader} as the leader.",
                 name=name,
@@ -573,7 +581,7 @@ def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
                 leader=refused.leader,
             )
         elif refused.reason == "log":
-            if is_checking and not steps_down:  # If the node steps down, the reason has no room for this.
+            if message and is_heartbeat(message) and not steps_down:  # After a step-down, the reason has no room.
                 yield tr("The heartbeat asks: do you have my entry {index}?", index=refused.prev_log_index)
             text = (
                 tr("{name} refuses {leader}'s message: {name} has no entry {index}.")
@@ -631,13 +639,13 @@ def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
         yield tr("{name} uses an old list of voters again: {voters}.", name=name, voters=_voters(new.config))
 
 
-def _confirms_the_lead(step: NodeStep) -> bool:
-    """Return whether the node accepts a heartbeat that a leader has sent because of a read."""
+def _is_read_check(step: NodeStep) -> bool:
+    """Return whether the node follows the sender of a heartbeat that a leader has sent because of a read."""
     first, event = step.events[0], step.timeline.event
     if not (isinstance(first, e.MessageReceived) and first.message and is_heartbeat(first.message)):
         return False
     is_for_read = isinstance(event(event(first.cause or 0).cause or 0), e.ReadStarted)
-    return is_for_read and step.after.leader == first.sender and not step.all(e.AppendRefused)
+    return is_for_read and step.after.leader == first.sender
 
 
 def _same_refusals(timeline: Timeline, refusal: e.VoteRefused) -> str:
@@ -647,15 +655,15 @@ def _same_refusals(timeline: Timeline, refusal: e.VoteRefused) -> str:
     names = sorted({it.node for it in refusals if it.node and (it.at_us, it.candidate, it.term, it.reason) == same})
     if refusal.reason == "term":
         return tr_count(
-            "{nodes} refuses to vote for {candidate}: it has a higher term.",
-            "{nodes} refuse to vote for {candidate}: they have a higher term.",
+            "{nodes} refuses to vote for {candidate}: {candidate} has a lower term.",
+            "{nodes} refuse to vote for {candidate}: {candidate} has a lower term.",
             len(names),
             nodes=list_or_count(names, 9),
             candidate=refusal.candidate,
         )
     return tr_count(
-        "{nodes} refuses to vote for {candidate}: it has already voted in term {term}.",
-        "{nodes} refuse to vote for {candidate}: they have already voted in term {term}.",
+        "{nodes} has already voted in term {term}, so it refuses to vote for {candidate}.",
+        "{nodes} have already voted in term {term}, so they refuse to vote for {candidate}.",
         len(names),
         nodes=list_or_count(names, 9),
         candidate=refusal.candidate,

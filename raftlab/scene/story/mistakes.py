@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
@@ -58,6 +59,9 @@ def add_mistakes(steps: list[NodeStep], beats: list[Beat]) -> None:
             mistake = _beat((own or [step.beat("")])[0], step.name, _mistake(step, right, correct), variant)
             mistake.facts["start"] = step.start
             beats.insert(place, mistake)
+    for first, second in pairwise([it for it in beats if it.kind == "found.mistake"]):
+        if first.facts["start"] == second.facts["start"]:
+            second.sentence = tr("In the same step, {name} breaks another rule.", name=second.facts["node"])
 
 
 def _is_wrong(beat: Beat, step: NodeStep, correct: list[e.Event]) -> bool:

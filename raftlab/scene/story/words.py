@@ -149,7 +149,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     ),
     "read.index": (
         6,
-        tr("{node} asks leader {leader} for its commit index."),
+        tr("{node} asks leader {leader} for the commit index."),
         tr("A follower can't know which entries are committed now, so it must ask."),
     ),
     "read.log": (

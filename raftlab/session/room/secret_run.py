@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import AnyCommand, Heal, Partition, Propose, SetTimer
 from raftlab.core.errors import CommandError, ScenarioError
-from raftlab.core.events import BecameCandidate, EntriesAppended, EntryAppended, Event, InvariantBroken
+from raftlab.core.events import BecameCandidate, BecameLeader, EntriesAppended, EntryAppended, Event, InvariantBroken
 from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
 from raftlab.explore import GUARANTEES
@@ -65,9 +65,7 @@ class SecretRun:
             )
         self.commands, self.broken, self.uncopied = commands, "", ""
         lane = Lane.begin(replace(_CLUSTER, off=(variant,) if variant else ()))
-        timeline, start, checked = lane.timeline, 0, [only] if only else list(GUARANTEES)
-        if variant == "lead-on-in-higher-term" and not only:  # With double votes, its report would be confusing.
-            checked.append(NOT_ELECTED)
+        timeline, start, checked = lane.timeline, 0, [only] if only else [*GUARANTEES, NOT_ELECTED]
         beats, numbered = [], enumerate(commands, 1)
         for stage in (experiment and experiment.preparation) or [_NO_PREPARATION]:
             for number, command in islice(numbered, len(stage.moves)):
@@ -80,8 +78,8 @@ class SecretRun:
             broken = [(at, it) for at, it in events if isinstance(it, InvariantBroken) and it.invariant in checked]
             stop = broken[0][0] + 1 if broken else len(timeline)
             told = step_beats(timeline, start, stop)
-            if len(told) == 1:  # A win would have its own beat.
-                _tell_lost_election(told[0], timeline.events(start, stop))
+            if told:
+                _tell_lost_election(told[0], timeline.events(start))
             beats += told or [_beat(lane, _quiet_words(command), _quiet_reason(command))]
             if not broken:
                 beats += [_beat(lane, *words) for words in dict.fromkeys(unanswered_reads(timeline, start))]
@@ -113,9 +111,10 @@ def _give(lane: Lane, command: AnyCommand, at_us: int) -> None:
 
 
 def _tell_lost_election(beat: Beat, events: list[Event]) -> None:
-    """If the beat shows an election, add the result to its sentence. The result appears after the messages arrive."""
+    """If the beat shows an election without a win, say so. The result appears after the messages arrive."""
+    winners = {it.node for it in events if isinstance(it, BecameLeader)}
     for it in events:
-        if isinstance(it, BecameCandidate):
+        if isinstance(it, BecameCandidate) and it.node not in winners:
             beat.facts["lead_in"] = beat.sentence
             beat.sentence = tr("{name} starts an election in term {term}, but doesn't win.", name=it.node, term=it.term)
 
