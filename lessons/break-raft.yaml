@@ -6,7 +6,7 @@ words:
   - If a follower hears no leader, its **timer** runs out, and it starts an **election**. As a **candidate**, it votes for itself, and asks each node for a **vote**. A majority's votes make it the leader. The game has no timers.
   - A **majority** is more than half of the nodes, such as 2 of 3 nodes.
   - A **term** is a counter on each node. A candidate adds 1 to its term. A node that sees a higher term takes this term, and becomes a follower.
-  - A leader **commits** an entry of its term when a majority has it. Now it must never be lost. Each node can **apply** it (run its command).
+  - A leader **commits** a new entry when a majority has it. Now it must never be lost. Each node can **apply** it (run its command).
   - Nodes identify an entry only by its index and term. A log is **behind** if its last entry has a lower term. In a tie, the shorter log is behind.
   - A **run** is one order of events. A **guarantee** must hold in every run.
   - A leader's crown is yellow, and an old leader's crown has no colour. A ring alone marks a candidate. The number beside a name is the term.
@@ -26,7 +26,7 @@ harms:
   Leader Completeness: The leader can overwrite it, even if a client has heard "done".
   Log Matching: The nodes don't notice the difference, so they can get different data.
   State Machine Safety: The nodes can then have different data, and give different answers.
-  Linearizable Read: The client can't tell that the value is old. (Correct reads are called linearizable.)
+  Linearizable Read: The client can't tell that the value is old.
 
 # How a second guarantee can break. Each key has the guarantee that the rule protects, and the user's prediction.
 # If a rule needs an example of its own, the key has the rule's name instead of the guarantee.
@@ -310,9 +310,9 @@ experiments:
     hint: n1 has won only term 1. Should n1 be a leader in term 2?
   - title: An entry from an old leader
     question: n1 and n3 get different first entries. Does n3 notice this?
-    # Only a leader that won with entry 1 in its log sends entry 2 alone. So the preparation needs a third election.
+    # Only a leader that won with entry 1 in its log sends entry 2 alone. So the experiment needs a third election.
+    # This election isn't in the preparation, because it goes wrong if "Step down" is off.
     # The old leader is n3, so that n2 gets each message before the run can stop at n3's mistake.
-    # Without the crash, "Step down" would decide this election: with that rule off, n2 stays the leader.
     # Each command sets another key. Otherwise the last command would hide the difference in the data.
     preparation:
       - moves: [elect n3, cut n3, write n3]
@@ -321,20 +321,14 @@ experiments:
       - moves: [elect n2, write n2 y=2]
         sentence: n2 wins term 2, and commits `y=2` as entry 1.
         why: n1 has `y=2`, too. But n3 still has its own entry 1.
-      - moves: [crash n2]
-        sentence: Now the experiment crashes the leader n2.
-        why: The experiment needs a new leader that already has an entry 1.
-      - moves: [restart n2, elect n1]
-        sentence: n2 restarts as a follower, and n1 wins term 3.
-        why: n1 doesn't know that n3 lacks `y=2`. At first, a new leader sends only new entries.
-    moves: [heal all, write n1 z=3]
+    moves: [elect n1, heal all, write n1 z=3]
     purposes:
+      elect n1: If n1 becomes the leader, it won't know that n3 lacks `y=2`.
       heal all: The next step lets n1 reach n3.
       write n1 z=3: With all rules on, n3 refuses, because its entry 1 is from term 1.
     predict: "A client will send `z=3` to n1. Then n1 tells n3: “Store `z=3` as entry 2, after entry 1 from term 2.” With all rules on, does n3 accept this message?"
     answer: n1's message says that entry 1 is from term 2. n3's entry 1 is from term 1, so n3 refuses entry 2. Then n1 sends both entries. n3 can delete `x=1`, because it was never committed.
     finds: append-without-comparing
-    damage: [write n1 z=4]
     symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. In your own experiment, give two nodes different first entries. Then elect one of them.
     harm: "These logs give different data: only n3 sets `x`, and n3 misses the committed `y=2`."
     hint: Compare entry 1 on n3 and on n1. Should n3 accept entry 2?

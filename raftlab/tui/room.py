@@ -129,9 +129,9 @@ class RoomScreen(Acting):
         is_wide = width >= _WIDE
         if is_wide and not (panel.player or panel.options or panel.page):  # The right side would be empty.
             panel = replace(panel, text="", news="", page=paragraphs(panel.text, panel.news))
-        words, most = _words(panel, is_wide=is_wide), height - 2 - (LEAST[1] if panel.player else 9)
+        words, most = _words(panel, width), height - 2 - (LEAST[1] if panel.player else 9)
         if not is_wide and self._words.height_of(words, width) + 1 > most:  # The legend is no reason to scroll.
-            words = _words(panel, is_wide=False, has_legend=False)
+            words = _words(panel, width, has_legend=False)
         self.query_one("#room").set_class(is_wide, "beside").set_class(bool(panel.player), "playing")
         needed = min(self._words.height_of(words, width) + 1, most)
         self._words.styles.height = "1fr" if is_wide else max(7 if panel.player else 0, needed)
@@ -291,8 +291,19 @@ def _has_entries(player: Player | None) -> bool:
     return any(node.log.last_index for it in clusters for node in it.nodes.values())
 
 
-def _words(panel: Panel, *, is_wide: bool, has_legend: bool = True) -> list[Line]:
+def _in_rows(buttons: list[Line], width: int) -> list[Line]:
+    """Put the buttons side by side. If a whole button doesn't fit in a row, start a new row."""
+    rows: list[Line] = [()]
+    for button in buttons:
+        if cell_len("".join(it.text for it in (*rows[-1], *button)).rstrip()) > width:
+            rows.append(())
+        rows[-1] = (*rows[-1], *button)
+    return rows
+
+
+def _words(panel: Panel, width: int, *, has_legend: bool = True) -> list[Line]:
     """Return the lines with the texts and the buttons. A narrow window gets no empty lines."""
+    is_wide = width >= _WIDE
     lines: list[Line] = [(Said(panel.title, "ink", BOLD),), ()] if is_wide else []
     if panel.switch:
         sentence, is_on = panel.switch
@@ -312,4 +323,4 @@ def _words(panel: Panel, *, is_wide: bool, has_legend: bool = True) -> list[Line
     if is_wide:
         keys = prose(tr("You can also change the cluster. The bottom line shows the keys."), "muted") * panel.can_act
         return lines + others + [line for it in (*legend, *keys) for line in ((), it)]
-    return [line for line in (*lines, tuple(said for it in others for said in it), *prose(panel.harm), *legend) if line]
+    return [line for line in (*lines, *_in_rows(others, width - 4), *prose(panel.harm), *legend) if line]

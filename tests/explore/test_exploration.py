@@ -541,7 +541,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--limit terms=1 --limit commands=0 --limit reads=1 --reach n1.last_index==1", 0, "stores an empty entry 1"),
         ("--off quorum-of-the-union", 1, "Entry 2 contains this list. Now only this list is valid."),
         ("--limit terms=1 --limit commands=0 --reach n1.last_index==1", 0, "an empty entry only if"),
-        ("--off vote-twice --property state-machine-safety --limit commands=2", 1, "Entry 1 is only on n3."),
+        ("--off vote-twice --property state-machine-safety --limit commands=2", 1, "Only n3 has `x=2` as entry 1."),
         ("--off vote-twice --property log-matching", 0, "search without `--property`"),
         ("--reach n3.leads", 0, "only one step"),
         ("--reach term==0", 0, "already true at the start"),

@@ -9,7 +9,6 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import Heal, Partition, Propose, Read, Restart, SetTimer
 from raftlab.core.errors import CommandError, RaftlabError
-from raftlab.core.model import UP
 from raftlab.explore import AllRuns, default_limits, explore
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing import Drawing
@@ -190,12 +189,8 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
 @pytest.mark.parametrize(
     ("secret", "key", "guess", "answer"),
     [
-        (
-            "lead-on-in-higher-term",
-            "6",
-            "append-without-comparing",
-            "If this rule were off, experiment 6 would show a different problem: Two logs have the same entry",
-        ),
+        ("lead-on-in-higher-term", "6", "append-without-comparing", "Experiment 6 went wrong because of another rule"),
+        ("append-without-comparing", "6", "lead-on-in-higher-term", "To see how it works, try experiment 5."),
         (
             "vote-twice",
             "2",
@@ -207,21 +202,27 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
         ("read-at-once", "4", "lead-on-in-higher-term", "No leader sees a higher term"),
         ("read-at-once", "4", "vote-without-comparing", "no node votes for a candidate whose log is behind"),
         ("read-at-once", "4", "append-without-comparing", "no follower stores an entry after a wrong"),
-        ("append-without-comparing", "6", "forget-vote-at-restart", "each term has only one candidate"),
-        ("vote-twice", "4", "read-at-once", "Experiment 4 went well, so this rule is on"),
-        ("forget-vote-at-restart", "2", "vote-twice", "would have gone wrong: One term gets two leaders"),
-        ("forget-vote-at-restart", "3", "vote-twice", "experiment 3 would show the same problem. But this rule is on"),
-        ("vote-twice", "1", "read-at-once", "Try more experiments"),
+        ("append-without-comparing", "6", "forget-vote-at-restart", "no node has restarted"),
+        ("vote-twice", "4", "read-at-once", "Experiment 4 tests this rule, and it went well. So this rule is on."),
+        ("forget-vote-at-restart", "2", "vote-twice", "**Not yet.** Experiment 2 tests this rule, and it went well"),
+        (
+            "forget-vote-at-restart",
+            "3",
+            "vote-twice",
+            "its restart. This rule is on. To see how it works, try experiment 2",
+        ),
+        ("vote-twice", "3", "forget-vote-at-restart", "Experiment 3 went wrong because of another rule"),
+        ("vote-twice", "1", "read-at-once", "try experiment 4"),
     ],
 )
-def test_a_wrong_guess_cites_only_an_experiment_that_the_player_ran(
+def test_a_wrong_guess_cites_a_finished_experiment_or_the_one_that_tests_the_rule(
     secret: str, key: str, guess: str, answer: str
 ) -> None:
     room = after_experiment(secret, key)
     press(room, "n", str(suspects().index(guess) + 1))
     assert answer in room.panel().news
     assert room.panel().options[suspects().index(guess)].look == "bad"
-    assert set(re.findall(r"\d", room.panel().news)) <= {key}
+    assert set(re.findall(r"\d", room.panel().news)) <= {key, *re.findall(r"try experiment (\d)", answer)}
 
 
 @pytest.mark.parametrize("secret", suspects())
@@ -436,7 +437,7 @@ async def test_a_small_terminal_shows_each_fault_with_its_repair() -> None:
         assert all(it in words_on(app) for it in ("c crash", "r restart", "/ cut", "x repair"))
 
 
-async def test_experiment_6_explains_its_moves_its_end_and_the_damage_in_a_small_terminal() -> None:
+async def test_experiment_6_explains_its_moves_and_its_end_in_a_small_terminal() -> None:
     room = game_with("append-without-comparing")
     async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
         await pilot.press("6")
@@ -674,14 +675,14 @@ def test_the_end_of_a_found_run_names_the_harm() -> None:
     assert content().harms["Election Safety"] in room.panel().harm
 
 
-@pytest.mark.parametrize(("key", "name"), [("5", "n1"), ("6", "n3")])
+@pytest.mark.parametrize(("key", "name"), [("5", "n1"), ("6", "n2")])
 def test_a_leader_gets_a_higher_term_in_the_picture_whose_caption_says_so(key: str, name: str) -> None:
     show = after_experiment("lead-on-in-higher-term", key).game.run.player.show
     last = show.timeline.state(show.beats[-1].position).nodes[name].current_term
 
     beat = next(it for it in show.beats if show.timeline.state(it.position).nodes[name].current_term == last)
 
-    assert beat.sentence.startswith(f"{name} gets a message")
+    assert beat.sentence.startswith((f"{name} gets a message", f"{name} gets a vote request"))
     assert f"{name} moves to term {last}" in beat.reason
 
 
@@ -731,14 +732,12 @@ def test_experiment_6_begins_with_a_picture_for_each_term(secret: str) -> None:
 
     player = room.game.run.player
     leaders = [player.show.timeline.state(it.position).leader() for it in player.show.beats]
-    assert (player.beat, player.show.terms) == (0, (1, 2, 2, 3))
-    assert [it.name for it in leaders if it] == ["n3", "n2", "n3", "n1"]  # After the crash, only n3 leads.
+    assert (player.beat, player.show.terms) == (0, (1, 2))
+    assert [it.name for it in leaders if it] == ["n3", "n2"]
     assert [it.commit_index for it in leaders[:2] if it] == [0, 1]
     assert room.game.cluster().nodes["n3"].log.entry(1).term == 1
     assert room.game.cluster().is_cut("n1", "n3")
     assert [it.log.entry(1).text for it in room.game.cluster().nodes.values()] == ["y=2", "y=2", "x=1"]
-    leader = room.game.cluster().nodes["n1"]
-    assert (leader.role.value, leader.current_term, leader.log.entry(1).term) == ("leader", 3, 2)
     assert "Undo step" not in [it.label for it in room.panel().buttons]
 
 
@@ -1151,7 +1150,8 @@ def test_a_player_who_wins_without_the_right_experiment_watches_it_first(key: st
 
 
 def test_only_one_experiment_shows_each_opening_election() -> None:
-    openings = [it.moves[: it.moves.index("elect n1")] for it in content().experiments if "elect n1" in it.moves]
+    shown = [it for it in content().experiments if "elect n1" in it.moves]
+    openings = [it.prepared_moves + it.moves[: it.moves.index("elect n1")] for it in shown]
 
     assert len(openings) == len(set(openings))
 
@@ -1430,12 +1430,10 @@ def test_the_picture_of_a_pre_vote_round_shows_no_election() -> None:
     assert {next(_row_in_words(it.rows[2], it)) for it in rounds} == {"n3 is a pre-candidate."}
 
 
-def test_experiment_6_shows_the_crash_before_the_restart() -> None:
-    show = after_experiment("vote-twice", "6").game.run.player.show
+def test_the_headline_of_experiment_6_tells_the_mistake() -> None:
+    beats = after_experiment("append-without-comparing", "6").game.run.player.show.beats
 
-    assert "crashes the leader n2" in show.beats[2].sentence
-    assert show.timeline.state(show.beats[2].position).nodes["n2"].status is not UP
-    assert show.beats[3].sentence.startswith("n2 restarts")
+    assert beats[-2].sentence == "n3 accepts n1's message, although their logs differ at entry 1."
 
 
 def test_the_game_on_the_site_offers_no_local_read() -> None:
@@ -1488,13 +1486,36 @@ async def test_experiment_2_answers_whether_the_restart_is_the_cause(secret: str
         assert all(it in " ".join(words_on(app).split()) for it in (f"restart {verdict} cause", "Raft words"))
 
 
-def test_a_winner_can_watch_how_a_follower_applies_its_wrong_entry() -> None:
-    room = after_experiment("append-without-comparing", "6")
+def test_the_last_picture_of_experiment_6_marks_the_different_entries() -> None:
+    assert last_picture(after_experiment("append-without-comparing", "6")).marked == ("x=1", "y=2")
 
-    press(room, "n", str(suspects().index("append-without-comparing") + 1), "enter")
 
-    assert "n3 applies `x=1` (term 1) as entry 1." in story_of(room)[-1]
-    assert last_picture(room).marked == ("x=1", "y=2")
+def test_a_commit_names_its_command_if_other_nodes_have_another_entry_at_this_index() -> None:
+    room = after_experiment("forget-vote-at-restart", "3")
+
+    press(room, "n", "2", "enter")
+
+    assert "Only n1 has `x=2` as entry 1." in story_of(room)[-2]
+
+
+def test_the_second_hint_keeps_the_first_hint() -> None:
+    room = game_with("vote-twice")
+
+    press(room, "h", "h")
+
+    assert all(it in room.panel().news for it in ("One term gets two leaders", "Try experiment 2"))
+
+
+@pytest.mark.parametrize("key", "123456")
+async def test_a_small_terminal_never_splits_a_button(key: str) -> None:
+    room = game_with("vote-twice")
+    press(room, key)
+    async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
+        while not room.panel().news:
+            go_on(room)
+            app.screen.update_views()
+            await pilot.pause()
+            assert "w Raft words" in words_on(app)
 
 
 def test_the_reason_after_a_repair_needs_only_one_line_of_a_small_terminal() -> None:

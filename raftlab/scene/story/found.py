@@ -318,6 +318,8 @@ def _conflict(step: NodeStep, event: e.MessageReceived) -> tuple[str, str] | Non
         return None
     if message.entries and "log" in refusals:
         sentence = _LOGS_DIFFER
+    elif message.entries and step.new_entries():
+        sentence = tr("{name} accepts {leader}'s message, although their logs differ at entry {index}.")
     elif not (message.entries or refusals) and step.after.leader == event.sender:
         sentence = tr("{name} accepts {leader}'s heartbeat, although their logs differ at entry {index}.")
     else:
@@ -794,12 +796,12 @@ def _commit(step: NodeStep, entries: list[Entry], arrivals: list[int]) -> Beat:
             for it in nodes.values()
             if it.log.term_at(entry.index) == entry.term and it.log.entry(entry.index) in (entry, None)
         ]
-        only = tr("Entry {index} is only on {name}.", index=entry.index, name=name)
-        notes.append(
-            tr("Entry {index} is on {nodes}.", index=entry.index, nodes=list_or_count(have, 9))
-            if len(have) > 1
-            else only
-        )
+        rivals = [own.text for it in nodes.values() if it.name not in have and (own := it.log.entry(entry.index))]
+        where = tr("Entry {index} is on {nodes}.") if len(have) > 1 else tr("Entry {index} is only on {name}.")
+        if entry.kind == "normal" and rivals and entry.text not in rivals:
+            several = tr("{nodes} have `{text}` as entry {index}.")
+            where = several if len(have) > 1 else tr("Only {name} has `{text}` as entry {index}.")
+        notes.append(where.format(index=entry.index, name=name, nodes=list_or_count(have, 9), text=entry.text))
         if wrong := [peer for peer, it in new.progress.items() if it.match_index >= entry.index and peer not in have]:
             notes.append(
                 tr("But {name} believes that the entry is also on {nodes}.", name=name, nodes=list_or_count(wrong))

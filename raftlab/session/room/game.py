@@ -173,8 +173,10 @@ class Game:
         first_useful = 2 if self._results.get(experiment) else int(guarantee in self._results.values())
         position = max(self._hints % (len(hints) + 1), first_useful)
         self._hints = position + 1
-        has_more = position < len(hints)
-        self._news = hints[position] if has_more else sentences(self._last_hint(), tr("This is the last hint."))
+        if position == len(hints):
+            self._news = sentences(self._last_hint(), tr("This is the last hint."))
+        else:  # The second hint only says where to look, so the first hint stays.
+            self._news = paragraphs(*hints[first_useful:2]) if position == 1 else hints[position]
 
     def _last_hint(self) -> str:
         """Offer the secret rule and one other rule that the player hasn't excluded yet."""
@@ -200,7 +202,9 @@ class Game:
     def _guess(self, variant: str) -> None:
         if variant != self._secret:
             self._wrong.add(variant)
-            self._news = sentences(tr("**Not yet.**"), self._evidence_against(variant))
+            self._news = sentences(
+                tr("**Not yet.**"), self._about_second_vote(variant), self._evidence_against(variant)
+            )
             return
         experiment = _experiment_for(variant)[1]
         self.welcome, self._is_won = "", True
@@ -217,9 +221,7 @@ class Game:
         experiment = _experiment_for(self._secret)[1]
         commands = _commands(experiment, *experiment.damage)
         self.run = SecretRun(self._secret, commands, experiment, only="State Machine Safety")  # not for people
-        last = self.run.player.show.beats[-1]
-        last.sentence = _symptom(self.run.broken)  # No text here explains a guarantee's name.
-        last.marked = tuple(it.text for it in commands if isinstance(it, Propose))[:2]  # Both become entry 1.
+        self.run.player.show.beats[-1].sentence = _symptom(self.run.broken)  # No text here explains its name.
         # The shorter run has the same beats, and then one beat that names the broken guarantee.
         self.run.player.go(len(_whole_run(self._secret, experiment).player.show.beats) - 2)
 
@@ -229,37 +231,24 @@ class Game:
         start_at_difference(self.run.player, _whole_run(self._secret, experiment).player)
         self._show(self._with_rule)
 
+    def _about_second_vote(self, guess: str) -> str:
+        """Explain why a second vote that the player has seen doesn't prove the `guess`. Otherwise return ""."""
+        if (guess, self._secret) == ("vote-twice", "forget-vote-at-restart") and any(self._results.values()):
+            return tr("A node did vote twice, but only after its restart.")
+        return ""
+
     def _evidence_against(self, variant: str) -> str:
-        """Say why a guess is wrong. If possible, name an experiment that would end differently with `variant`."""
-        answer = tr("This rule is on.")
+        """Say why a guess is wrong. If no finished experiment shows this, name the experiment that tests the rule."""
+        own_number, own = _experiment_for(variant)
+        if self._results.get(own) == "":
+            return tr("Experiment {number} tests this rule, and it went well. So this rule is on.", number=own_number)
+        if own in self._results:
+            return tr("This rule is on. Experiment {number} went wrong because of another rule.", number=own_number)
         for number, experiment in enumerate(content().experiments, 1):
-            seen = self._results.get(experiment)
-            if seen is None:
-                continue
-            expected = _whole_run(variant, experiment).broken
-            if seen == expected:
-                if seen:
-                    answer = tr(
-                        "If this rule were off, experiment {number} would show the same problem. But this rule is on.",
-                        number=number,
-                    )
-            elif not expected:
+            if self._results.get(experiment) and not _whole_run(variant, experiment).broken:
                 answer = tr("This rule can't explain why experiment {number} went wrong.", number=number)
-                return sentences(answer, _why_harmless(variant, experiment))
-            elif seen:
-                return tr(
-                    "If this rule were off, experiment {number} would show a different problem: {symptom}",
-                    number=number,
-                    symptom=_symptom(expected),
-                )
-            else:
-                return tr(
-                    "Experiment {number} went well, so this rule is on. Without the rule, experiment {number} would "
-                    "have gone wrong: {symptom}",
-                    number=number,
-                    symptom=_symptom(expected),
-                )
-        return sentences(answer, tr("Try more experiments to find the rule that is off."))
+                return sentences(answer, _HARMLESS[variant])
+        return tr("This rule is on. To see how it works, try experiment {number}.", number=own_number)
 
     # -- what the player sees -----------------------------------------------------------------------------------------
 
@@ -459,13 +448,6 @@ def _explained(guarantee: str, experiment: Experiment) -> str:
     if experiment.harm and guarantee == content().rules[experiment.finds].protects:
         harm = experiment.harm
     return sentences(f"**{content().symptoms[guarantee]}**", harm, promise)
-
-
-def _why_harmless(variant: str, experiment: Experiment) -> str:
-    """Tell the player why `variant` does no harm in `experiment`."""
-    if variant == "forget-vote-at-restart" and any(isinstance(it, Restart) for _, it in moves_of(experiment)):
-        return _HARMLESS["vote-twice"]  # A forgotten vote does harm only if a second candidate asks for it.
-    return _HARMLESS.get(variant, "")
 
 
 def _numbered(experiment: Experiment) -> str:

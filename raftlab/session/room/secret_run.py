@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from raftlab.core.commands import AnyCommand, Heal, Partition, Propose, SetTimer
 from raftlab.core.errors import CommandError, ScenarioError
 from raftlab.core.events import BecameCandidate, BecameLeader, EntriesAppended, EntryAppended, Event, InvariantBroken
+from raftlab.core.model import Cluster
 from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
 from raftlab.explore import GUARANTEES
@@ -87,6 +88,8 @@ class SecretRun:
                 at, it = broken[0]
                 self.broken, self.uncopied = it.invariant, _uncopied(command, timeline.events(start, stop))
                 beats.append(broken_beat(timeline, at, it))
+                if it.invariant in ("Log Matching", "State Machine Safety"):  # not for people
+                    beats[-1].marked = _commands_at(timeline.state(at), beats[-1].facts["lit"])
                 if it.invariant == "Election Safety":  # not for people
                     term = timeline.state(at).nodes[str(it.node)].current_term
                     beats[-1].facts["bars"] = double_vote_bars(timeline, at, term)
@@ -108,6 +111,12 @@ def _give(lane: Lane, command: AnyCommand, at_us: int) -> None:
     except (AssertionError, ScenarioError):
         raise CommandError(tr("A rule is off, so a node reaches an impossible state. Try another action.")) from None
     lane.position = len(lane.timeline) - 1
+
+
+def _commands_at(cluster: Cluster, index: int) -> tuple[str, ...]:
+    """Return the commands at a log index. Leave out repeated commands, because the picture would mark each copy."""
+    entries = [it for node in cluster.nodes.values() for it in node.log.between(1, node.log.last_index)]
+    return tuple(sorted({it.text for it in entries} - {it.text for it in entries if it.index != index} - {""}))
 
 
 def _tell_lost_election(beat: Beat, events: list[Event]) -> None:
