@@ -343,10 +343,11 @@ def _still_without_data(history: History, names: tuple[str, ...]) -> set[str]:
     return {node for node, at_us in last_us.items() if not comeback(history, node, at_us)}
 
 
-def raft_address(case: Case, url: str) -> dict[str, str]:
+def raft_address(case: Case, url: str, first_urls: dict[str, str]) -> dict[str, str]:
     """Return the node for a connection test (`tested`), and its host and port, or placeholders for them.
 
     This is a node that didn't answer, or else the case's own node, whose peer URL is `url`.
+    `first_urls` has the first known peer URLs of each node.
     """
     node = case.values.get("silent_node") or case.node
     earlier = reversed(case.history.all("unreachable", end_us=case.end_us))
@@ -354,7 +355,10 @@ def raft_address(case: Case, url: str) -> dict[str, str]:
     failed = (it for it in signs if it.name == "unreachable" and it.peer == node)
     # In these errors, the last address belongs to the other end.
     errors = (re.search(r"(?:dial|read) tcp (?:\S+->)?(\S+):", it.values.get("error", "")) for it in failed)
-    for address in chain([node], (it[1] for it in errors if it), [url.partition("//")[2]] if node == case.node else []):
+    if node != case.node or not url:
+        has_moved = any(it.peer == node for it in case.history.all("address-updated"))
+        url = "" if has_moved else first_urls.get(node, "")
+    for address in chain([node], (it[1] for it in errors if it), [url.partition("//")[2]]):
         if found := re.fullmatch(r"(\w[\w.-]*):(\d+)", address):
             return {"tested": node, "raft_host": found[1], "raft_port": found[2]}
     return {"tested": node, "raft_host": "RAFT_HOST", "raft_port": "RAFT_PORT"}

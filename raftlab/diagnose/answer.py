@@ -119,6 +119,8 @@ class Finding(Struct, frozen=True):
     """A node ended or lost its role at an unknown time before the most important step."""
     leaderless_us: tuple[int, ...] = ()
     """The effect names these lengths of time without a leader."""
+    last_when: str = ""
+    """If the headline is about several nodes, this is the time at which the last of them gets the trouble."""
 
 
 class Diagnosis(Struct, frozen=True):
@@ -336,7 +338,7 @@ class _Writer:
         return replace(
             first, headline=fill(kinds()[first.kind].together, values), effect=effect,
             nodes=tuple(nodes), from_us=min(it.from_us for it in found), to_us=max(it.to_us for it in found),
-            steps=tuple(steps[:MOST_STEPS]), main=steps[0].event,
+            steps=tuple(steps[:MOST_STEPS]), main=steps[0].event, last_when=steps[-1].when,
             do_first=for_all_nodes(first, nodes, groups[0][-1].node), leaderless_us=(),
         )  # fmt: skip
 
@@ -383,8 +385,16 @@ class _Writer:
             case.kind, fill(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
             tuple(ranked), next((it.event for it in ranked), case.first.position),
             self.adviser.actions(case, values), can_be_earlier="unseen" in case.values,
-            leaderless_us=_leaderless_us(case, values),
+            leaderless_us=_leaderless_us(case, values), last_when=self._last_when(case, values),
         )  # fmt: skip
+
+    def _last_when(self, case: Case, values: dict[str, Any]) -> str:
+        """Return when the last node gets the trouble, or "" if the headline isn't about several nodes."""
+        if shown_keys(kinds()[case.kind].headline, values).isdisjoint(("nodes", "how_many", "size")):
+            return ""
+        signs = *case.signs, case.marks.get("last_node", case.first)
+        firsts_us = {it.node: it.at_us for it in reversed(signs) if it.node in case.nodes}
+        return self._time(max(firsts_us.values())) if len(firsts_us) > 1 else ""
 
     def _how_it_ended(self, case: Case) -> str:
         """Return sentences that say if the trouble of one case has ended."""
@@ -738,7 +748,7 @@ class _Writer:
             "no_leader_yet": not history.first("new-leader") and bool(start and start.values.get("term") == 0),
             "no_reserve": self._has_no_reserve(case.node) and case.node in self.ending["down"],
         }  # fmt: skip
-        values |= raft_address(case, values["peer_url"])
+        values |= raft_address(case, values["peer_url"], self.timeline.header.peer_urls)
         rest = {*case.voters} - {case.node}
         values["is_needed"] = bool(rest) and not too_few and not is_majority(running, rest)
         is_left_out = self._has_no_reserve(case.node) and case.node in self.ending["searching"]

@@ -189,10 +189,11 @@ def shown_at(step: Step, history: History, timeline: Timeline) -> int:
     event = timeline.event(step.event)
     if step.at_us < event.at_us:
         return _first_at(timeline, step.at_us)
-    sees_term = any(it.position == step.event for it in history.all("higher-term", "", step.at_us, step.at_us))
+    signs = (it for name in ("higher-term", "lost-majority") for it in history.all(name, "", step.at_us, step.at_us))
+    ends_role = any(it.position == step.event for it in signs)
     starts_election = isinstance(event, BecameCandidate | BecamePreCandidate)
     effect = VoteCounted if starts_election else BecameFollower
-    can_step_down = sees_term or isinstance(event, MessageReceived | TermAdvanced) or event.rule == "check_quorum"
+    can_step_down = ends_role or isinstance(event, MessageReceived | TermAdvanced)
     if starts_election or can_step_down:
         for position in range(step.event, min(step.event + 4, len(timeline))):
             later = timeline.event(position)

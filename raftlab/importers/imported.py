@@ -94,6 +94,7 @@ class Imported(Struct):
     clock_jumps: dict[str, int] = {}
     times_contradict: bool = False
     unclear_gaps: dict[str, int] = {}
+    peer_urls: dict[str, str] = {}
 
 
 UNSEEN_AFTER_US: Final = 1_000_000

@@ -393,7 +393,9 @@ class Painting:
             found += self._older(row, y)
         if row.name in self.picture.marked:
             found += self._compared(row, y)
-        if row.last or row.never_ran or row.is_removed:
+        # Far from its node, this label and its dotted line would look like a link to a missing node.
+        is_blank = row.last == UNTOLD and row.role != "follower" and not (row.time_left or row.is_removed)
+        if (row.last and not is_blank) or row.never_ran or row.is_removed:
             last = row.last if row.last in (UNTOLD, EMPTY_LOG) else tr("last entry {last}", last=row.last)
             last = tr("removed") if row.is_removed else last
             words, x = tr("not started") if row.never_ran else last, self.places.log_x
@@ -407,7 +409,7 @@ class Painting:
             size = size_to_fit(words, 36, self.places.right - x)
             found.append(Text(f"{row.name} role", 1, x, y + 13, words, size, self.theme.muted))
         has_arrows = any(it.candidate == row.name for it in self.picture.arrows())
-        if (self.picture.has_logs or row.time_left) and row.role != "follower" and not has_arrows:
+        if (self.picture.has_logs or row.time_left) and row.role != "follower" and not (has_arrows or is_blank):
             start = self.places.forward_x + self.size(row) + 26
             line = (start, y, self.places.line_x + self.radius, y)
             found.append(Path(f"{row.name} way", 1, line, self.theme.faint, 4, DOTTED))

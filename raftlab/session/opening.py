@@ -180,6 +180,7 @@ def _open(
         clocks=imported.clocks,
         clock_jumps=imported.clock_jumps,
         unclear_gaps=imported.unclear_gaps,
+        peer_urls=imported.peer_urls,
         times_contradict=imported.times_contradict,
         group=imported.group,
     )

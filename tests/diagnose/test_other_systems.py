@@ -164,3 +164,18 @@ def test_the_answer_says_which_group_it_calls_the_cluster(line: str, group: str,
     text = as_text(of_lines(tmp_path, [line]), 500)
 
     assert (f"treats one Raft group as the cluster: {group}" in text) is bool(group)
+
+
+STEP_DOWN = [
+    "2026/03/09 02:14:05 [WARN] raft: Failed to contact b:1 in 548.6ms",
+    "2026/03/09 02:14:05 [WARN] raft: Failed to contact c:1 in 500.8ms",
+    "2026/03/09 02:14:05 [WARN] raft: Failed to contact quorum of nodes, stepping down",
+    '2026/03/09 02:14:05 [INFO] raft: Node at a:1 [Follower] entering Follower state (Leader: "")',
+    "2026/03/09 02:14:06 [INFO] raft: Node at a:1 [Candidate] entering Candidate state in term 436",
+]
+
+
+def test_a_step_names_the_nodes_that_did_not_answer_the_leader(tmp_path: Path) -> None:
+    step = of_lines(tmp_path, STEP_DOWN).findings[0].steps[0]
+
+    assert step.text.endswith("gets no answer from b:1 and c:1.")

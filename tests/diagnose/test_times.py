@@ -70,3 +70,12 @@ def test_a_new_empty_cluster_has_an_exact_time() -> None:
 
     assert "formed a new, empty cluster" in found.headline
     assert not found.can_be_earlier
+
+
+def test_a_lost_majority_has_the_time_of_a_node_that_stops_later(tmp_path: Path) -> None:
+    write_logs("healthy; 10 c stops; 20 b stops; 30 a stops; 40 a starts 2; 41 b starts 2", tmp_path / "logs")
+
+    finding = next(it for it in diagnosed(tmp_path / "logs").findings if it.kind == "majority-lost")
+
+    assert finding.nodes == ("a", "b", "c")
+    assert finding.last_when == "02:00:30"

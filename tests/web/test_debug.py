@@ -16,7 +16,7 @@ from raftlab.content import data_path
 from raftlab.core.commands import Crash
 from raftlab.core.events import CommandGiven
 from raftlab.diagnose.answer import diagnose, history_of
-from raftlab.diagnose.periods import Period, lifetimes, periods
+from raftlab.diagnose.periods import Period, lifetimes, periods, shown_at
 from raftlab.diagnose.playbook import Action
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing import Painting
@@ -33,7 +33,7 @@ from raftlab.web.pages.debug import files, run, stepper
 from raftlab.web.pages.debug.run import RunView
 from raftlab.web.pages.debug.stepper import Stepper
 from raftlab.web.pages.debug.time_scale import TimeScale
-from tests.diagnose.test_other_systems import RABBIT, of_lines
+from tests.diagnose.test_other_systems import RABBIT, STEP_DOWN, of_lines
 from tests.diagnose.test_short_outages import HUNG, write_logs
 from tests.web.reader import Reader
 
@@ -392,7 +392,7 @@ def test_the_search_finds_an_election_only_once():
 
 
 def test_a_name_with_a_plus_is_explained():
-    assert "+ means a node with the same name" in dropped(*(OUTAGES / "restore-35").glob("*.gz")).view.text
+    assert "n3+ is n3 with a new ID." in dropped(*(OUTAGES / "restore-35").glob("*.gz")).view.text
 
 
 def test_a_step_skips_events_that_only_forget_values():
@@ -943,7 +943,7 @@ def test_only_advice_with_several_actions_has_numbers():
 def test_the_page_says_which_node_has_another_name_in_the_picture():
     reader = dropped(*sorted((OUTAGES / "token-35").glob("*.gz")))
 
-    assert "in the events are n2+ and n3+" in texts(reader, "remarks")[0]
+    assert re.search(r"(n[23])\+ is \1 with a new ID\.", reader.view.text)
 
 
 def test_files_with_the_same_name_keep_their_folders(tmp_path):
@@ -1020,8 +1020,11 @@ def test_the_page_opens_at_a_step_whose_picture_has_nodes(tmp_path):
     assert "heartbeat =" not in texts(reader, "sentence")[0]
 
 
-def test_the_summary_explains_each_new_name():
-    assert "are n1+, n2+ and n3+." in dropped(*(OUTAGES / "restore-35").glob("*.gz")).view.text
+def test_the_page_explains_a_new_name_only_once():
+    text = dropped(*(OUTAGES / "restore-35").glob("*.gz")).view.text
+
+    assert "n3+ is n3 with a new ID." in text
+    assert len(re.findall("new ID|another ID", text)) == 1
 
 
 def test_a_node_with_a_new_id_is_not_drawn_before_its_start():
@@ -1625,3 +1628,38 @@ def test_alternatives_in_the_advice_share_one_number():
 
     assert "4a. " in advice
     assert "4b. Or, if" in advice
+
+
+def test_a_link_to_a_finding_about_several_nodes_has_the_times_of_the_first_and_the_last_node():
+    links = texts(dropped(*(OUTAGES / "restore-35").glob("*.gz")), "li")
+
+    assert "07:24:28 to 07:24:33 n1, n2 and n3 started from a restored snapshot." in links
+
+
+def test_no_dotted_line_points_to_an_unknown_log():
+    timeline = open_traces([str(OUTAGES / "restore-35")]).timeline
+    scene = Moments(timeline).scene(diagnose(timeline).findings[0].main, "")
+
+    keys = {it.key for it in Painting(DARK, scene.after, scene.after, WIDE).shapes()}
+
+    assert "n1 last" in keys
+    assert not keys & {"n2 way", "n2 last"}
+
+
+def test_a_leader_of_nomad_has_no_crown_when_it_steps_down(tmp_path):
+    of_lines(tmp_path, STEP_DOWN)
+    timeline = open_traces([str(tmp_path / "n1.log")]).timeline
+    step = next(it for it in diagnose(timeline).findings[0].steps if "steps down" in it.text)
+
+    shown = Moments(timeline).scene(shown_at(step, history_of(timeline), timeline), "").after
+
+    assert [it.role for it in shown.rows] == ["follower"]
+
+
+def test_the_table_of_nodes_marks_no_change_of_a_node_without_a_log_file():
+    reader = dropped(*sorted((OUTAGES / "addstop-35").glob("*.gz")))
+
+    reader.use("Nodes")
+    reader.use(texts(reader, "proof")[-1])
+
+    assert texts(reader, "ins") == ["follower", "nobody"]

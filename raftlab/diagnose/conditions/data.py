@@ -257,6 +257,10 @@ def find_later_repair(case: Case) -> bool:
     if start and not history.first("other-cluster", start_us=start.at_us):
         signs = (it for it in history.all("follows", start_us=start.at_us) if it.node != it.peer)
         case.mark("back", next((it for it in signs if case.node in (it.node, it.peer)), None))
+    if back := case.marks.get("back"):
+        starts = history.all("started", "", case.first.at_us, back.at_us + SECOND)
+        restored = {it.node for it in starts if it.values.get("restored")} - {case.node}
+        case.values["also_restored"] = sorted(restored) if restored & {back.node, back.peer} else []
     return True
 
 
@@ -378,14 +382,15 @@ def some_were_restored(case: Case) -> bool:
     """Check that at least one node started from a restored snapshot. Limit the case to the restored nodes."""
     restored = [it for it in case.signs if it.values.get("restored")]
     if restored:
-        case.nodes = sorted({it.node for it in restored})
+        case.signs, case.nodes = restored, sorted({it.node for it in restored})
+        case.marks["last_restored"] = restored[-1]
         case.marks["first"], case.start_us, case.end_us = restored[0], restored[0].at_us, restored[-1].at_us
     return bool(restored)
 
 
 def revisions_differ(case: Case) -> bool:
     """Check that the restored nodes got databases with different revisions."""
-    starts = {it.node: it.at_us for it in case.signs if it.values.get("restored")}
+    starts = {it.node: it.at_us for it in case.signs}
     opened = (case.history.first("database-opened", node, at_us, at_us + 60 * SECOND) for node, at_us in starts.items())
     found = {int(it.values["revision"]): it for it in opened if it}
     return len(found) > 1 and case.mark("older", found[min(found)]) and case.mark("newer", found[max(found)])

@@ -225,6 +225,10 @@ def few_answer(case: Case) -> bool:
             case.values["silent"] = [name for name in case.voters if name not in {case.node, *answered}]
     elif "gave_up" not in case.marks and not failed:
         return False
+    elif (gave_up := case.marks.get("gave_up")) and "failed" not in case.marks:
+        late = [it for it in failed if 0 <= gave_up.at_us - it.at_us <= SECOND]
+        case.values["late_nodes"] = sorted({it.peer for it in late})
+        case.mark("late", next(iter(late), None))
     # The voters are unknown, so the nodes that answered may be a majority.
     if answered and not case.voters and "gave_up" not in case.marks:
         return False

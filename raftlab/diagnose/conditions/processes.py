@@ -241,7 +241,9 @@ def too_few_run(case: Case) -> bool:
     case.values["still_down"] = sorted(still_down.difference(history.gone(), case.values["failed"]))
     case.values["to_restart"] = sorted(still_down.difference(history.gone()))
     case.mark("removed", _recent_removal(case))
-    case.nodes, case.end_us = sorted({it.node for it in downs + later}), needed.end_us
+    first_stops = {it.node: it for it in reversed(downs + later)}
+    case.mark("last_node", max(first_stops.values(), key=lambda it: it.at_us, default=None))
+    case.nodes, case.end_us = sorted(first_stops), needed.end_us
     return case.end_us - case.start_us > (0 if history.simulated else SECOND // 2)
 
 

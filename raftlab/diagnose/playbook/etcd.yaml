@@ -315,7 +315,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Give all nodes the same `--heartbeat-interval` and `--election-timeout`. When all nodes are running, restart them one by one. Wait until each node is healthy before you restart the next node.
       reason: &default-timers By default, the interval is 100 ms and the timeout is 1000 ms. The timeout should be at least 10 times as long as a round trip between two nodes.
   rare-heartbeats:
-    - text: "Give {node} the same `--heartbeat-interval` and `--election-timeout` as {asks}. When all nodes are running, restart {node}. If another node also has different values, wait until {node} is healthy. Then change that node in the same way."
+    - text: "Give {node} the same `--heartbeat-interval` and `--election-timeout` as {asks}. When all nodes are running, restart {node}."
       reason: *default-timers
   access-denied:
     - text: Give the client the current password. Check the client's user name and roles. Ask your team whether somebody has turned on authentication.
@@ -652,7 +652,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: iostat -x 1 5
     - text: Check whether clients wrote much more than usual at this time.
   overloaded: &load
-    - {text: "Check whether {node} gets enough CPU time.", command: vmstat 1 5; cat /sys/fs/cgroup/cpu.stat, reason: "Look at `st` and `nr_throttled` in the output. If `st` is above 0 or `nr_throttled` grows, programs must wait for the CPU."}
+    - {text: "Check whether {node} gets enough CPU time.", command: vmstat 1 5; cat /sys/fs/cgroup/cpu.stat, reason: "Run this command twice. If `st` is above 0 or `nr_throttled` grows, programs must wait for the CPU."}
     - *fsync
   heartbeat-late: *load
   too-many-requests: *load

@@ -32,10 +32,10 @@ advice:
     - text: "Check that {node} belongs to the cluster. If it doesn't, stop its process."
       command: *list
       commands: *lists
-      reason: &others This command lists the nodes of the cluster. Consul, Nomad and Vault all have `operator raft list-peers`.
+      reason: This command lists the nodes of the cluster. Consul, Nomad and Vault all have `operator raft list-peers`.
     - text: "If {node} belongs to the cluster, test the connection from the leader to {node}. Also read {node}'s log file."
   no-majority:
-    - {text: "Check which nodes are running. If a node has stopped, start it with its old data.", command: *list, commands: *lists, reason: *others}
+    - {text: "List the nodes, and check on each machine that the node is running. If a node has stopped, start it with its old data.", command: *list, commands: *lists, reason: "This command shows the ID and the address of each node, but not whether the node is running. Consul, Nomad and Vault all have `operator raft list-peers`."}
     - text: "If all nodes are running, check {node}'s network, CPU and disk at {time} and shortly before."
     - text: Do this only if a majority is lost for ever. Stop all nodes. On each remaining node, write the same `raft/peers.json`, which lists only these nodes. For the file's format, search your system's manual for `peers.json`.
       risk: "Risk: you can lose committed entries. Copy the data directories first."

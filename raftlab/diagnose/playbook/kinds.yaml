@@ -16,6 +16,7 @@
 #           other nodes (outcome.py). `unknown`: the nodes can work and still have it, so no log line proves its end.
 # steps:    Each mark of the case (see case.py) can have a sentence. Put the most important first: at most 4 are shown.
 #           The site shows the time of the first step in front of the headline, so this step must fit the headline.
+#           If the headline names several nodes, the site also shows when the last node gets the trouble.
 #
 # In a list of sentences, the first whose {values} are all known is used. {?value} must be known, but isn't shown.
 # {mark} is the node of a mark. <nodes:is|are> depends on the number of `nodes`.
@@ -247,7 +248,9 @@ restore-mistake:
       - "{first} has the cluster ID {own_cluster}. The node at {peer}'s address has {other_cluster}, so it ignores {first}."
       - "{first} talks to a node with a different cluster ID. That node ignores {first}."
     start: "{node} starts from a restored snapshot."
-    back: "{node} has restarted. Its cluster ID now matches the cluster ID of another node."
+    back:
+      - "{also_restored} <also_restored:has|have> now also started from a restored snapshot. {node} works with another node again."
+      - "{node} has restarted. Its cluster ID now matches the cluster ID of another node."
     stop: *stops
     last: "The nodes have logged this problem at least {times}."
 several-clusters:  # answer.py makes this kind from the traces of several clusters.
@@ -655,7 +658,7 @@ restored:
   when: [some_were_restored]
   headline: "{nodes} started from a restored snapshot."
   effect: "The first start with restored data is at {time}. A restored node doesn't have the changes that were made after the snapshot."
-  steps: {first: "{first} starts with the data of the snapshot."}
+  steps: {first: "{first} starts with the data of the snapshot.", last_restored: "{last_restored} starts with the data of the snapshot."}
 
 # -- broken rules ------------------------------------------------------------------------------------------------
 broken-rule:
@@ -1063,7 +1066,7 @@ no-majority:
     - "{node} could not reach a majority: {silent} didn't answer."
     - "{node} could not reach a majority."
   effect: *no-leader
-  steps: {gave_up: *gives-up, first_try: *asks, failed: *connection-fails, back: *follows, new_leader: *leads, last_try: *asks-again}
+  steps: {gave_up: *gives-up, first_try: *asks, failed: *connection-fails, late: "{node} gets no answer from {late_nodes}.", back: *follows, new_leader: *leads, last_try: *asks-again}
 log-behind:
   sign: refused-log
   about: peer

@@ -110,6 +110,7 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
     imported.clocks = {names.key(clock): offset for clock, offset in corrections.offsets.items()}
     imported.clock_jumps = {names.key(clock): jump_us for clock, jump_us in corrections.jumps.items()}
     imported.unclear_gaps = {names.key(clock): gap_us for clock, gap_us in corrections.unclear_gaps.items()}
+    imported.peer_urls = {names.key(it): urls for it in names.identifiers() if (urls := names.urls(it))}
     imported.times_contradict = corrections.times_contradict
     return imported
 

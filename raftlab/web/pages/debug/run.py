@@ -17,13 +17,12 @@ from raftlab.diagnose.answer import Diagnosis, Finding, Step, diagnose, history_
 from raftlab.diagnose.ending import state_at_the_end
 from raftlab.diagnose.history import UNNAMED, History
 from raftlab.diagnose.periods import Period, down_ranges, hidden_losses, lifetimes, periods, shown_at
-from raftlab.language import listed, sentences, shown, tr, tr_count
+from raftlab.language import sentences, shown, tr
 from raftlab.scene.picture import short_name
 from raftlab.session import Lane, Opened
 from raftlab.session.clock import short_time
 from raftlab.session.debug_view import line_of, words_of
 from raftlab.session.what_if import compared, course, instead, without
-from raftlab.trace import Timeline
 from raftlab.view.clock_words import clock_note, date_and_zone, span
 from raftlab.view.modified import modified_label, variants_of
 from raftlab.web.acting import Acting, switch
@@ -84,7 +83,6 @@ class RunView:
         leaders = [it.node for it in history.all("new-leader") if has_names and not history.voters()]
         lanes = dict.fromkeys(history.files, True)
         lanes |= {it: False for it in (*missing, *leaders) if it not in lanes}
-        found = replace(found, remarks=sentences(found.remarks, _new_names(history, timeline)))
         if history.simulated:
             lanes = dict.fromkeys(self.stepper.nodes, True)
             found = replace(found, findings=tuple(map(_simulated, found.findings)))
@@ -237,19 +235,6 @@ def _with_id_note(found: Diagnosis, shortened: list[str]) -> Diagnosis:
     if found.findings:
         return replace(found, remarks=sentences(found.remarks, note))
     return replace(found, headline=sentences(found.headline, note))
-
-
-def _new_names(history: History, timeline: Timeline) -> str:
-    """If the last leader is "n1" in the diagnosis but "n1+" in the trace, return a sentence about all such nodes."""
-    last = {it.node: timeline.event(it.position).node or "" for it in history.all("started")}
-    names = {node: name for node, name in sorted(last.items()) if name != node and name.endswith("+")}
-    if state_at_the_end(history)["leader"] not in names:
-        return ""
-    return tr_count(
-        "{node} starts with a new ID. After that, its name in the picture and in the events is {name}.",
-        "{node} start with new IDs. After that, their names in the picture and in the events are {name}.",
-        len(names), node=listed(names), name=listed(names.values()),
-    )  # fmt: skip
 
 
 def _simulated(finding: Finding) -> Finding:

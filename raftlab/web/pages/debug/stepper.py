@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 from math import inf
 from textwrap import shorten
@@ -32,7 +32,7 @@ from raftlab.diagnose.playbook import kinds
 from raftlab.language import listed, sentences, tr
 from raftlab.scene.colours import term_line
 from raftlab.scene.moment import Moments
-from raftlab.scene.picture import Picture, Row, short_name, snapshot_text
+from raftlab.scene.picture import UNTOLD, Picture, Row, short_name, snapshot_text
 from raftlab.scene.reach import members
 from raftlab.scene.scene import Scene
 from raftlab.session import Lane, Opened
@@ -400,14 +400,10 @@ class Stepper:
         return any(kinds()[it.kind].sign == "other-cluster" for it in self.findings() if it.kind in kinds())
 
     def _name_note(self, visible: Element) -> Child:
-        """Return a note that explains a node name such as "n1+", if the picture or `visible` has such a name."""
-        for node in self.nodes:
-            name = original_name(node)
-            if self._has_lines and name != node and (node in self._now.cluster.nodes or node in visible.text):
-                text = tr(
-                    "{node} means a node with the same name as {name}, but with another ID.", node=node, name=name
-                )
-                return tag("p.muted", screen_text(text))
+        """Return a note that explains a node name in `visible`, unless the picture's own note does this."""
+        is_explained = _new_id_note(self._now.cluster.nodes) or not self._has_lines
+        if not is_explained and (text := _new_id_note(it for it in self.nodes if it in visible.text)):
+            return tag("p.muted", screen_text(text))
         if self._has_two_clusters() and any(is_etcd_id(it) for it in self._now.cluster.nodes):
             text = tr("A node can have a different ID in each cluster. So the picture can show the same node twice.")
             return tag("p.muted", text)
@@ -547,7 +543,7 @@ class Stepper:
 
     def _nodes(self) -> Child:
         now, previous = self._now, self.lane.position - 1
-        before = with_ends(self.lane.timeline.state(previous), previous, self.down).nodes
+        before = self._with_missing(with_ends(self.lane.timeline.state(previous), previous, self.down)).nodes
         nodes = dict(sorted(now.cluster.nodes.items()))
         if not nodes:
             return tag("p.muted", tr("There is no node yet."))
@@ -646,6 +642,12 @@ def _shown_group(timeline: Timeline) -> str:
     return next((it["chosen"] for it in others if it), "")
 
 
+def _new_id_note(names: Iterable[str]) -> str:
+    """Return a sentence that explains the first name with a plus, such as "n1+", or "" if there is none."""
+    new = next((it for it in names if it != original_name(it)), "")
+    return new and tr("{new} is {old} with a new ID.", new=new, old=original_name(new))
+
+
 def _notes(shown: Picture, group: str, without_lines: Sequence[str] = ()) -> Child:
     """Return a note that explains the names and the colours of the nodes, and the rare marks that the picture has."""
     notes = []
@@ -656,17 +658,12 @@ def _notes(shown: Picture, group: str, without_lines: Sequence[str] = ()) -> Chi
     if name := next((it for it in names if short_name(it) != it), ""):
         notes.append(screen_text(tr("In the picture, `{short}` means {node}.", short=short_name(name), node=name)))
     drawn = [row.name for row in shown.rows]
-    if new := next((it for it in drawn if it != original_name(it) and original_name(it) in drawn), ""):
-        text = tr(
-            "{new} is {old} with a new ID. The diagnosis calls both {old}. "
-            "A restored node can use the new IDs of other nodes before these nodes restart."
-        )
-        notes.append(screen_text(text.format(new=new, old=original_name(new))))
+    notes.append(screen_text(_new_id_note(drawn)))
     notes.append(tr("A node's colour and number show its term. Only a leader has a crown."))
     at_the_left = [row for row in shown.rows if row.role != "follower"]
     if 0 < len(at_the_left) < len(shown.rows):
         notes.append(tr("A node moves to the left when it leads or asks for votes."))
-    if at_the_left and shown.has_logs:
+    if shown.has_logs and any(row.last != UNTOLD for row in at_the_left):
         notes.append(tr("A dotted line points to what raftlab knows about the node's Raft entries."))
     if any(row.role == "old" for row in shown.rows):
         notes.append(tr("A grey crown marks an old leader. Another node has won a higher term."))
