@@ -888,7 +888,7 @@ class Painting:
         for rank, place in enumerate(order):
             bar = bars[place]
             above = middles[order[rank - 1]] if rank else -2000
-            title = bar.title if middles[place] - above >= 210 and not is_tight else ""
+            title = bar.title if middles[place] - above >= 250 and not is_tight else ""
             found += self._bar(bar, place, middles[place], height, title)
         return found
 

@@ -472,11 +472,13 @@ class Show:
         return self.act(number - 1).end if number else self.act(number).start
 
     def _slow_messages(self, number: int) -> tuple[Flying, ...]:
-        """Return the messages that an earlier beat of a lecture has sent, and that are still on their way."""
+        """Return the new entries that an earlier beat of a lecture has sent, and that are still on their way."""
         if not self.is_lecture:
             return ()
-        recent = (at for at in range(number) if self.clock_us(number) - self.beats[at].at_us < SOON_US)
-        return tuple(Flying(it, STAYS_AT) for at in recent for it in self.act(at).flights if it.is_late and it.stays)
+        # In other beats, a message that stays has arrived. For example, its receiver has refused it.
+        sent = (at for at in range(number) if self.beats[at].kind == "entry.send")
+        recent = (at for at in sent if self.clock_us(number) - self.beats[at].at_us < SOON_US)
+        return tuple(Flying(it, STAYS_AT) for at in recent for it in self.act(at).flights if it.stays)
 
     def scene(
         self,

@@ -99,7 +99,7 @@ def _late_sales(timeline: Timeline) -> list[Sale]:
 
 def draw_tickets(picture: Picture, theme: Theme) -> list[Shape]:
     """Draw the sold tickets in a line below the logs. If they don't all fit, leave out the oldest ones."""
-    labels = {it: tr("{person}: not collected", person=buyer_of(it)) for it in picture.uncollected}
+    labels = {it: tr("{ticket} (not told)", ticket=_label(it)) for it in picture.uncollected}
     labels |= {it: _label(it) for it in picture.tickets}
     if not labels:
         return []

@@ -474,9 +474,12 @@ class Presenter:
         else:
             self._do(Propose(f"z={last + 1}", leader))
 
-    def _repair(self) -> None:
+    def _is_network_cut(self) -> bool:
         cluster = self.player.state()
-        if any(cluster.is_cut(one, other) for one, other in permutations(cluster.nodes, 2)):
+        return any(cluster.is_cut(one, other) for one, other in permutations(cluster.nodes, 2))
+
+    def _repair(self) -> None:
+        if self._is_network_cut():
             self._finish_step()
             self._do(Heal())
         else:
@@ -544,11 +547,12 @@ class Presenter:
     def _last_step_keys(self) -> tuple[Key, ...]:
         """Return what the teacher can do after the last beat of an action, and what the next PageDown will do."""
         leave = ("PageDown", tr("end the scene") if self.part.is_live else tr("undo the changes"))
+        repair = (("x", tr("repair")),) if self._is_network_cut() else ()
         if self.player.question_waits_for:
-            return (self._node_hint(), ("c", tr("crash")), leave)
-        keys = (_WRITE, leave) if longer_logs(self.player.state()) else (leave,)
+            return (self._node_hint(), ("c", tr("crash")), *repair, leave)
+        keys = (*repair, _WRITE, leave) if longer_logs(self.player.state()) else (*repair, leave)
         if self.part.is_live:
-            return (self._node_hint(), ("c", tr("crash")), ("r", tr("restart")), ("x", tr("repair")), *keys)
+            return (self._node_hint(), ("c", tr("crash")), ("r", tr("restart")), *keys)
         return keys
 
     def _needs_new_entry(self, scene: Scene) -> bool:

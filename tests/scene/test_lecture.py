@@ -756,3 +756,24 @@ def test_a_committed_entry_stays_a_sold_ticket_after_a_broken_rule_has_deleted_i
     part = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[7].without
     show = part.begin().show
     assert show.act(step_with("n5 commits `x=Bob`", show)).end.uncollected == ("x=Ann", "x=Bob")
+
+
+@pytest.mark.parametrize("number", range(1, 13))
+def test_an_arrow_outstays_its_step_only_while_its_receiver_waits_for_the_entry(number: int) -> None:
+    show = scene(number)
+    for step in range(len(show.beats)):
+        now = show.scene(step, show.result_ms(step))
+        for flight in {it.flight for it in now.flying} - set(show.act(step).flights):
+            assert flight.kind == "entry"
+            assert flight.text not in [it.text for it in now.after.row(flight.target).log]
+
+
+def test_tickets_without_an_answer_show_that_one_seat_is_sold_twice() -> None:
+    picture = replace(scene(8).act(0).end, uncollected=("x=Ann", "x=Bob"))
+    labels = [it.text for it in draw_tickets(picture, DARK) if isinstance(it, Text)]
+    assert labels == ["Sold tickets:", "Ann, seat x (not told)", "Bob, seat x (not told)"]
+
+
+def test_two_bars_in_neighbouring_rows_share_one_title() -> None:
+    shapes = frame_at_end(scene(10), step_with("both start an election", scene(10)))
+    assert [key for key in shapes if key.endswith(" title")] == ["bar n2 0 title"]

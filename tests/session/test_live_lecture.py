@@ -879,8 +879,8 @@ def test_a_caption_says_why_a_buyer_must_ask_again_and_what_happens_to_the_entry
 def test_a_committed_entry_without_an_answer_counts_as_an_uncollected_ticket(keys: str, uncollected: list[str]) -> None:
     frame = Hall(DARK).frame(acted(5, 1, keys).view())
 
-    labels = [it.text for it in frame.moving if isinstance(it, Text) and it.text.endswith(": not collected")]
-    assert labels == [f"{name}: not collected" for name in uncollected]
+    labels = [it.text for it in frame.moving if isinstance(it, Text) and it.text.endswith(" (not told)")]
+    assert labels == [f"{name} (not told)" for name in uncollected]
 
 
 def test_after_a_repair_the_rows_return_to_their_places() -> None:
@@ -945,3 +945,18 @@ def test_a_key_that_does_not_fit_the_node_gets_a_whole_sentence(keys: str, messa
     press(it, *keys)
 
     assert it.view().message == message
+
+
+@pytest.mark.parametrize(
+    ("scene", "step", "keys", "is_cut"),
+    [(3, 7, "/Lw", True), (3, 7, "2c", False), (5, 1, "/L", True), (5, 1, "2z", False), (5, 1, "2c3c4c", False)],
+)
+def test_the_last_step_offers_a_repair_exactly_if_the_network_is_cut(
+    scene: int, step: int, keys: str, is_cut: bool
+) -> None:
+    it = acted(scene, step, keys)
+    it.player.go(99)
+    press(it, "pagedown")
+
+    assert it.view().keys[-1][0] == "PageDown"
+    assert (("x", "repair") in it.view().keys) == is_cut
