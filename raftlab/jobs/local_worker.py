@@ -136,8 +136,11 @@ def _work(tasks: Connection, answers: Connection) -> None:
 
 
 def _send(writer: BinaryIO, data: bytes) -> None:
-    writer.write(len(data).to_bytes(_LENGTH_BYTES) + data)
-    writer.flush()
+    try:
+        writer.writelines((len(data).to_bytes(_LENGTH_BYTES), data))
+        writer.flush()
+    except Exception:
+        os._exit(1)  # Otherwise the main process would wait for this answer for ever.
 
 
 def _answer(task: Callable[[], Any]) -> bytes:

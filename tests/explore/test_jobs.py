@@ -6,7 +6,7 @@ import json
 import os
 import signal
 from collections.abc import Callable, Iterator
-from concurrent.futures import Executor, ThreadPoolExecutor
+from concurrent.futures import BrokenExecutor, Executor, ThreadPoolExecutor
 from contextlib import closing
 from functools import cache
 from itertools import count, pairwise
@@ -27,7 +27,7 @@ from raftlab.explore import Limits, Progress, Search, default_limits, defaults, 
 from raftlab.explore.cluster import ClusterModel
 from raftlab.explore.reference import LIMITS
 from raftlab.exports.state_graph import state_graph
-from raftlab.jobs import batches, checkpoint, shared
+from raftlab.jobs import batches, checkpoint, local_worker, shared
 from raftlab.jobs.packets import Translator
 from raftlab.jobs.question import Question
 from raftlab.jobs.workers import workers
@@ -365,3 +365,12 @@ def test_a_search_that_never_stops_leaves_no_checkpoint(tmp_path: Path) -> None:
     run(f"explore --limit terms=1 --checkpoint {tmp_path}/saved")
 
     assert not list(tmp_path.iterdir())
+
+
+def break_the_sending() -> None:
+    local_worker._LENGTH_BYTES = 0  # No length fits into 0 bytes.
+
+
+def test_a_worker_that_cannot_send_its_answer_ends() -> None:
+    with workers(1) as (worker,):
+        assert isinstance(worker.submit(break_the_sending).exception(timeout=30), BrokenExecutor)
