@@ -22,8 +22,8 @@ symptoms:
 
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
-  Election Safety: These two leaders can give the nodes different data.
-  Leader Completeness: The leader can overwrite it, even if a client has heard "done".
+  Election Safety: Two leaders of a term can give the nodes different data.
+  Leader Completeness: The leader can overwrite this entry, even if a client has heard "done".
   Log Matching: The nodes don't notice the difference, so they can get different data.
   State Machine Safety: The nodes can then have different data, and give different answers.
   Linearizable Read: The client can't tell that the value is old.
@@ -89,7 +89,7 @@ rules:
     sentence: A node still knows its vote after a restart.
     protects: Election Safety
     also_breaks: [Leader Completeness, Log Matching, State Machine Safety, Linearizable Read]
-    why: A node can restart in the middle of a term. If it forgets its vote, it can help a second candidate to win. So the vote must be on disk.
+    why: If a restart deletes a vote, a term can get two leaders. Their entries can have the same index and term, so nodes confuse them.
     with_rule: After its restart, n2 still knows its vote for n1. So it refuses to vote for n3, and term 1 has only one leader.
   count-vote-twice:
     title: Count each voter once
@@ -323,7 +323,7 @@ experiments:
         why: n1 has `y=2`, too. But n3 still has its own entry 1.
     moves: [elect n1, heal all, write n1 z=3]
     purposes:
-      elect n1: If n1 becomes the leader, it won't know that n3 lacks `y=2`.
+      elect n1: We want to see n3 get entry 2 without entry 1. n2 would send both. But a new leader first sends only its new entries, so we elect n1.
       heal all: The next step lets n1 reach n3.
       write n1 z=3: With all rules on, n3 refuses, because its entry 1 is from term 1.
     predict: "A client will send `z=3` to n1. Then n1 tells n3: “Store `z=3` as entry 2, after entry 1 from term 2.” With all rules on, does n3 accept this message?"

@@ -521,6 +521,8 @@ def _arrival(step: NodeStep, event: e.MessageReceived, *, is_copy: bool, is_late
         return tr("{sender}'s heartbeat shows that {name}'s log is different.", sender=sender, name=name)
     if isinstance(message, m.RequestVote):
         return tr("{name} gets a vote request from {sender}.", name=name, sender=sender)
+    if isinstance(message, m.AppendEntries) and message.entries:
+        return tr("{name} gets {entries} from {sender}.", name=name, entries=_named(message.entries), sender=sender)
     if isinstance(message, (*_REQUESTS, m.ReadIndex)):
         return tr("{name} gets a message from {sender}.", name=name, sender=sender)
     return tr("{name} gets an answer from {sender}.", name=name, sender=sender)

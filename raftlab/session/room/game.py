@@ -443,11 +443,11 @@ def _explained(guarantee: str, experiment: Experiment) -> str:
         return sentences(f"**{_symptom(guarantee)}**", tr("With all rules on, this never happens."))
     if guarantee not in content().symptoms:
         return tr("**{name}** means: {meaning}", name=shown(guarantee), meaning=GUARANTEES[guarantee])
-    promise = tr("With all rules on, this never happens. That guarantee is called “{name}”.", name=shown(guarantee))
+    breaks = tr("That breaks the guarantee “{name}”.", name=shown(guarantee))
     harm = content().harms.get(guarantee, "")
     if experiment.harm and guarantee == content().rules[experiment.finds].protects:
         harm = experiment.harm
-    return sentences(f"**{content().symptoms[guarantee]}**", harm, promise)
+    return sentences(f"**{content().symptoms[guarantee]}**", breaks, harm)
 
 
 def _numbered(experiment: Experiment) -> str:

@@ -79,7 +79,7 @@ class SecretRun:
             broken = [(at, it) for at, it in events if isinstance(it, InvariantBroken) and it.invariant in checked]
             stop = broken[0][0] + 1 if broken else len(timeline)
             told = step_beats(timeline, start, stop)
-            if told:
+            if told and not broken:  # A broken run stops before the election has a result.
                 _tell_lost_election(told[0], timeline.events(start))
             beats += told or [_beat(lane, _quiet_words(command), _quiet_reason(command))]
             if not broken:
