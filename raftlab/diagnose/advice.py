@@ -225,12 +225,16 @@ class Adviser:
 def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, ...]:
     """Return the actions of the finding about `node`. If they name this node, advise to repeat them for all `nodes`."""
     names = [rf"(?a)(?<!\w){re.escape(it.removeprefix(UNNAMED))}(?!\w)" for it in first.nodes]
-    if not any(re.search(name, it.text) for it in first.do_first for name in names):
-        return first.do_first
-    text = tr("The steps above are for {node}. Repeat them for {rest}.")
-    if any(re.search("--force-new-cluster|snapshot restore", it.command) for it in first.do_first):
-        text = tr("For {rest}, repeat only the steps that name {node}. Do the steps for the whole cluster only once.")
-    return (*first.do_first, Action(fill(text, {"node": node, "rest": [it for it in nodes if it not in first.nodes]})))
+    own = [it for it in first.do_first if any(re.search(name, it.text) for name in names)]
+    once = [it for it in first.do_first if re.search("--force-new-cluster|snapshot restore", it.command)]
+    values = {"node": node, "rest": [it for it in nodes if it not in first.nodes]}
+    if once:  # These steps affect all nodes. So the steps before them must be done for each node first.
+        too = fill(tr("Do this step for {rest}, too."), values)
+        return tuple(
+            replace(it, text=sentences(it.text, too)) if it in own and it not in once else it for it in first.do_first
+        )
+    repeat = Action(fill(tr("The steps above are for {node}. Repeat them for {rest}."), values))
+    return (*first.do_first, repeat) if own else first.do_first
 
 
 def _with_action(finding: Finding, place: int, action: Action) -> Finding:
@@ -331,6 +335,7 @@ def nodes_with_data(case: Case, running: list[str]) -> dict[str, Any]:
         "voters_unknown": not case.voters,
         "survivor": good if len(good) == 1 else [],
         "survivors": good if len(good) > 1 else [],
+        "has_survivor": bool(good),
         "no_survivor": bool(case.voters) and not good,
         "misplaced": misplaced,
     }

@@ -430,7 +430,7 @@ def test_the_main_advice_removes_a_voter_that_never_answers(outage: str, is_advi
 
 @pytest.mark.parametrize(
     ("name", "numbers"),
-    [("forcenew-35", "1 2 3 4a 4b"), ("torn-35", "1 2 3a 3b 4"), ("addstop-35", "1 2 3 4")],
+    [("forcenew-35", "1 2 3 4a 4b"), ("torn-35", "1 2 3a 3b 4 5"), ("addstop-35", "1 2 3 4")],
 )
 def test_alternatives_share_one_number(name: str, numbers: str) -> None:
     found = diagnosed(OUTAGES / name)
@@ -439,3 +439,28 @@ def test_alternatives_share_one_number(name: str, numbers: str) -> None:
     in_markdown = re.findall(r"(?m)^\*\*(\d\w?)\.", as_markdown(found).partition("Also found")[0])
 
     assert in_terminal == in_markdown == numbers.split()
+
+
+@pytest.mark.parametrize(
+    ("name", "words"),
+    [
+        ("copyrun-34", "Risk: n2 is down at the end of these files. So this step stops all writes"),
+        ("copyrun-34", "Probably the process at n3's address confirmed them with n2's ID."),
+        ("twodamaged-34", "Do this first: Copy the data directory of e2 to a safe place. Do this step for e3, too."),
+        ("twodamaged-34", "etcdctl member add NAME --peer-urls=PEER_URL"),
+        ("twodamaged-34", "etcdctl member add e2 --peer-urls="),
+        ("oneway-35", "Run this command on n1."),
+    ],
+)
+def test_the_answer_names_the_nodes_and_commands_that_it_knows(name: str, words: str) -> None:
+    assert words in as_text(diagnosed(OUTAGES / name), 500)
+
+
+def test_a_moved_database_file_is_put_back_before_any_data_is_deleted(tmp_path: Path) -> None:
+    write_logs("healthy; 5 bc stops; 10 bc fails failed to find database snapshot file", tmp_path / "x")
+
+    main = diagnosed(tmp_path / "x").findings[0]
+
+    assert "`member/snap/db` is missing or too old" in main.steps[0].text
+    assert "put the file back" in main.do_first[1].text
+    assert "--force-new-cluster" in main.do_first[3].command

@@ -315,7 +315,7 @@ def test_the_search_goes_on_at_the_start_and_a_stopped_node_has_not_crashed():
         ("twice-34", "n2 logs", {"statusupupup"}),
         ("frozen-35", "n2 is paused.", {"statusupup pausedup"}),
         ("pause-34", "n3 sees a higher term", {"statusupupup", "roleleaderfollowerleader follower"}),
-        ("oneway-35", "n3 ignores one more", {"log ends atunknown8, term 2unknown"}),
+        ("oneway-35", "n3 ignores one more", {"log ends atunknown8, term 2 8, term 2"}),
     ],
 )
 def test_the_table_of_nodes_shows_no_old_state(outage, step, rows):
@@ -1111,7 +1111,19 @@ def test_a_lost_majority_comes_before_the_trouble_of_a_node_that_it_does_not_nee
 
 
 def test_the_steps_for_the_whole_cluster_are_not_repeated_for_each_node():
-    assert "For e3, repeat only the steps that name e2." in texts(outage("twodamaged-34"), "aside")[0]
+    advice = texts(outage("twodamaged-34"), "aside")[0]
+
+    assert "Copy the data directory of e2 to a safe place. Do this step for e3, too." in advice
+    assert "Start e1 with --force-new-cluster. Do this step" not in advice.replace("`", "")
+
+
+def test_the_picture_shows_the_last_entry_of_a_voter_if_the_quoted_line_has_it():
+    reader = outage("oneway-35")
+
+    reader.use("sees no need for a new leader")
+
+    assert "94b23c89c587884c [logterm: 2, index: 8, vote" in texts(reader, "blockquote")[0]
+    assert "n1 is the last known leader. Its term is 2. Its last entry is 8 (term 2)." in texts(reader, "card")[-1]
 
 
 def test_a_search_for_a_time_goes_to_the_first_event_of_that_second():

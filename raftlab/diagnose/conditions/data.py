@@ -9,7 +9,7 @@ from raftlab.core.etcd_flags import DEFAULT_PEER_URL
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import changes_before
 from raftlab.diagnose.ending import old_side_leader, rival_of, state_at_the_end
-from raftlab.diagnose.history import EVER, OLD_NEWS
+from raftlab.diagnose.history import EVER, OLD_NEWS, is_majority
 from raftlab.diagnose.signs import SECOND, Sign
 
 
@@ -139,12 +139,24 @@ def has_another_id(case: Case) -> bool:
         case.values["owner_can_be_down"] = not (runs and not history.is_one_process(panic, later[-1]))
     elif writer != (owner := case.values["owner"]):
         case.mark("owner_panic", history.first("entries-missing", owner, case.start_us, case.end_us + OLD_NEWS))
+        case.values["owner_worked"] = "owner_panic" in case.marks and _worked_before(case, case.marks["owner_panic"])
         down = history.last("down", owner)
         case.values["owner_can_be_down"] = owner not in history.files or bool(down and "back" not in down.marks)
     if (stop := case.marks.get("stop")) and (start := history.last("started", writer, stop.at_us, case.first.at_us)):
         case.mark("start", start if history.is_one_process(start, case.first) else None)
-    case.values["copy_can_run"] = case.node not in state_at_the_end(history)["down"]
+    ending = state_at_the_end(history)
+    if case.node not in ending["down"]:
+        voters = set(history.voters(ending["leader"]))  # The copy has just started, so its own list can be incomplete.
+        rest = voters.difference(ending["down"], [case.node])
+        is_needed = case.values["owner"] in voters.intersection(ending["down"]) and not is_majority(rest, voters)
+        case.values["copy_is_needed" if is_needed else "copy_can_run"] = True
     return case.values["owner"] != case.node and not history.first("removed", case.node, end_us=case.first.at_us)
+
+
+def _worked_before(case: Case, panic: Sign) -> bool:
+    """Return whether the process that lacks entries had a leader before. Then it didn't start with too few entries."""
+    start = case.history.last("started", panic.node, end_us=panic.at_us)
+    return bool(start and case.history.first("follows", panic.node, start.at_us, panic.at_us - SECOND))
 
 
 def note_a_single_file(case: Case) -> bool:

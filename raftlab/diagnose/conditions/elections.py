@@ -169,6 +169,7 @@ def arrive_one_by_one(case: Case) -> bool:
     leads = leader and not case.history.has_stepped_down(leader.node, max(case.start_us, leader.at_us + 1))
     if leader and leads and leader.node != case.node and leader.at_us <= case.start_us + MOMENT:
         case.values["leader"] = leader.node
+    case.values["leader_unknown"] = "leader" not in case.values
     if search := case.history.period("search", case.node, case.start_us + MOMENT):
         case.marks |= search.marks
         case.start_us = search.at_us

@@ -181,16 +181,18 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "List the nodes with the command below. Compare their addresses with the real addresses of your machines. Don't remove {owner}."
       command: etcdctl member list -w table
       reason: "Correct a wrong address with `etcdctl member update`. If all addresses are right, {node} probably has a copy of {owner}'s data."
+    - text: "{?copy_is_needed}If {node} has a copy of {owner}'s data, stop {node}."
+      risk: "Risk: {owner} is down at the end of these files. So this step stops all writes until a majority runs again."
     - text: "{?copy_can_run}If {node} has a copy of {owner}'s data, stop {node}."
       risk: "Risk: if another node is down, the cluster can lose its majority until that node runs again."
     - text: "{?owner_can_be_down}If {owner} is down, start it with its old data."
       reason: "If {owner} then stops with the error `tocommit`, restart the leader, and start {owner} again."
     - text: "If {node} has a copy of {owner}'s data, wait until the other nodes have a leader. Then remove {node} from the cluster. Add it again with an empty data directory."
       wipes: true
-      command: |-
+      command: &add-again |-
         etcdctl member remove {id} &&
         etcdctl member add {name} --peer-urls={peer_url}
-      reason: "Then start {node} with `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
+      reason: &start-again "Then start {node} with `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
   unexpected-commit:
     - text: "Check whether a process on another machine has {node}'s ID. Don't remove {node}, and don't delete its data."
       command: etcdctl --endpoints=EACH_NODE endpoint status -w table
@@ -234,13 +236,15 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         reason: *needs-majority
       - text: "{?too_few}{?several}If the cluster has a majority again, remove {node}. Add it again with an empty directory."
         wipes: true
+        command: *add-again
+        reason: *start-again
       - text: "{?too_few}If there is still no majority and only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
         wipes: true
         is_fallback: true
         command: &force |-
           cp -a DATA_DIR BACKUP_DIR &&
           etcd FLAGS --force-new-cluster
-        reason: &after-force "After this start, remove the flag. Add the other nodes again, each with an empty data directory."
+        reason: &after-force "After this start, remove the flag."
         risk: &after-force-risk "Risk: the cluster keeps only this node's data. You lose all changes that this node doesn't have."
       - text: "{?too_few}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and add `--force-new-cluster`."
         wipes: true
@@ -248,6 +252,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         command: *force
         reason: *after-force
         risk: *after-force-risk
+      - text: "{?too_few}{?several}{?has_survivor}If you used `--force-new-cluster`, add the other nodes again, one by one."
+        wipes: true
+        command: &add-one etcdctl member add NAME --peer-urls=PEER_URL
+        reason: &start-one "Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that the command printed. If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Wait until the node runs before you add the next one."
+        risk: &start-one-risk "Risk: if the cluster has only one node, nobody can write until the added node runs. So check the URL first."
       - &from-backup
         text: "{?no_survivor}{?no_other_way}If too few nodes have good data, restore the cluster from a backup."
         wipes: true
@@ -263,9 +272,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         command: etcdctl endpoint health --cluster; etcdctl --endpoints=ONE_NODE snapshot save FILE
       - text: "{?enough}{?not_needed}{?several}Remove {node} from the cluster, and add it again."
         wipes: true
-        command: |-
-          etcdctl member remove {id} &&
-          etcdctl member add {name} --peer-urls={peer_url}
+        command: *add-again
         risk: "Risk: until {node} runs again, another failure can stop the cluster."
       - text: "{?enough}{?not_needed}{?several}Move {node}'s data directory `{directory}` to another place. Start {node} with an empty directory and `--initial-cluster-state=existing`."
         wipes: true
@@ -277,6 +284,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - *repair
   damaged-files:
     - &copy {text: "Copy the data directory of {node} to a safe place.", command: "cp -a {directory} BACKUP_DIR"}
+    - text: "{?behind}If somebody only moved {node}'s file `member/snap/db`, stop {node}, put the file back, and start {node}. Skip the next steps for each node that runs again."
+      reason: If this file is missing, etcd makes an empty one at its start. Replace the empty file.
     - *repair
     - text: "Run `journalctl -k` on {node}'s machine, and look for disk errors."
   files-gone:
@@ -448,15 +457,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: "Risk: you lose the changes that only the other cluster has, even if it confirmed them to a client."
     - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Keep {node} running, and add the other nodes to its cluster one by one."
       wipes: true
-      command: &add-one etcdctl member add NAME --peer-urls=PEER_URL
-      reason: &start-one "Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that the command printed. If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Wait until the node runs before you add the next one."
-      risk: &start-one-risk "Risk: if the cluster has only one node, nobody can write until the added node runs. So check the URL first."
+      command: *add-one
+      reason: *start-one
+      risk: *start-one-risk
     - text: "{?only_one}{?no_side_chosen}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Don't start {node} with this data: the other nodes would stop. Start the other nodes with their old data. When the old cluster has a leader, remove {node} from it. Then add {node} again."
       is_fallback: true
       wipes: true
-      command: |-
-        etcdctl member remove {id} &&
-        etcdctl member add {name} --peer-urls={peer_url}
+      command: *add-again
       reason: "If etcd answers `unhealthy cluster`, wait 10 s and repeat the failed command. Then start {node} with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
     - text: "{?only_one}{old_side} leads the old cluster again. Keep a copy of {node}'s data, but don't start {node} with this data."
       wipes: true

@@ -85,7 +85,9 @@ advice:
       command: journalctl -k
       reason: Common causes are swapping, the signal STOP, and a migration or snapshot of the virtual machine.
   paused-voter: *paused
-  one-way-network: [{text: "Test the connection from the leader to {node}.", command: &connect "nc -vz {raft_host} {raft_port}", reason: "Run this command on the leader. Also check the leader's routes and firewall."}]
+  one-way-network:
+    - {text: "Test the connection from {leader} to {node}.", command: &connect "nc -vz {raft_host} {raft_port}", reason: "Run this command on {leader}. Also check the routes and the firewall."}
+    - {text: "{?leader_unknown}Test the connection from the leader to {node}.", command: *connect, reason: "Run this command on the leader. Also check the leader's routes and firewall."}
   returning-node:
     - text: "{?failed}Test the connection from {first} to {node}."
       command: *connect

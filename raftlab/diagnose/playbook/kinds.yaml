@@ -74,7 +74,9 @@ wrong-id:
     panic:
       - "{?copy_fails}The process at {node}'s address stops: it lacks entries that {owner} had confirmed."
       - "A process with {owner}'s ID stops: it lacks entries that {owner} had confirmed."
-    owner_panic: "{owner_panic} stops: the leader expects entries that {owner_panic} doesn't have."
+    owner_panic:
+      - "{?owner_worked}{owner_panic} stops: the leader expects entries that {owner_panic} doesn't have. Probably the process at {node}'s address confirmed them with {owner_panic}'s ID."
+      - "{owner_panic} stops: the leader expects entries that {owner_panic} doesn't have."
     start: "The process at {node}'s address starts."
 empty-majority:
   until: unknown
@@ -158,6 +160,7 @@ damaged-files:
       last: "{node} logs this error again."
       back: *works
     first:
+      - "{?behind}{node} stops with this error: `{error}`. Its file `member/snap/db` is missing or too old."
       - "{?bad_length}{node} stops with this error: `{error}`. In its Raft log on disk (the WAL), a record has an impossible length."
       - "{?wal}{?bad_sum}{node} stops with this error: `{error}`. In its Raft log on disk (the WAL), a record has a wrong checksum."
       - "{?wal}{node} stops with this error: `{error}`. It can't use its Raft log on disk (the WAL)."

@@ -23,6 +23,7 @@ from raftlab.core.events import (
     NodeObserved,
     SourceNoted,
     VoteCounted,
+    VoteRefused,
 )
 from raftlab.core.model import UNKNOWN, Cluster, Status, is_etcd_id, original_name
 from raftlab.core.screen_text import screen_text
@@ -69,6 +70,7 @@ _LEVELS: Final = {
 }
 _MESSAGE_NAMES: Final = {"MsgVote": "RequestVote", "MsgPreVote": "PreVote", "MsgApp": "AppendEntries"}
 _OTHER_GROUP: Final = re.compile(r"in another group \((?P<group>.+?); raftlab shows (?P<chosen>.+?)\): (?P<text>.*)")
+_VOTERS_LOG_END: Final = re.compile(r"\[logterm: (\d{1,19}), index: (\d{1,19}), vote: ")
 _TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")
 
 
@@ -223,8 +225,16 @@ class Stepper:
         return None
 
     def _with_whole_line(self, cluster: Cluster) -> Cluster:
-        """Return the cluster, and add the last entry or the crash that the current log line shows in a later event."""
+        """Return the cluster, and add the last entry or the crash that the current log line shows."""
         timeline, here = self.lane.timeline, self.lane.position
+        event, origin = timeline.event(here), timeline.origin(here)
+        # The trace leaves out a follower's last entry, because the leader can add entries that no line shows.
+        if isinstance(event, VoteRefused) and event.node in cluster.nodes and origin and self._has_lines:
+            found = _VOTERS_LOG_END.search(line_of(origin.file, origin.line, is_trusted=True))
+            if found and cluster.nodes[event.node].log.last_index is UNKNOWN:
+                cluster = cluster.copy()
+                term, index = map(int, found.groups())
+                NodeObserved(0, event.node, None, None, last_index=index, last_term=term).evolve(cluster)
         for position in range(here + 1, min(here + 10, len(timeline))):
             event = timeline.event(position)
             if not self.place(here) or self.place(position) != self.place(here):
@@ -429,7 +439,7 @@ class Stepper:
 
     def _raw(self, file: str, line: int, element: str = "p.raw") -> Child:
         text = screen_text(line_of(file, line, is_trusted=self._has_lines)[:_LONGEST_LINE])
-        words = _in_short(text) if element.startswith("blockquote") else text  # The card has room for only 3 lines.
+        words = _in_short(text) if element.startswith("blockquote") else text  # The card has room for only 4 lines.
         raw = tag(element, tag("b", self._place(file, line)), " ", words, tabindex=0)
         return self._with_hits(raw), _message_note(text)
 
