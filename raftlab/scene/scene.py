@@ -105,7 +105,7 @@ class Show:
     _course: Course | None = None  # This is None for log files, because they don't show every state.
     waiting: tuple[Flying, ...] = ()  # These messages are in every scene, and don't move.
     is_lecture = False  # A lecture's pictures have more details.
-    _detail: Callable[[Act, Beat, Timeline], Act] | None = None
+    _details: tuple[Callable[[Act, Beat, Timeline], Act], ...] = ()
     _hides_terms = False
 
     def __init__(
@@ -168,7 +168,7 @@ class Show:
 
     def add_detail(self, detail: Callable[[Act, Beat, Timeline], Act]) -> None:
         """Let `detail` change the animation of each beat. See the module `log_details`."""
-        self._detail, self._acts, self._landings = detail, {}, {}
+        self._details, self._acts, self._landings = (*self._details, detail), {}, {}
 
     def hide_terms(self, *, explains_ring: bool = True) -> None:
         """Show no terms in the pictures and sentences, for people who don't know elections yet."""
@@ -302,12 +302,12 @@ class Show:
             )
             if self.beats[number].kind == "message":
                 act = with_refusal(with_check(act, self.beats[number], self.timeline))
-        if self._detail is not None:
-            act = self._detail(act, self.beats[number], self.timeline)
-            if number and self.beats[number].is_about("entry.yes", "stays", *_COMMITS):
-                # A lesson's text can be about a deletion, so the last picture must still show it.
-                start, end = (replace(it, deleted=self.act(number - 1).end.deleted) for it in (act.start, act.end))
-                act = Act(start, end, act.flights)
+        for detail in self._details:
+            act = detail(act, self.beats[number], self.timeline)
+        if self._details and number and self.beats[number].is_about("entry.yes", "stays", *_COMMITS):
+            # A lesson's text can be about a deletion, so the last picture must still show it.
+            start, end = (replace(it, deleted=self.act(number - 1).end.deleted) for it in (act.start, act.end))
+            act = Act(start, end, act.flights)
         # Two pictures that look the same must be equal, or the animation would wait for a change.
         act = replace(act, start=replace(act.start, position=0), end=replace(act.end, position=0))
         if self._director.stage.is_recording:  # In a recording, a bug can really make a term or a commit index go down.

@@ -262,9 +262,9 @@ class LessonControls:
         self._on_step()
 
     def _rest(self) -> None:
-        """Show a still picture. A step's text describes its start, so say if the picture shows its end instead."""
+        """Show a still picture. A step's text describes its start, so say if the picture shows a later moment."""
         if self.play.verdict is not None and self.play.step.goal is not None:
-            self.show.show_end(tr("The picture shows the end of this step."))
+            self.show.show_last_picture(tr("This is the last picture of this step."))
         else:
             self.show.rest()
 

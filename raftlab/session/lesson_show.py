@@ -222,11 +222,11 @@ class LessonShow:
     def _add_detail(self, show: Show) -> None:
         if self.play.lesson.hides_terms:
             show.hide_terms(explains_ring=not self._has_explained_ring)
+        if any(it.kind == "hears" for it in self.play.step.tables):
+            show.add_detail(with_broken_links)
         if any(it.kind == "commits" for it in self.play.step.tables):
             show.add_detail(with_commit_indices)
-        elif any(it.kind == "hears" for it in self.play.step.tables):
-            show.add_detail(with_broken_links)
-        elif self.play.lesson.shows_checks:
+        elif self.play.lesson.shows_checks:  # A check would distract from the commit indices.
             show.add_detail(with_check)
 
     def watch(self) -> None:
@@ -252,7 +252,7 @@ class LessonShow:
         self._from, self._since_us = self.play.start
         self._tell(0)
 
-    def show_end(self, reason: str) -> None:
+    def show_last_picture(self, reason: str) -> None:
         """Show the last picture of a step that has ended. `reason` is the caption's second line."""
         self.rest(reason)
         if not self.play.allowed:  # The explanation speaks of the last beat, for example of its votes.

@@ -703,3 +703,26 @@ def test_a_partition_does_not_change_the_look_of_the_entries() -> None:
 
 def test_the_task_about_timeouts_ends_with_the_votes_of_the_winner() -> None:
     assert [bar.label for bar in last_scenes("split-votes", 5)[0].after.bars] == ["3 of 5 votes"]
+
+
+def test_after_going_back_the_caption_does_not_call_an_earlier_moment_the_end() -> None:
+    controls = LessonControls(at("elections", 3).play, lambda: None)
+
+    controls.back()
+
+    scene = controls.show.players[0].scene()
+    assert scene.after.rows[-1].role == "candidate"
+    assert controls.play.session.state().nodes["n5"].role.value == "follower"
+    assert scene.reason == "This is the last picture of this step."
+
+
+def test_a_table_of_commits_does_not_hide_the_broken_links() -> None:
+    lesson, words = open_lesson("partial-partitions")
+    step = at("partial-partitions", 9).play.step
+    both = replace(step, tables=(*step.tables, replace(step.tables[0], kind="commits")))
+    play = LessonPlay(replace(lesson, steps=(both,)), words, Progress())
+
+    picture = LessonShow(play).players[0].scene().after
+
+    assert picture.broken == (("n3", "n4"),)
+    assert all(it.commit_index is not None for it in picture.rows)
