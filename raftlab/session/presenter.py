@@ -120,8 +120,9 @@ class Presenter:
         self._is_back = False  # The scene has just returned from the teacher's actions.
         self._message = ""
         self._skipped = ""  # This is the sentence of a beat that the choice of a node or a cut has jumped to.
-        self._helping = self._leaving = False
-        self._rule_waits = False  # Before the live scene's rule, the teacher sees the keys for another action.
+        self._helping = False
+        # After the teacher's actions, PageDown shows the keys for another action, and then a live scene's rule.
+        self._ending: Literal["", "keys", "rule"] = ""
 
     @property
     def part(self) -> Part:
@@ -147,11 +148,6 @@ class Presenter:
         return next((part for part in self.parts if part.without is self.part), None)
 
     @property
-    def _shows_live_rule(self) -> bool:
-        """Return whether the scene's rule follows the teacher's actions. The students have just seen its effect."""
-        return self._leaving and self.part.is_live and bool(self.part.rule) and not self._rule_waits
-
-    @property
     def is_listing(self) -> bool:
         """Return whether the list of scenes is open. There, F5 shows the chosen scene and doesn't change the screen."""
         return self._listing
@@ -173,11 +169,11 @@ class Presenter:
         if self._helping and key in ("escape", "?", "h"):
             self._helping = False
             return
-        if self._shows_live_rule and key in BACK:
-            self._leaving = False  # The rule is no beat of the player, so the player must not go back.
+        if self._ending == "rule" and key in BACK:
+            self._ending = ""  # The rule is no beat of the player, so the player must not go back.
             return
         self._message, self._helping, self._is_back = "", False, False
-        self._leaving = self._leaving and key in NEXT
+        self._ending = self._ending if key in NEXT else ""
         longer_numbers, self._longer_numbers = self._longer_numbers, {}
         if self._black:
             self._black = False  # Any key brings the picture back.
@@ -258,13 +254,13 @@ class Presenter:
         """Play the next beat. After the last beat, go to the next scene. After the last scene, show all rules."""
         if self.shows_rules or self.player.next():
             return
-        if self.player.has_acted and not self._leaving:
-            self._leaving = True
-            self._rule_waits = self.part.is_live and bool(self.part.rule)
-        elif self._leaving and self._rule_waits:
-            self._rule_waits = False
+        seen, self._ending = self._ending, ""
+        if self.player.has_acted and not seen:
+            self._ending = "keys"
+        elif seen == "keys" and self.part.is_live and self.part.rule:
+            self._ending = "rule"
         elif not self.part.is_live and self.player.leave_actions():
-            self._leaving, self._is_back = False, True
+            self._is_back = True
         elif self._with_rule:
             self._switch_rule_on()
         elif self.at + 1 < len(self.parts) and (self.part.is_extra or not self.parts[self.at + 1].is_extra):
@@ -294,8 +290,8 @@ class Presenter:
 
     def go(self, number: int) -> None:
         """Show a scene from its beginning."""
-        self.at, self.slide = number, ""
-        self.shows_rules = self._listing = self._leaving = False
+        self.at, self.slide, self._ending = number, "", ""
+        self.shows_rules = self._listing = False
         self._node = self._cut = None
         self.player.leave_actions()
         self.player.rewind()
@@ -305,7 +301,7 @@ class Presenter:
         if self._rules:
             if self.slide == "scene" and self.at:  # The students have seen only the title of this scene.
                 self._previous_scene()
-            self.shows_rules, self.slide = True, ""
+            self.shows_rules, self.slide, self._ending = True, "", ""
 
     # -- the list of scenes ---------------------------------------------------------------------------------------
 
@@ -395,7 +391,7 @@ class Presenter:
     def choose_node(self, name: str) -> None:
         """Choose the node that the next key acts on."""
         self._finish_step()
-        self._node, self._leaving = name, False
+        self._node, self._ending = name, ""
 
     def _finish_step(self) -> None:
         if self.player.finish_step():
@@ -598,7 +594,7 @@ class Presenter:
         if self._is_back:
             sentence = tr("We return to the moment before your change.")
             scene = replace(scene, sentence=sentence, reason=scene.sentence)
-        if self._shows_live_rule:
+        if self._ending == "rule":
             return View(replace(scene, sentence=self.part.rule, reason="", question=None), is_rule=True)
         if self._rules and not self.player.beat and not self.player.has_acted:  # A scene of a lecture begins.
             keys = (self._node_hint(), ("c", tr("crash"))) if self.part.is_live else ()
@@ -609,6 +605,6 @@ class Presenter:
         if self._needs_new_entry(scene):
             reason = tr("A new leader commits older entries only together with a new entry.")
             scene, keys = replace(scene, reason=scene.reason or reason), (_WRITE,)
-        if self._leaving:
+        if self._ending == "keys":
             keys = self._last_step_keys()
         return View(scene, keys=keys, message=self._message, is_rule=is_rule)

@@ -960,3 +960,16 @@ def test_the_last_step_offers_a_repair_exactly_if_the_network_is_cut(
 
     assert it.view().keys[-1][0] == "PageDown"
     assert (("x", "repair") in it.view().keys) == is_cut
+
+
+def test_the_first_page_up_closes_the_list_of_rules_after_a_live_scene() -> None:
+    live = next(it for it in parts().values() if it.is_live and it.rule)
+    it = at_step(live, 0)
+    press(it, "1", "c")
+    while not it.shows_rules:
+        it.player.finish()
+        it.press("pagedown")
+
+    it.press("pageup")
+
+    assert not it.shows_rules
