@@ -1522,3 +1522,9 @@ def test_the_reason_after_a_repair_needs_only_one_line_of_a_small_terminal() -> 
     beats = after_experiment("vote-twice", "5").game.run.player.show.beats
 
     assert len(next(it.reason for it in beats if it.sentence == "All links work again.")) <= SMALL[0] - 4
+
+
+def test_the_caption_for_a_leader_without_votes_names_the_symptom() -> None:
+    run = SecretRun("lead-on-in-higher-term", [it for _, it in moves_of(content().experiments[5])])
+
+    assert run.player.show.beats[-1].sentence == "A node leads a term that it hasn't won."

@@ -16,7 +16,7 @@ from raftlab.language import listed, sentences, shown, tr, tr_count
 from raftlab.session.player import Player
 from raftlab.session.room.content import Experiment, content
 from raftlab.session.room.panel import Button, Panel, has_ended, is_last, paragraphs, start_at_difference, step_on
-from raftlab.session.room.secret_run import NODES, NOT_ELECTED, SecretRun
+from raftlab.session.room.secret_run import NODES, NOT_ELECTED, NOT_ELECTED_SYMPTOM, SecretRun
 
 ALLOWED: Final = ("timer", "propose", "read", "partition", "heal", "crash", "restart")
 """The player can give only these kinds of commands."""
@@ -433,7 +433,7 @@ def _next_button(player: Player) -> Button:
 
 def _symptom(guarantee: str) -> str:
     if guarantee == NOT_ELECTED:
-        return tr("A node leads a term that it hasn't won.")
+        return NOT_ELECTED_SYMPTOM
     return content().symptoms.get(guarantee, shown(guarantee))
 
 

@@ -28,6 +28,7 @@ from raftlab.session.room.reads import unanswered_reads
 NODES: Final = ("n1", "n2", "n3")
 NOT_ELECTED: Final = "Election Quorum"  # not for people
 """This invariant is no guarantee of Raft. But a player can see that it breaks, so the game reports it, too."""
+NOT_ELECTED_SYMPTOM: Final = tr("A node leads a term that it hasn't won.")
 MOST_COMMANDS: Final = 40
 _MOST_EVENTS: Final = 10_000
 _TURN_US: Final = 1_000_000
@@ -88,6 +89,8 @@ class SecretRun:
                 at, it = broken[0]
                 self.broken, self.uncopied = it.invariant, _uncopied(command, timeline.events(start, stop))
                 beats.append(broken_beat(timeline, at, it))
+                if it.invariant == NOT_ELECTED:  # No text of the game explains this name.
+                    beats[-1].sentence = NOT_ELECTED_SYMPTOM
                 if it.invariant in ("Log Matching", "State Machine Safety"):  # not for people
                     beats[-1].marked = _commands_at(timeline.state(at), beats[-1].facts["lit"])
                 if it.invariant == "Election Safety":  # not for people
