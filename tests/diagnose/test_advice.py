@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from itertools import pairwise
 from pathlib import Path
 
 import pytest
@@ -35,7 +36,7 @@ def test_each_placeholder_in_a_command_is_explained(source: str, directory: str)
         ("torn-35", "copy n3's data directory to a safe place. Start n3 with `--force-new-cluster`"),
         ("torn-35", "3b. If there is still no majority and only n3 has good data"),
         ("torn-35", "its Raft log on disk (the WAL), a record has an impossible length"),
-        ("emptymajority-35", "2b. If you don't find all old data, stop all nodes."),
+        ("emptymajority-35", "3. If you don't find all old data, stop all nodes."),
         ("torn-35", "2. The cluster has another problem: data is missing on n1. Look for the old"),
         ("forcenew-35", "Start the other nodes with their old data. When the old cluster has a leader"),
     ],
@@ -48,6 +49,18 @@ def test_each_alternative_begins_with_its_condition() -> None:
     for advice in system_of("etcd").advice.values():
         for text in (it.text for it in advice if it.is_fallback):
             assert re.match(r"(\{\?\w+\})*(If|Or, if) ", text), text
+
+
+def test_an_alternative_follows_only_an_action_that_has_a_condition() -> None:
+    for advice in system_of("etcd").advice.values():
+        for first, second in pairwise(advice):
+            assert not second.is_fallback or re.match(r"(\{\?\w+\})*(If|When) ", first.text), first.text
+
+
+def test_a_repair_that_is_left_out_takes_its_alternative_with_it() -> None:
+    for advice in system_of("etcd").advice.values():
+        for first, second in pairwise(advice):
+            assert second.wipes or not (first.wipes and second.is_fallback), second.text
 
 
 def test_the_advice_starts_only_nodes_whose_data_can_be_good(tmp_path: Path) -> None:

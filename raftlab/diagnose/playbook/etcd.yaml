@@ -206,7 +206,6 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Look for the old data on the machines of the empty nodes. Perhaps only `--data-dir` or a mount is wrong. If you find all old data, start the nodes with it, and skip the restore.
     - text: If you don't find all old data, stop all nodes. Restore each node from the same snapshot file. This file must contain the old keys.
       wipes: true
-      is_fallback: true
       command: &restore |-
         etcdutl snapshot restore FILE --name NAME --data-dir NEW_DIR \
           --initial-cluster ALL --initial-cluster-token NEW \
@@ -416,6 +415,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
     - text: "If you have already restored all nodes, check that they are running and can reach each other."
       is_fallback: true
+      wipes: true  # If the nodes work again, this alternative must disappear together with the restore.
   learner-missing:
     - text: "Start {node} with the settings that `etcdctl member add` printed. Or remove {node} from the cluster."
   restore-mistake:
