@@ -120,7 +120,7 @@ class Finding(Struct, frozen=True):
     leaderless_us: tuple[int, ...] = ()
     """The effect names these lengths of time without a leader."""
     last_when: str = ""
-    """If the headline is about several nodes, this is the time at which the last of them gets the trouble."""
+    """If the headline is about several nodes, this is when the last one gets the trouble, never before `main`."""
 
 
 class Diagnosis(Struct, frozen=True):
@@ -385,16 +385,17 @@ class _Writer:
             case.kind, fill(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
             tuple(ranked), next((it.event for it in ranked), case.first.position),
             self.adviser.actions(case, values), can_be_earlier="unseen" in case.values,
-            leaderless_us=_leaderless_us(case, values), last_when=self._last_when(case, values),
+            leaderless_us=_leaderless_us(case, values), last_when=self._last_when(case, values, ranked),
         )  # fmt: skip
 
-    def _last_when(self, case: Case, values: dict[str, Any]) -> str:
-        """Return when the last node gets the trouble, or "" if the headline isn't about several nodes."""
+    def _last_when(self, case: Case, values: dict[str, Any], steps: list[Step]) -> str:
+        """Return when the last node of the headline gets the trouble, if this is after the main step. Or return ""."""
         if shown_keys(kinds()[case.kind].headline, values).isdisjoint(("nodes", "how_many", "size")):
             return ""
         signs = *case.signs, case.marks.get("last_node", case.first)
         firsts_us = {it.node: it.at_us for it in reversed(signs) if it.node in case.nodes}
-        return self._time(max(firsts_us.values())) if len(firsts_us) > 1 else ""
+        last_us = max(firsts_us.values(), default=0)
+        return self._time(last_us) if len(firsts_us) > 1 and steps and last_us > steps[0].at_us else ""
 
     def _how_it_ended(self, case: Case) -> str:
         """Return sentences that say if the trouble of one case has ended."""

@@ -11,11 +11,12 @@ from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
+from msgspec.structs import replace
 
 from raftlab.content import data_path
 from raftlab.core.commands import Crash
 from raftlab.core.events import CommandGiven
-from raftlab.diagnose.answer import diagnose, history_of
+from raftlab.diagnose.answer import Diagnosis, Finding, Step, diagnose, history_of
 from raftlab.diagnose.periods import Period, lifetimes, periods, shown_at
 from raftlab.diagnose.playbook import Action
 from raftlab.scene.colours import DARK
@@ -27,7 +28,7 @@ from raftlab.session import Lane, Opened
 from raftlab.session.opening import open_traces
 from raftlab.trace import Timeline
 from raftlab.web.elements import abbreviated, tag
-from raftlab.web.finding import _advice, command
+from raftlab.web.finding import Findings, _advice, command
 from raftlab.web.page import Browser
 from raftlab.web.pages.debug import files, run, stepper
 from raftlab.web.pages.debug.run import RunView
@@ -1675,3 +1676,12 @@ def test_the_table_of_nodes_marks_no_change_of_a_node_without_a_log_file():
     reader.use(texts(reader, "proof")[-1])
 
     assert texts(reader, "ins") == ["follower", "nobody"]
+
+
+def test_a_link_has_both_times_even_if_the_later_time_comes_first_in_the_alphabet():
+    step = Step("n1 stops.", 7, 900_000, "900 ms", "trace", 9)
+    finding = Finding("stopped", "Two nodes stopped.", "", (), 0, 0, (step,), 7, (), last_when="1.2 s")
+
+    view = Findings(Diagnosis(False, "", (replace(finding, last_when=""), finding)), lambda _: "", None).view()
+
+    assert "900 ms to 1.2 s Two nodes stopped." in view.text
