@@ -184,17 +184,16 @@ def diagnose(
 
         return diagnose_recording(timeline, name)
     history = history or history_of(timeline, broken)
-    writer = _Writer(timeline, name, history, system_of("simulator" if history.simulated else timeline.header.source))
+    system = system_of("simulator" if history.simulated else timeline.header.source)
+    outcomes = {case: outcome_of(case, system) for case in find_cases(history)}
+    writer = _Writer(timeline, name, history, system, outcomes)
     repeated: dict[tuple[object, ...], list[Case]] = {}
-    for case in find_cases(history):
-        writer.outcomes[case] = outcome_of(case, writer.system)
+    for case in outcomes:
         repeated.setdefault((case.kind, *case.nodes, case.values.get(kinds()[case.kind].each)), []).append(case)
-        # A node that fails to join never logs the ID that the leader added. So don't report this ID as missing.
-        writer.missing = [it for it in writer.missing if it != case.values.get("unused_id")]
     alike: dict[object, list[list[Case]]] = {}
     for key, cases in repeated.items():
         headline = fill(kinds()[cases[-1].kind].together, {**cases[-1].values, "nodes": "…"})
-        outcome = writer.outcomes[cases[-1]]
+        outcome = outcomes[cases[-1]]
         ends = "back" in cases[-1].marks, outcome.works_again, outcome.state is State.NO_SIGN_OF_AN_END
         alike.setdefault((headline, *ends) if headline else key, []).append(cases)
     findings = tuple(writer.with_changes(writer.joined(groups), groups[0][-1]) for groups in alike.values())
@@ -267,7 +266,7 @@ def diagnose_clusters(timelines: dict[str, Timeline]) -> Diagnosis:
         nodes.update(history.files)
         if sign := history.last("leads") or history.last("follows") or history.last("started"):
             text = fill(kind.steps[sign.name], {**sign.values, "node": sign.node, "cluster": cluster})
-            steps.append(_Writer(timeline, cluster, history, system).step(text, sign, sign.at_us))
+            steps.append(_Writer(timeline, cluster, history, system, {}).step(text, sign, sign.at_us))
     steps.sort(key=lambda it: it.at_us)
     actions = tuple(Action(it.text, it.command, it.reason, risk=it.risk) for it in system.advice["several-clusters"])
     values = {"count": len(timelines), "clusters": list(timelines)}
@@ -310,17 +309,20 @@ def _times(count: int) -> str:
 class _Writer:
     """Writes the sentences of the diagnosis for one trace."""
 
-    def __init__(self, timeline: Timeline, name: str, history: History, system: System) -> None:
-        self.timeline, self.name, self.history, self.system = timeline, name, history, system
+    def __init__(
+        self, timeline: Timeline, name: str, history: History, system: System, outcomes: dict[Case, Outcome]
+    ) -> None:
+        self.timeline, self.name, self.history, self.outcomes = timeline, name, history, outcomes
         self.is_live = timeline.header.source == LIVE_ETCD
         leader = history.last("new-leader")
         voters = [] if history.simulated else history.voters(leader.node if leader else "")
         self.voters = set(voters)
-        self.missing = [node for node in voters if node not in history.files]
+        # A node that fails to join never logs the ID that the leader added. So don't report this ID as missing.
+        unused = {case.values.get("unused_id") for case in outcomes}
+        self.missing = [node for node in voters if node not in history.files and node not in unused]
         region = timeline.header.group if "raft-rs" in timeline.header.source else ""
         self.ending: dict[str, Any] = state_at_the_end(history) | {"region": region, "group": timeline.header.group}
-        self.outcomes: dict[Case, Outcome] = {}
-        self.adviser = Adviser(history, system, self.voters, self.ending, self.outcomes)
+        self.adviser = Adviser(history, system, self.voters, self.ending, outcomes)
         self.repeats: set[int] = set()  # The steps at these positions only say how often a fatal error was logged.
 
     def joined(self, groups: list[list[Case]]) -> Finding:
@@ -399,18 +401,12 @@ class _Writer:
 
     def _how_it_ended(self, case: Case) -> str:
         """Return sentences that say if the trouble of one case has ended."""
-        outcome = self.outcomes[case]
         if "back" in case.marks:
             return ""  # A step or the effect already says it.
-        if outcome.works_again:
-            return self._proven_end([case])
-        if not outcome.sign:
-            return _NO_END if outcome.state is State.NO_SIGN_OF_AN_END else ""
-        start = outcome.sign
-        return sentences(self._later_starts(start, outcome.nodes), self._removal(case, start), _END_UNKNOWN)
+        return self._proven_end([case]) if self.outcomes[case].works_again else self._how_all_ended([case])
 
     def _how_all_ended(self, cases: list[Case]) -> str:
-        """Return sentences about the later starts and the end of a shared trouble. All cases have ended alike."""
+        """Return sentences about the later starts and the end of the trouble. All cases have ended alike."""
         outcomes = [self.outcomes[it] for it in cases]
         starts = [start for it in cases if (start := later_start(it, self.outcomes[it]))]
         if not starts and not outcomes[-1].works_again:
