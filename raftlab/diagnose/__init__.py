@@ -12,7 +12,8 @@ The diagnosis reads only events, so a saved trace gives the same answer as its l
 
 from __future__ import annotations
 
-from raftlab.diagnose.answer import Diagnosis, Finding, diagnose, diagnose_clusters
+from raftlab.diagnose.answer import Diagnosis, diagnose, diagnose_clusters
+from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.rendering import as_markdown, as_text
 
 __all__ = ["Diagnosis", "Finding", "as_markdown", "as_text", "diagnose", "diagnose_clusters"]

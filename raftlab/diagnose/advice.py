@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 from itertools import chain
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from msgspec.structs import replace
 
@@ -14,14 +14,12 @@ from raftlab.core.model import is_etcd_id
 from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import Change, never_answered
 from raftlab.diagnose.filling import fill
+from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import MOMENT, UNNAMED, History, is_majority
 from raftlab.diagnose.outcome import Outcome, State, comeback
 from raftlab.diagnose.playbook import Action, Advice, System, kinds
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.language import listed, sentences, tr
-
-if TYPE_CHECKING:
-    from raftlab.diagnose.answer import Finding
 
 _DATA_IS_GONE: Final = ("wiped", "already-bootstrapped", "entries-missing", "files-gone")
 _DATA_IS_DAMAGED: Final = ("damaged-files", "inconsistent-data", "memory-fault", "unknown-peer-removal")

@@ -31,6 +31,7 @@ from raftlab.diagnose.ending import (
     stopped_by_removal,
 )
 from raftlab.diagnose.filling import fill, shown_keys
+from raftlab.diagnose.finding import Finding, Step
 from raftlab.diagnose.history import MOMENT, OLD_NEWS, UNNAMED, History, is_majority
 from raftlab.diagnose.outcome import Outcome, State, later_start, outcome_of
 from raftlab.diagnose.periods import periods
@@ -90,37 +91,6 @@ _ABOUT_NO_LEADER: Final = ("new-voter-missing", "no-majority")
 _ALARMS: Final = ("no-space", "corrupt-alarm")
 _COMMAND_SIGNS: Final = ("voters", "removed", "address-updated")
 _TIME_ZONE: Final = re.compile(r"[+-](?!00:?00)\d\d:?\d\d$")
-
-
-class Step(Struct, frozen=True):
-    """A step is one thing that happened, with the file and line that prove it. `when` is the time as text."""
-
-    text: str
-    event: int
-    at_us: int
-    when: str
-    file: str
-    line: int
-
-
-class Finding(Struct, frozen=True):
-    """A finding describes one cause and its effects. `main` is the trace position of the most important step."""
-
-    kind: str
-    headline: str
-    effect: str
-    nodes: tuple[str, ...]
-    from_us: int
-    to_us: int
-    steps: tuple[Step, ...]
-    main: int
-    do_first: tuple[Action, ...]
-    can_be_earlier: bool = False
-    """A node ended or lost its role at an unknown time before the most important step."""
-    leaderless_us: tuple[int, ...] = ()
-    """The effect names these lengths of time without a leader."""
-    last_when: str = ""
-    """If the headline is about several nodes, this is when the last one gets the trouble, never before `main`."""
 
 
 class Diagnosis(Struct, frozen=True):

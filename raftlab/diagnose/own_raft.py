@@ -6,7 +6,8 @@ from typing import TYPE_CHECKING
 
 from raftlab.core.events import InvariantBroken
 from raftlab.core.times import format_clock
-from raftlab.diagnose.answer import Diagnosis, Finding, Step
+from raftlab.diagnose.answer import Diagnosis
+from raftlab.diagnose.finding import Finding, Step
 from raftlab.diagnose.playbook import Action
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft import timers

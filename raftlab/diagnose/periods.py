@@ -5,7 +5,7 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from itertools import zip_longest
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -23,12 +23,10 @@ from raftlab.core.events import (
     VoteCounted,
 )
 from raftlab.diagnose.changes import added_nodes
+from raftlab.diagnose.finding import Finding, Step
 from raftlab.diagnose.history import LOCK_WARNING, MOMENT, History
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.trace import Timeline
-
-if TYPE_CHECKING:
-    from raftlab.diagnose.answer import Finding, Step
 
 _NOT_A_LEADER: Final = ("follower", "follows", "lost-majority", "election", "ended", "started", "restarted", "removed")
 _LOSES_ITS_LEADER: Final = ("lost-leader", "leaderless", "election", "follower", "follows")

@@ -15,7 +15,8 @@ from raftlab.language import sentences, tr
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from raftlab.diagnose.answer import Diagnosis, Finding
+    from raftlab.diagnose.answer import Diagnosis
+    from raftlab.diagnose.finding import Finding
     from raftlab.diagnose.playbook import Action
 
 AFTER_MAIN: Final = tr("Begin with the advice for the main finding.")

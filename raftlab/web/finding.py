@@ -8,7 +8,8 @@ from functools import partial
 from typing import Final
 
 from raftlab.core.screen_text import screen_text
-from raftlab.diagnose.answer import Diagnosis, Finding, Step
+from raftlab.diagnose.answer import Diagnosis
+from raftlab.diagnose.finding import Finding, Step
 from raftlab.diagnose.playbook import Action
 from raftlab.diagnose.rendering import AFTER_MAIN, numbered
 from raftlab.language import tr

@@ -16,7 +16,8 @@ from msgspec.structs import replace
 from raftlab.content import data_path
 from raftlab.core.commands import Crash
 from raftlab.core.events import CommandGiven
-from raftlab.diagnose.answer import Diagnosis, Finding, Step, diagnose, history_of
+from raftlab.diagnose.answer import Diagnosis, diagnose, history_of
+from raftlab.diagnose.finding import Finding, Step
 from raftlab.diagnose.periods import Period, lifetimes, periods, shown_at
 from raftlab.diagnose.playbook import Action
 from raftlab.scene.colours import DARK

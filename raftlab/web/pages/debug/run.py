@@ -13,8 +13,9 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import AnyCommand
 from raftlab.core.model import is_etcd_id, original_name
-from raftlab.diagnose.answer import Diagnosis, Finding, Step, diagnose, history_of
+from raftlab.diagnose.answer import Diagnosis, diagnose, history_of
 from raftlab.diagnose.ending import state_at_the_end
+from raftlab.diagnose.finding import Finding, Step
 from raftlab.diagnose.history import UNNAMED, History
 from raftlab.diagnose.periods import Period, down_ranges, hidden_losses, lifetimes, periods, shown_at
 from raftlab.language import sentences, shown, tr

@@ -27,7 +27,8 @@ from raftlab.core.events import (
 )
 from raftlab.core.model import UNKNOWN, Cluster, Status, is_etcd_id, original_name
 from raftlab.core.screen_text import screen_text
-from raftlab.diagnose.answer import Finding, Step, id_warning
+from raftlab.diagnose.answer import id_warning
+from raftlab.diagnose.finding import Finding, Step
 from raftlab.diagnose.periods import Period
 from raftlab.diagnose.playbook import kinds
 from raftlab.language import listed, sentences, tr

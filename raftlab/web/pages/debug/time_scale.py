@@ -8,7 +8,7 @@ from math import ceil
 from typing import Final
 
 from raftlab.core.widths import cells
-from raftlab.diagnose.answer import Step
+from raftlab.diagnose.finding import Step
 from raftlab.diagnose.periods import Period
 from raftlab.language import tr, tr_count
 from raftlab.scene.colours import term_colour, term_line, text_on_term

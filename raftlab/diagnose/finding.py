@@ -1,0 +1,38 @@
+"""A diagnosis consists of findings, and each finding has the steps that prove it."""
+
+from __future__ import annotations
+
+from msgspec import Struct
+
+from raftlab.diagnose.playbook import Action
+
+
+class Step(Struct, frozen=True):
+    """A step is one thing that happened, with the file and line that prove it. `when` is the time as text."""
+
+    text: str
+    event: int
+    at_us: int
+    when: str
+    file: str
+    line: int
+
+
+class Finding(Struct, frozen=True):
+    """A finding describes one cause and its effects. `main` is the trace position of the most important step."""
+
+    kind: str
+    headline: str
+    effect: str
+    nodes: tuple[str, ...]
+    from_us: int
+    to_us: int
+    steps: tuple[Step, ...]
+    main: int
+    do_first: tuple[Action, ...]
+    can_be_earlier: bool = False
+    """A node ended or lost its role at an unknown time before the most important step."""
+    leaderless_us: tuple[int, ...] = ()
+    """The effect names these lengths of time without a leader."""
+    last_when: str = ""
+    """If the headline is about several nodes, this is when the last one gets the trouble, never before `main`."""
