@@ -741,9 +741,9 @@ def test_a_voter_that_never_started_is_in_the_picture_the_table_and_the_reasons(
 
 
 def test_an_action_that_replaces_another_starts_with_otherwise():
-    reader = dropped(*sorted((OUTAGES / "emptymajority-35").glob("n*")))
+    reader = dropped(*sorted((OUTAGES / "torn-35").glob("n*")))
 
-    assert "2b. If you don't find all old data, stop all nodes." in texts(reader, "aside")[0]
+    assert "3b. If there is still no majority and only n3 has good data" in texts(reader, "aside")[0]
 
 
 def test_a_message_to_a_node_that_is_down_is_lost():
