@@ -225,7 +225,7 @@ famous:
   partition-2020:
     title: The partial partition of 2020
     variant: no-pre-vote
-    about: As at Cloudflare, leaders keep changing. But this fault differs, and 2 rules are off.
+    about: A few links break, and leaders keep changing. Cloudflare had a similar outage.
 
 # The game. A move is a word of `MOVES` in session/room/game.py, and a node. `finds` is a rule that can be off.
 # A `write` can also name its command. Otherwise the commands are x=1, x=2 and so on.
@@ -323,7 +323,7 @@ experiments:
         why: n1 has `y=2`, too. But n3 still has its own entry 1.
     moves: [elect n1, heal all, write n1 z=3]
     purposes:
-      elect n1: We want to see n3 get entry 2 without entry 1. n2 would send both. But a new leader first sends only its new entries, so we elect n1.
+      elect n1: Next, we elect n1. A new leader first assumes that all logs equal its own log. For n3, that is wrong.
       heal all: The next step lets n1 reach n3.
       write n1 z=3: With all rules on, n3 refuses, because its entry 1 is from term 1.
     predict: "A client will send `z=3` to n1. Then n1 tells n3: “Store `z=3` as entry 2, after entry 1 from term 2.” With all rules on, does n3 accept this message?"

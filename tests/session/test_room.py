@@ -682,7 +682,7 @@ def test_a_leader_gets_a_higher_term_in_the_picture_whose_caption_says_so(key: s
 
     beat = next(it for it in show.beats if show.timeline.state(it.position).nodes[name].current_term == last)
 
-    assert beat.sentence.startswith(f"{name} gets ")
+    assert beat.sentence.startswith((f"{name} gets a message", f"{name} gets a vote request"))
     assert f"{name} moves to term {last}" in beat.reason
 
 

@@ -521,8 +521,8 @@ def _arrival(step: NodeStep, event: e.MessageReceived, *, is_copy: bool, is_late
         return tr("{sender}'s heartbeat shows that {name}'s log is different.", sender=sender, name=name)
     if isinstance(message, m.RequestVote):
         return tr("{name} gets a vote request from {sender}.", name=name, sender=sender)
-    if isinstance(message, m.AppendEntries) and message.entries:
-        return tr("{name} gets {entries} from {sender}.", name=name, entries=_named(message.entries), sender=sender)
+    if isinstance(message, m.AppendEntries) and (stored := [it for it in step.new_entries() if it in message.entries]):
+        return tr("{name} gets {entries} from {sender}.", name=name, entries=_named(stored), sender=sender)
     if isinstance(message, (*_REQUESTS, m.ReadIndex)):
         return tr("{name} gets a message from {sender}.", name=name, sender=sender)
     return tr("{name} gets an answer from {sender}.", name=name, sender=sender)
@@ -603,12 +603,8 @@ def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
             known = old.progress[it.peer].match_index if it.peer in old.progress else 0
             is_news = it.match_index > max(known, log.snapshot_index)
             if is_news and log.term_at(it.match_index) != new.log.term_at(it.match_index):
-                yield tr(
-                    "{name} and {peer} differ at entry {index}. But {name} now believes that their logs match there.",
-                    peer=it.peer,
-                    name=name,
-                    index=it.match_index,
-                )
+                text = tr("{name} now believes that its log equals {peer}'s log up to entry {index}, but it doesn't.")
+                yield text.format(name=name, peer=it.peer, index=it.match_index)
         return
     if deleted := _deleted(step):
         yield tr("{name} deletes {entries}.", name=name, entries=deleted)

@@ -443,7 +443,7 @@ def _explained(guarantee: str, experiment: Experiment) -> str:
         return sentences(f"**{_symptom(guarantee)}**", tr("With all rules on, this never happens."))
     if guarantee not in content().symptoms:
         return tr("**{name}** means: {meaning}", name=shown(guarantee), meaning=GUARANTEES[guarantee])
-    breaks = tr("That breaks the guarantee “{name}”.", name=shown(guarantee))
+    breaks = tr("That breaks a guarantee, which is called “{name}”.", name=shown(guarantee))
     harm = content().harms.get(guarantee, "")
     if experiment.harm and guarantee == content().rules[experiment.finds].protects:
         harm = experiment.harm
