@@ -869,7 +869,7 @@ def test_a_caption_says_why_a_buyer_must_ask_again_and_what_happens_to_the_entry
     ]
 
     assert f"{buyer.node} no longer leads, so {buyer.name} must ask again." in reason
-    assert reason.endswith("Only a later leader can commit or delete the dashed entry.")
+    assert reason.endswith("Only a later leader can commit or delete dashed entries.")
 
 
 @pytest.mark.parametrize(

@@ -187,5 +187,5 @@ def _left_waiting(timeline: Timeline, before: int, beat: Beat) -> str:
             if node.log.term_at(index) in committed:
                 return tr("{person}'s entry is committed. To get the ticket, {person} must ask again.", person=person)
             why = tr("{node} no longer leads, so {person} must ask again.", person=person, node=node.name)
-            return sentences(why, tr("Only a later leader can commit or delete the dashed entry."))
+            return sentences(why, tr("Only a later leader can commit or delete dashed entries."))
     return ""
