@@ -246,7 +246,8 @@ def filled(advice: Action, values: dict[str, Any]) -> Action:
     text = fill(advice.text, values)
     code = f"{advice.command} DATA_DIR" if "DATA_DIR" in text else advice.command
     reason = sentences(*(fill(it, values) for it in _placeholder_notes(code, words)), fill(advice.reason, values))
-    return Action(text, fill(advice.command, words), reason, advice.is_fallback, risk=fill(advice.risk, values))
+    action = Action(text, fill(advice.command, words), reason, advice.is_fallback, risk=fill(advice.risk, values))
+    return replace(action, repair_first=tuple(values.get("to_repair", ()))) if "{to_repair}" in advice.text else action
 
 
 def _with_endpoints_note(actions: list[Action]) -> tuple[Action, ...]:

@@ -637,7 +637,7 @@ class _Writer:
         return fill(text, {"nodes": sorted({it.node for it in signs if it.peer == last.peer}), "peer": last.peer})
 
     def _transfers(self) -> str:
-        """Return the number of leadership transfers, and the first one. Leave out a transfer during a shutdown."""
+        """Return the number of leadership transfers and their times. Leave out a transfer during a shutdown."""
         history = self.history
         changes = (it for it in history.all("new-leader") if it.peer not in ("", it.node))
         found = [it for it in changes if is_handover(history, it) and not history.period("down", it.peer, it.at_us)]
@@ -646,10 +646,10 @@ class _Writer:
         one = tr("The files also show a planned change: at {time}, {old} transferred its leadership to {new}.")
         several = tr(
             "The files also show {count} planned changes of the leader. "
-            "The first was at {time}: {old} transferred its leadership to {new}."
+            "The first was at {time}: {old} transferred its leadership to {new}. The last was at {last}."
         )
         values = {"count": len(found), "time": self._time(found[0].at_us), "old": found[0].peer, "new": found[0].node}
-        return fill(several if len(found) > 1 else one, values)
+        return fill(several if len(found) > 1 else one, values | {"last": self._time(found[-1].at_us)})
 
     def _last_stop(self) -> str:
         """Return sentences about a shutdown at the end of the files, or "" if there is none."""

@@ -49,7 +49,7 @@ def as_text(diagnosis: Diagnosis, width: int = 100) -> str:
         for count, (step, place) in enumerate(zip(finding.steps, _places(finding), strict=True), 1):
             add(f"{step.text}  ({place})", f"  {count}  {step.when}".rstrip() + "  ")
         lines.append("")
-        add(AFTER_MAIN if number and finding.do_first else "", "  ")
+        add(AFTER_MAIN if finding.do_first and finding.waits_for(diagnosis.findings[0]) else "", "  ")
         for count, (action, mark) in enumerate(numbered(finding.do_first)):
             head = f"  {mark}"
             below = " " * max(4, len(head))
@@ -72,7 +72,7 @@ def as_markdown(diagnosis: Diagnosis) -> str:
         places = [it.replace("`", "'") for it in _places(finding)]
         steps = enumerate(zip(finding.steps, places, strict=True), 1)
         parts.append("\n".join(f"{count}. {it.when} {_escaped(it.text)} (`{place}`)" for count, (it, place) in steps))
-        parts.append(AFTER_MAIN if number and finding.do_first else "")
+        parts.append(AFTER_MAIN if finding.do_first and finding.waits_for(diagnosis.findings[0]) else "")
         for count, (action, head) in enumerate(numbered(finding.do_first)):
             words = (head + _label(count, is_main=not number)).rstrip()
             parts.append((f"**{words}** " if words else "") + _escaped(action.text))

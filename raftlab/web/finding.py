@@ -54,7 +54,7 @@ class Findings:
             finding is not main and tag("div.also", tag("b", tr("Main finding")), tag("ul", self._link(main))),
             bool(others) and tag("div.also", tag("b", tr("Also found")), tag("ul", others)),
         )
-        to_main = finding is not main and tag("p", tag("button", AFTER_MAIN, on_click=partial(self._choose, main)))
+        to_main = finding.waits_for(main) and tag("p", tag("button", AFTER_MAIN, on_click=partial(self._choose, main)))
         advice = bool(finding.do_first) and _advice(*finding.do_first, to_main=to_main)
         return tag("section.finding", tag("div", story), advice)
 

@@ -297,6 +297,14 @@ def test_the_advice_repairs_a_node_that_cannot_start_before_it_forces_a_new_clus
     assert "If n3 is down and has good data" not in text
 
 
+def test_a_repair_that_must_come_first_does_not_point_back_to_the_main_finding() -> None:
+    diagnosis = diagnosed(OUTAGES.parent / "port-and-database")
+
+    for text in as_text(diagnosis, 500), as_markdown(diagnosis):
+        assert "So repair n3 first" in text
+        assert "Begin with the advice for the main finding" not in text
+
+
 @pytest.mark.parametrize("term", [3, 4])
 def test_the_old_cluster_does_not_replace_the_leader_of_a_forced_cluster(term: int, tmp_path: Path) -> None:
     election = f"243 a asks {term}; 244 a leads {term}; 244 b follows a {term}"

@@ -328,10 +328,13 @@ RARE_HEARTBEATS = (
 )
 
 
-def test_of_several_transfers_the_diagnosis_names_the_first_one(tmp_path: Path) -> None:
+def test_of_several_transfers_the_diagnosis_names_the_first_and_the_last(tmp_path: Path) -> None:
     write_logs(RARE_HEARTBEATS, tmp_path / "logs")
 
-    assert "2 planned changes of the leader. The first was at 02:00:10" in diagnosed(tmp_path / "logs").remarks
+    remarks = diagnosed(tmp_path / "logs").remarks
+
+    assert "2 planned changes of the leader. The first was at 02:00:10" in remarks
+    assert "The last was at 02:00:20." in remarks
 
 
 def test_rare_heartbeats_explain_why_this_leader_steps_down(tmp_path: Path) -> None:

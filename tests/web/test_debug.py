@@ -296,7 +296,7 @@ def test_the_search_goes_on_at_the_start_and_a_stopped_node_has_not_crashed():
     reader.use("Nodes")
     assert "crashed" not in reader.view.text
     reader.use("All events")
-    assert "n2 has received a stop signal and has stopped." in reader.view.text
+    assert "n2 stopped at this time or earlier, after a stop signal." in reader.view.text
 
     for text, answer in (
         ("received signal", "The search started again at the first event."),
@@ -1215,6 +1215,14 @@ def test_the_advice_for_another_finding_points_to_the_main_finding():
     assert texts(reader, "also")[0].startswith("Main finding")
     reader.use("Begin with the advice for the main finding.")
     assert "Do this first" in reader.view.text
+
+
+def test_a_repair_that_must_come_first_does_not_point_back_to_the_main_finding():
+    reader = dropped(*sorted((OUTAGES.parent / "port-and-database").iterdir()))
+
+    reader.use("An attempt to start n3 failed: another process was using 127.0.0.1:27343.")
+
+    assert "Begin with the advice" not in reader.view.text
 
 
 def test_another_finding_has_no_number_without_its_text():

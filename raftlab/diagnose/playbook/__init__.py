@@ -27,6 +27,7 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
     If `is_fallback` is true, this action is an alternative to the previous one. The user needs only one of
     them, so its text must begin with its condition.
     The user must read `note` and `risk` before the command.
+    If the text sends the user to the advice for other nodes first, `repair_first` has these nodes.
     """
 
     text: str
@@ -35,6 +36,7 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
     is_fallback: bool = False
     note: str = ""
     risk: str = ""
+    repair_first: tuple[str, ...] = ()
 
 
 class Advice(Action, frozen=True):

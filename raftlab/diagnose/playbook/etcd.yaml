@@ -228,7 +228,6 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - text: "{?too_few}The cluster has another problem: data is missing on {misplaced}. Look for the old data directory, with its folder `member/wal`. If you find it, correct `--data-dir` or the mount."
         reason: "With this data, the cluster can have a majority again. This step deletes nothing."
       - text: "{?too_few}Without {to_repair}, the cluster has no majority. So repair {to_repair} first: this report has separate advice for that."
-        reason: "Without this repair, the next start can fail again."
       - text: &start-others "{?too_few}The cluster needs a majority. If {to_start} <to_start:is|are> down and <to_start:has|have> good data, start <to_start:it|them>."
         reason: &needs-majority "Without a majority, you can't remove or add a node."
       - text: "{?too_few}{?voters_unknown}The cluster needs a majority. Start each node that is down and has good data."
@@ -284,7 +283,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   damaged-files:
     - &copy {text: "Copy the data directory of {node} to a safe place.", command: "cp -a {directory} BACKUP_DIR"}
     - text: "{?behind}If somebody only moved {node}'s file `member/snap/db`, stop {node}, put the file back, and start {node}. Skip the next steps for each node that runs again."
-      reason: If this file is missing, etcd makes an empty one at its start. Replace the empty file.
+      reason: If the file was moved, etcd has made an empty one at its start. Replace the empty file with the moved file.
     - *repair
     - text: "Run `journalctl -k` on {node}'s machine, and look for disk errors."
   files-gone:

@@ -49,7 +49,7 @@ def _crashed(event: e.NodeCrashed) -> str:
     if event.earlier:
         return tr("{node} has crashed, but raftlab doesn't know the time of the crash", node=event.node)
     if event.stopped:
-        return tr("{node} has received a stop signal and has stopped", node=event.node)
+        return tr("{node} stopped at this time or earlier, after a stop signal", node=event.node)
     if event.torn and event.last_index == 0:
         return tr("{node} crashes and loses all entries, even entries that were already on disk", node=event.node)
     if event.torn:
