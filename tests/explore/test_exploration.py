@@ -499,7 +499,11 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--limit terms=1 --reach commit==2", 0, "Your condition uses `commit==2`, so add `--limit commands=2`."),
         ("--limit terms=1 --reach n1.last_index>2", 0, "`--limit commands=3`"),
         ("--limit terms=1 --reach n1.commit==1", 0, "n2 learns that n1 leads term 1. n1's message to n3 is lost."),
-        ("--off acknowledge-past-message", 1, "n2 now believes that its log equals n1's log up to entry 1,"),
+        (
+            "--off acknowledge-past-message",
+            1,
+            "n2 now believes that its log equals n1's log up to entry 1. That is wrong.",
+        ),
         ("--off start-from-torn-disk", 1, "n1 crashes. The crash damages its disk."),
         ("--off quorum-of-the-union", 1, "Entry 1 has both lists"),
         ("--off lease-without-drift", 1, "`clock-drift: 50%`"),

@@ -603,7 +603,7 @@ def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
             known = old.progress[it.peer].match_index if it.peer in old.progress else 0
             is_news = it.match_index > max(known, log.snapshot_index)
             if is_news and log.term_at(it.match_index) != new.log.term_at(it.match_index):
-                text = tr("{name} now believes that its log equals {peer}'s log up to entry {index}, but it doesn't.")
+                text = tr("{name} now believes that its log equals {peer}'s log up to entry {index}. That is wrong.")
                 yield text.format(name=name, peer=it.peer, index=it.match_index)
         return
     if deleted := _deleted(step):
