@@ -258,7 +258,9 @@ class Show:
     def act(self, number: int) -> Act:
         """Return the pictures and messages of a beat. The first beat has the number 0."""
         if number not in self._acts:
-            act = self._whole_act(number)
+            act, beat = self._whole_act(number), self.beats[number]
+            if beat.kind == "entry.more" and number and self.beats[number - 1].position == beat.position:
+                act = Act(act.end, act.end)  # The previous beat has already shown this commit.
             if self.is_lecture and self.beats[number].kind == "down.term":
                 act = with_buyers_of(act, [self.beats[number].facts["node"]])
             if self.is_lecture and self._follows_action and self.beats[number].kind == "fault":

@@ -973,3 +973,11 @@ def test_the_first_page_up_closes_the_list_of_rules_after_a_live_scene() -> None
     it.press("pageup")
 
     assert not it.shows_rules
+
+
+def test_an_entry_that_is_committed_together_with_the_previous_entry_does_not_wait_again() -> None:
+    show = acted(5, 1, ".1c../Lw..x").player.show
+    number = [it.sentence for it in show.beats].index("n3 commits Eva's entry, too.")
+
+    assert show.lead_in(number) == ""
+    assert show.act(number).start == show.act(number).end
