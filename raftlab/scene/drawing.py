@@ -12,7 +12,18 @@ from msgspec.structs import replace
 from raftlab.language import tr
 from raftlab.scene.colours import contrast, mix, term_colour, term_line, text_on_term
 from raftlab.scene.measure import size_to_fit, two_lines, width_of
-from raftlab.scene.picture import ASK, COLUMNS, EMPTY_LOG, JOINT, NO, UNTOLD, YES, short_name, snapshot_text
+from raftlab.scene.picture import (
+    ASK,
+    CANDIDATE_LABEL,
+    COLUMNS,
+    EMPTY_LOG,
+    JOINT,
+    NO,
+    UNTOLD,
+    YES,
+    short_name,
+    snapshot_text,
+)
 from raftlab.scene.places import GAP, PILL, Places, wide
 from raftlab.scene.reach import share_of
 from raftlab.scene.shapes import DASHED, DOTTED, SOLID, Box, Circle, Path, Shape, Text, between, faded, moved
@@ -410,9 +421,7 @@ class Painting:
             found.append(Text(f"{row.name} role", 1, x, y + 13, words, size, self.theme.muted))
         has_arrows = any(it.candidate == row.name for it in self.picture.arrows())
         if (self.picture.has_logs or row.time_left) and row.role != "follower" and not (has_arrows or is_blank):
-            start = self.places.forward_x + self.size(row) + 26
-            line = (start, y, self.places.line_x + self.radius, y)
-            found.append(Path(f"{row.name} way", 1, line, self.theme.faint, 4, DOTTED))
+            found.append(self._way(row, y))
         is_asked = any(it.voter == row.name for it in self.picture.arrows())
         if self.picture.is_cut(row) and not is_asked:  # Dashes across a request would say that it is lost.
             other = next(it for it in self.picture.rows if it.role != "follower")
@@ -467,6 +476,14 @@ class Painting:
         left, right = (left, x + back) if arrow.text == ASK else (x + back, right)
         key = f"arrow {arrow.candidate} {arrow.voter} {arrow.text}"  # not for people
         return _arrow_shapes(key, _bend(left, one, right, other), (x, y), back, colour)
+
+    def _way(self, row: Row, y: float) -> Shape:
+        """Draw dots from a node to its log. If no bar is beside a candidate, write "candidate" there instead."""
+        start, end = self.places.forward_x + self.size(row) + 26, self.places.line_x + self.radius
+        if row.is_real_candidate and (self.places.bars_on_top or all(it.node != row.name for it in self.picture.bars)):
+            size = size_to_fit(CANDIDATE_LABEL, 36, end - start)
+            return Text(f"{row.name} label", 1, start, y + size * 0.35, CANDIDATE_LABEL, size, self.theme.muted)
+        return Path(f"{row.name} way", 1, (start, y, end, y), self.theme.faint, 4, DOTTED)
 
     def _rival_requests(self) -> list[Shape]:
         """Draw the vote requests to candidates and leaders. Two opposite arrows form one line with two heads."""

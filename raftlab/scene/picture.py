@@ -38,6 +38,7 @@ LONGEST: Final = 8
 MEMBERS: Final = tr_as("entry", "nodes")
 JOINT: Final = tr_as("entry", "old+new")
 """Membership entries have these labels. `JOINT` is for an entry with both the old and the new voters."""
+CANDIDATE_LABEL: Final = tr("candidate")
 EMPTY_LOG: Final = tr("empty log")
 UNTOLD: Final = tr("last entry not known")
 """A picture shows this text if the log files say nothing about a node's Raft log."""
@@ -120,6 +121,11 @@ class Row(Struct, frozen=True):
     is_passed_candidate: bool = False
     unlisted_by: str = ""
     lost_way: str = ""
+
+    @property
+    def is_real_candidate(self) -> bool:
+        """Return whether the node asks for votes, and not for pre-votes."""
+        return self.role == "candidate" and not self.is_pre_candidate
 
     @property
     def shown_role(self) -> str:

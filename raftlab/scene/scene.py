@@ -176,7 +176,7 @@ class Show:
         self._acts.clear()
         self._landings.clear()
         ring = RING if explains_ring else ""
-        for number, beat in enumerate(self.beats):
+        for beat in self.beats:
             if beat.kind in WITHOUT_TERM:
                 beat.sentence = WITHOUT_TERM[beat.kind].format(**beat.facts)
             if beat.kind in ("elect.start", "elect.two") and beat.reason not in self._own_reasons:
@@ -186,11 +186,6 @@ class Show:
             if beat.kind == "elect.win" and (old := self.timeline.state(beat.position).leaders()[1:]):
                 text = tr("The grey crown marks the old leader, {node}. It doesn't know about this election.")
                 beat.reason = sentences(beat.reason, text.format(node=old[0].name))
-            # The story can skip elections. Then nothing has explained the candidate's ring.
-            rows = () if beat.is_about("elect.") else self.act(number).end.rows
-            if candidate := next((row.name for row in rows if row.role == "candidate"), ""):
-                text = tr("{node} has a ring but no crown: it tries to become the leader.", node=candidate)
-                beat.reason = beat.reason if text in beat.reason else sentences(beat.reason, text)
 
     def explain_filled_copies(self) -> None:
         """If a commit fills an entry on a node that has taken no part in it, say why.

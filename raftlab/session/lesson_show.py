@@ -13,7 +13,7 @@ from msgspec.structs import replace
 
 from raftlab.core.errors import ScenarioError
 from raftlab.core.events import MessageSent, TimerFired
-from raftlab.core.model import CANDIDATE, FOLLOWER
+from raftlab.core.model import CANDIDATE
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.commands import word_of
 from raftlab.language import sentences, tr
@@ -475,21 +475,16 @@ class LessonShow:
         The learner must see the state that a command will act on.
         """
         for number, lane in enumerate(self.play.session.lanes):
-            player, nodes = self.players[number], lane.state().nodes
-            rows = player.show.act(player.beat).end.rows
-            if self.play.lesson.hides_terms:
-                shown = player.state().nodes
-                rows = tuple(replace(row, term=shown[row.name].current_term) for row in rows)
-            if outdated := [row for row in rows if row.term is not None and row.term < nodes[row.name].current_term]:
-                reason = tr("Some time has passed.")
-                losers = [it.name for it in outdated if it.role == "candidate" and nodes[it.name].role is FOLLOWER]
-                if self.play.lesson.hides_terms and losers:
-                    text = tr("{node} is no longer a candidate.")
-                    reason = sentences(reason, text.format(node=losers[0]))
-                if not self.play.lesson.hides_terms and any(it.role is CANDIDATE for it in nodes.values()):
-                    reason = sentences(
-                        reason, tr("Each election starts a higher term. A node's small number is its term.")
-                    )
+            player, real, reason = self.players[number], lane.state(), tr("Some time has passed.")
+            if self.play.lesson.hides_terms:  # Without terms, only another leader is worth a new picture.
+                is_outdated = [it.name for it in player.state().leaders()] != [it.name for it in real.leaders()]
+            else:
+                rows = player.show.act(player.beat).end.rows
+                is_outdated = any(it.term is not None and it.term < real.nodes[it.name].current_term for it in rows)
+                if any(it.role is CANDIDATE for it in real.nodes.values()):
+                    text = tr("Each election starts a higher term. A node's small number is its term.")
+                    reason = sentences(reason, text)
+            if is_outdated:
                 self.players[number] = self._still(lane, reason)
 
     # -- time -----------------------------------------------------------------------------------------------------

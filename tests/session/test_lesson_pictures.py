@@ -492,16 +492,17 @@ def test_seven_nodes_without_terms_are_circles() -> None:
     assert [type(it) for it in shapes if it.key.endswith(" disc")] == [Circle] * 7
 
 
-def test_before_lesson_4_the_ring_of_a_skipped_election_is_explained() -> None:
+def test_a_candidate_without_a_bar_has_a_label() -> None:
     show = at("odd-node-sizing", 3)
     for command in Partition((("n1", "n3"), ("n2", "n4"))), Propose("x=2"):
         show.do(command)
         show.finish()
+    picture = show.players[0].scene().after
 
-        scene = show.players[0].scene()
+    shapes = Painting(DARK, picture, picture, WIDE).shapes()
 
-        assert "candidate" in [row.role for row in scene.after.rows]
-        assert "has a ring but no crown: it tries to become the leader." in scene.reason
+    candidates = [row.name for row in picture.rows if row.role == "candidate"]
+    assert [it.key.split()[0] for it in shapes if isinstance(it, Text) and it.text == "candidate"] == candidates != []
 
 
 def test_both_halves_end_with_the_refusal() -> None:
@@ -568,7 +569,7 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
     ("lesson", "fact", "before"),
     [
         ("01-why-logs", "**pale**", "n1 knows that a majority has"),
-        ("01-why-logs", "to its price: see the table", "## break-one"),
+        ("01-why-logs", "its own price: see the table", "## break-one"),
         ("02-quorum-math", "`x=2` sets the value `x` to 2", "Both entries are committed"),
         ("04-elections", "The candidate will get a ring", "## two-candidates"),
         ("04-elections", "restarts its timer only when", "When does n2 start its own election?"),
@@ -591,9 +592,11 @@ def test_lesson_4_shows_a_partition_from_the_cut_to_the_replaced_entry() -> None
 
     assert kinds == [
         "fault",
+        "client.ask",
         "entry.wait",
         "elect.start",
         "elect.win",
+        "client.ask",
         "entry.commit",
         "fault",
         "down.term",

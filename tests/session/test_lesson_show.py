@@ -618,12 +618,12 @@ def test_a_cut_that_leaves_three_of_four_nodes_together_plays_their_election_to_
     assert show.play.verdict.name == "new-leader"
 
 
-def test_a_ring_that_vanishes_while_time_passes_gets_a_reason() -> None:
+def test_before_lesson_4_the_picture_doesnt_change_for_elections_that_nobody_wins() -> None:
     show = course_step("odd-node-sizing", "one-cut")
     show.do(Partition((("n1", "n2"), ("n3", "n4"))))
 
     assert told(show)[-1] == "n4 has only 2 of 4 votes."
-    assert "n4 is no longer a candidate." in show.players[0].scene().reason
+    assert show.players[0].scene().sentence == "n4 has only 2 of 4 votes."
 
 
 def test_the_first_lesson_shows_the_message_that_changes_the_prices_of_the_followers() -> None:

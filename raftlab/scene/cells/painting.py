@@ -14,7 +14,7 @@ from raftlab.scene.cells.bars import Bars
 from raftlab.scene.cells.canvas import BOLD, CROWN, UNDERLINE
 from raftlab.scene.cells.palette import hue
 from raftlab.scene.cells.places import BAR, MARGIN
-from raftlab.scene.picture import COLUMNS, JOINT, LONGEST, MEMBERS, short_name, snapshot_text
+from raftlab.scene.picture import CANDIDATE_LABEL, COLUMNS, JOINT, LONGEST, MEMBERS, short_name, snapshot_text
 from raftlab.scene.story.beat import LETTERS
 
 if TYPE_CHECKING:
@@ -60,6 +60,16 @@ class Painting:
             self._check(self.picture.check)
         if self.client is not None:
             self._client(self.client)
+        self._label_candidates(without)
+
+    def _label_candidates(self, without: Collection[str]) -> None:
+        """Write "candidate" at the left of each candidate, unless a bar or a client is there."""
+        x = self.places.forward_x - 2 - cells(CANDIDATE_LABEL)
+        for row in self.picture.rows:
+            y = self.y[row.name]
+            has_room = x >= 0 and self.canvas.is_free(0, y, self.places.forward_x)
+            if row.is_real_candidate and row.name not in without and has_room:
+                self.canvas.text(x, y, CANDIDATE_LABEL, self._palette(row).muted)
 
     def x(self, row: Row) -> int:
         """Return the x of a node. Followers share one column, and all other nodes are to the left of it."""
