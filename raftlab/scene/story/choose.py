@@ -14,7 +14,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT, RANDOM_RUN
 from raftlab.language import LANGUAGE, sentences, shown, tr, tr_count
 from raftlab.scene.evidence import first_proven
-from raftlab.scene.reach import config_of, longer_logs, loses_all, members, reached, runs, sides, weakest
+from raftlab.scene.reach import config_of, is_voter, longer_logs, loses_all, members, reached, runs, sides, weakest
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.elections import Elections
 from raftlab.scene.story.entries import Entries
@@ -181,6 +181,8 @@ def _no_majority(cluster: Cluster) -> str:
     # We use each node's own list of voters, because a node may have missed a membership change.
     if any(is_quorum(config_of(cluster, name), part) for part in sides(cluster, only_running=True) for name in part):
         return ""
+    if all(is_voter(cluster, node) for node in cluster.nodes.values()):
+        return tr("No part of the network has enough running nodes for a majority.")
     return tr("No part of the network has enough running voters for a majority.")
 
 
