@@ -144,6 +144,8 @@ rules:
     protects: State Machine Safety
     also_breaks: [Linearizable Read]
     why: The leader sends only the index of its last committed entry. A follower can have a different entry at this index. So the follower must compare the logs first.
+    asides:
+      7: For this rule, raftlab also lets the leader send a heartbeat before the missing entries. Raft allows this.
     with_rule: The heartbeat doesn't show that n1 has the same entry 1 as n2. So n1 doesn't commit its own `x=1`, and applies nothing wrong.
   acknowledge-past-message:
     title: Confirm only checked entries
@@ -309,26 +311,28 @@ experiments:
     damage: [cut n2, write n1]
     hint: n1 has won only term 1. Should n1 be a leader in term 2?
   - title: An entry from an old leader
-    question: n1 and n3 get different first entries. Does n3 notice this?
-    # Only a leader that won with entry 1 in its log sends entry 2 alone. So the experiment needs a third election.
-    # This election isn't in the preparation, because it goes wrong if "Step down" is off.
-    # The old leader is n3, so that n2 gets each message before the run can stop at n3's mistake.
+    question: n2 and n3 get different first entries. Does n3 notice this?
+    # Without pipelining, n2 would send both entries together. Then the experiment would need a third election.
+    # The old leader crashes, so that the preparation also goes well if "Step down" is off.
+    # The old leader is n3, so that n1 gets each message before the run can stop at n3's mistake.
     # Each command sets another key. Otherwise the last command would hide the difference in the data.
+    has_pipelining: true
     preparation:
-      - moves: [elect n3, cut n3, write n3]
-        sentence: n3 leads term 1, and stores `x=1` as entry 1.
-        why: But n3 is cut off, so no other node gets this entry.
-      - moves: [elect n2, write n2 y=2]
-        sentence: n2 wins term 2, and commits `y=2` as entry 1.
-        why: n1 has `y=2`, too. But n3 still has its own entry 1.
-    moves: [elect n1, heal all, write n1 z=3]
+      - moves: [elect n3, cut n3, write n3, crash n3, heal all]
+        sentence: n3 was the leader of term 1, and stored `x=1` as entry 1.
+        why: Then n3 crashed. No other node got this entry.
+      - moves: [restart n3, elect n2]
+        sentence: n3 restarts, and n2 wins term 2.
+        why: n3 still has `x=1`.
+    moves: [cut n3, write n2 y=2, heal all, write n2 z=3]
     purposes:
-      elect n1: Next, we elect n1. A new leader first assumes that all logs equal its own log. For n3, that is wrong.
-      heal all: The next step lets n1 reach n3.
-      write n1 z=3: With all rules on, n3 refuses, because its entry 1 is from term 1.
-    predict: "A client will send `z=3` to n1. Then n1 tells n3: “Store `z=3` as entry 2, after entry 1 from term 2.” With all rules on, does n3 accept this message?"
-    answer: n1's message says that entry 1 is from term 2. n3's entry 1 is from term 1, so n3 refuses entry 2. Then n1 sends both entries. n3 can delete `x=1`, because it was never committed.
+      cut n3: The next step cuts off n3, so that n3 misses the next command.
+      write n2 y=2: n2's log is empty, so `y=2` will be its entry 1.
+      heal all: n2 doesn't notice that its message to n3 was lost. The next step lets n2 reach n3.
+      write n2 z=3: With all rules on, n3 refuses, because its entry 1 is from term 1.
+    predict: "A client will send `z=3` to n2. Then n2 tells n3: “Store `z=3` as entry 2, after entry 1 from term 2.” With all rules on, does n3 accept this message?"
+    answer: n2's message says that entry 1 is from term 2. n3's entry 1 is from term 1, so n3 refuses entry 2. Then n2 sends both entries. n3 can delete `x=1`, because it was never committed.
     finds: append-without-comparing
     symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. In your own experiment, give two nodes different first entries. Then elect one of them.
     harm: "These logs give different data: only n3 sets `x`, and n3 misses the committed `y=2`."
-    hint: Compare entry 1 on n3 and on n1. Should n3 accept entry 2?
+    hint: Compare entry 1 on n3 and on n2. Should n3 accept entry 2?

@@ -79,19 +79,19 @@ SETTINGS: Final = {
     "no-pre-vote": Setting(
         replace(_LED, parameters=Parameters(pre_vote=True)),
         tuple(SetLink(one, other, cut=True) for one, other in permutations(_THREE, 2)),
-        (tr("These runs use the setting `pre-vote: true`."),),
+        (tr("raftlab compares each run with a correct cluster that has `pre-vote: true`."),),
         mistake=("elect.start", tr("It should use PreVote first.")),
     ),
     "no-check-quorum": Setting(
         replace(_LED, nodes=_FOUR, parameters=Parameters(pre_vote=True, check_quorum=True)),
         _cuts(_FOUR),
-        (tr("These runs use 4 nodes, `pre-vote: true` and `check-quorum: true`."),),
+        (tr("raftlab compares each run with a correct cluster that has `pre-vote: true` and `check-quorum: true`."),),
         mistake=("entry.wait", tr("It should have stepped down.")),
     ),
     "listen-to-anybody": Setting(
         replace(_LED, nodes=_FOUR, parameters=Parameters(vote_heeds_leader=True)),
         (*_CRASHES, *(ChangeMembers(voters) for voters in combinations(_FOUR, 3))),
-        (tr("These runs use 4 nodes and the setting `vote-heeds-leader: true`."),),
+        (tr("raftlab compares each run with a correct cluster that has `vote-heeds-leader: true`."),),
         mistake=("down.term", tr("It should ignore this vote request.")),
     ),
     "learner-refuses-vote": Setting(
@@ -132,12 +132,6 @@ SETTINGS: Final = {
     ),
 }
 """This table has the setup for each broken rule that depends on timing."""
-_IGNORED: Final = {
-    "no-pre-vote": "pre_vote",
-    "no-check-quorum": "check_quorum",
-    "listen-to-anybody": "vote_heeds_leader",
-}
-"""Each of these variants makes the nodes ignore one field of `Parameters`."""
 
 
 class RandomRuns:
@@ -168,7 +162,7 @@ class RandomRuns:
             sentences = [
                 tr("No random run has broken {name} so far.", name=shown(name)),
                 tr("This is not a proof: perhaps another run breaks this guarantee."),
-                *self._about_settings(),
+                *self.setting.about,
             ]
             return Result(False, False, None, None, self.progress(), limits, tuple(sentences))
         timeline, _ = self.play(found)
@@ -183,7 +177,7 @@ class RandomRuns:
         if len(self.off) > 1:  # The story explains a single variant itself.
             for variant in [it for rule in RULES for it in rule.variants if it.id in self.off]:
                 sentences.append(tr("`{variant}` means: {sentence}", variant=variant.id, sentence=variant.sentence))
-        sentences += self._about_settings()
+        sentences += self.setting.about
         sentences.append(
             tr(
                 "This problem depends on time, so raftlab tried random runs instead of all runs. Perhaps a "
@@ -191,14 +185,6 @@ class RandomRuns:
             )
         )
         return Result(True, False, name, timeline, self.progress(), limits, tuple(sentences))
-
-    def _about_settings(self) -> Iterator[str]:
-        """Yield sentences that name the settings of these runs, and each setting that a broken rule cancels."""
-        yield from self.setting.about
-        for variant, field in _IGNORED.items():
-            if variant in self.off and getattr(self.setting.scenario.parameters, field):
-                text = tr("But `--off {variant}` makes the nodes ignore the setting `{setting}`.")
-                yield text.format(variant=variant, setting=field.replace("_", "-"))
 
     def play(self, scenario: Scenario) -> tuple[Timeline, str]:
         """Return the trace of a scenario, and a text that says how it breaks the guarantee (or "")."""

@@ -444,6 +444,9 @@ class Painting:
         (x1, out1), (x2, out2) = self._door(self.rows[one]), self._door(self.rows[other])
         y1, y2 = self.y[one], self.y[other]
         bend = abs(x2 - x1) / 2 if out1 != out2 else min(abs(y2 - y1) * 0.6, x1 if out1 < 0 else 160)
+        for row in self.picture.rows:  # A curve that touches a leader would look like the leader's own link.
+            if out1 == out2 < 0 and row.role != "follower" and min(y1, y2) < self.y[row.name] < max(y1, y2):
+                bend = min(bend, (x1 - self._door(row)[0]) / 2)
         way = (x1, y1, x1 + out1 * bend, y1, x2 + out2 * bend, y2, x2, y2)
         return Path(f"broken {one} {other}", 1, _points(way), self.theme.bad, 5, DASHED)
 

@@ -125,7 +125,8 @@ class RoomScreen(Acting):
             return
         self._save_game()
         panel, (width, height) = self.room.panel(), self.size
-        panel = replace(panel, note=self._refusal or panel.note)
+        if self._refusal:  # A small terminal has no room for the refusal, the question and the result together.
+            panel = replace(panel, note=self._refusal, text="" if panel.look in ("good", "bad") else panel.text)
         is_wide = width >= _WIDE
         if is_wide and not (panel.player or panel.options or panel.page):  # The right side would be empty.
             panel = replace(panel, text="", news="", page=paragraphs(panel.text, panel.news))
@@ -224,10 +225,11 @@ class RoomScreen(Acting):
             self.action_press("enter")
 
     def action_enter(self) -> None:
-        """Handle `enter`. Ignore it if the result of a run has only just appeared."""
-        is_too_early = self.room.panel().look in ("good", "bad") and monotonic() < self._enter_from_s
-        self._enter_from_s = monotonic() + READING_S
-        if not is_too_early:
+        """Handle `enter`. If the result of a run has only just appeared, ask the user to read it first."""
+        if self.room.panel().look in ("good", "bad") and monotonic() < self._enter_from_s:
+            self.refused(tr("Read the result first. Then press `enter` again."))
+        else:
+            self._enter_from_s = monotonic() + READING_S
             self.action_press("enter")
 
     def action_press(self, key: str) -> None:

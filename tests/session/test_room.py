@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
+from itertools import pairwise
 
 import pytest
 from msgspec.structs import replace
 
-from raftlab.core.commands import Heal, Partition, Propose, Read, Restart, SetTimer
+from raftlab.core.commands import Heal, Partition, Propose, Read, SetTimer
 from raftlab.core.errors import CommandError, RaftlabError
 from raftlab.explore import AllRuns, default_limits, explore
 from raftlab.scene.colours import DARK
@@ -109,7 +110,7 @@ def test_the_experiments_show_the_secret_but_never_name_it(secret: str) -> None:
         if experiment is own:
             assert room.game.run.broken == content().rules[secret].protects
         elif room.game.run.broken:  # the answer to this wrong guess says that it can't explain `own`
-            assert not SecretRun(experiment.finds, [command for _, command in moves_of(own)]).broken
+            assert not SecretRun(experiment.finds, [command for _, command in moves_of(own)], own).broken
         else:
             assert experiment.answer in room.panel().news
         press(room, "escape")
@@ -136,7 +137,7 @@ def test_an_own_action_leaves_the_experiment_and_undo_returns_to_it() -> None:
     room.game.give(Propose("x=1", "n2"))
     assert "n2 is not the leader" in room.game.run.player.scene().sentence
     assert room.panel().title == "Your own experiment"
-    assert 'differ from experiment 2. To go back, use "Undo step"' in room.panel().text
+    assert 'differ from experiment 2. To go back, use "Undo my action"' in room.panel().text
     press(room, "u")
     assert room.panel().title == "Experiment 2: Two candidates"
 
@@ -189,20 +190,19 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
 @pytest.mark.parametrize(
     ("secret", "key", "guess", "answer"),
     [
-        ("lead-on-in-higher-term", "6", "append-without-comparing", "Experiment 6 went wrong because of another rule"),
-        ("append-without-comparing", "6", "lead-on-in-higher-term", "To see how it works, try experiment 5."),
+        ("append-without-comparing", "6", "lead-on-in-higher-term", "No leader sees a higher term"),
         (
             "vote-twice",
             "2",
             "forget-vote-at-restart",
-            "can't explain why experiment 2 went wrong. In this experiment, no node has restarted",
+            "can't explain why experiment 2 went wrong. In this experiment, no node votes for another node and then",
         ),
         ("vote-twice", "2", "read-at-once", "No client reads"),
         ("read-at-once", "4", "vote-twice", "each term has only one candidate"),
         ("read-at-once", "4", "lead-on-in-higher-term", "No leader sees a higher term"),
         ("read-at-once", "4", "vote-without-comparing", "no node votes for a candidate whose log is behind"),
         ("read-at-once", "4", "append-without-comparing", "no follower stores an entry after a wrong"),
-        ("append-without-comparing", "6", "forget-vote-at-restart", "no node has restarted"),
+        ("append-without-comparing", "6", "forget-vote-at-restart", "and then restarts"),
         ("vote-twice", "4", "read-at-once", "Experiment 4 tests this rule, and it went well. So this rule is on."),
         ("forget-vote-at-restart", "2", "vote-twice", "**Not yet.** Experiment 2 tests this rule, and it went well"),
         (
@@ -233,20 +233,23 @@ def test_the_reason_against_a_guess_is_true_in_each_experiment_that_goes_wrong(s
         timeline = run.player.show.timeline
         states = [timeline.state(at).nodes.values() for at in range(len(timeline))]
         candidates = {(it.current_term, it.name) for nodes in states for it in nodes if it.role.value == "candidate"}
-        leaders = {(it.current_term, it.name) for nodes in states for it in nodes if it.role.value == "leader"}
-        voters = {it.name: it for it in states[-1]}
+        changes = [it for before, after in pairwise(states) for it in zip(before, after, strict=True)]
         facts = {
-            "no node has restarted": not any(isinstance(it, Restart) for it in run.commands),
+            "and then restarts": all(
+                it.voted_for in (None, it.name) for nodes in states for it in nodes if it.status.value == "crashed"
+            ),
             "No client reads": not any(isinstance(it, Read) for it in run.commands),
             "only one candidate": len(dict(candidates)) == len(candidates),
-            "No leader sees": all(voters[name].current_term == term for term, name in leaders),
+            "No leader sees": all(
+                old.current_term == new.current_term for old, new in changes if old.role.value == "leader"
+            ),
             # With these two rules on, the sentence is true in every run.
             "whose log is behind": secret != "vote-without-comparing",
             "after a wrong": secret != "append-without-comparing",
         }
         press(room, "n")
         for place, guess in enumerate(suspects(), 1):
-            if run.broken and not SecretRun(guess, [it for _, it in moves_of(experiment)]).broken:
+            if run.broken and not SecretRun(guess, [it for _, it in moves_of(experiment)], experiment).broken:
                 press(room, str(place))
                 assert [fact for words, fact in facts.items() if words in room.panel().news] == [True]
 
@@ -469,10 +472,15 @@ def test_the_game_tells_that_a_follower_asks_the_leader_before_a_read() -> None:
     assert "n1 stores an empty entry 1." in story
 
 
+def run_after(secret: str, moves: str, only: str = "") -> SecretRun:
+    """Return the game's run after moves such as "elect n1, read n2"."""
+    return SecretRun(
+        secret, [MOVES[word][1](node, "x=1") for word, node in map(str.split, moves.split(", "))], only=only
+    )
+
+
 def captions_after(secret: str, moves: str, only: str = "") -> list[str]:
-    """Return the game's captions after moves such as "elect n1, read n2"."""
-    commands = [MOVES[word][1](node, "x=1") for word, node in map(str.split, moves.split(", "))]
-    return [f"{it.sentence} {it.reason}".strip() for it in SecretRun(secret, commands, only=only).player.show.beats]
+    return [f"{it.sentence} {it.reason}".strip() for it in run_after(secret, moves, only).player.show.beats]
 
 
 @pytest.mark.parametrize("secret", ["vote-twice", "read-at-once"])
@@ -624,7 +632,7 @@ async def test_a_win_without_a_bad_run_names_the_experiment_in_the_picture() -> 
     async with showing(lambda: RoomScreen(game_with("append-without-comparing")), SMALL) as (app, pilot):
         await pilot.press("n", "5")
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("experiment 6", "n3 leads term 1", "L Leave the game"))
+        assert all(it in words_on(app) for it in ("experiment 6", "n3 was the leader of term 1", "L Leave the game"))
 
 
 def test_the_game_offers_to_go_back_only_where_the_key_works() -> None:
@@ -675,9 +683,9 @@ def test_the_end_of_a_found_run_names_the_harm() -> None:
     assert content().harms["Election Safety"] in room.panel().harm
 
 
-@pytest.mark.parametrize(("key", "name"), [("5", "n1"), ("6", "n2")])
-def test_a_leader_gets_a_higher_term_in_the_picture_whose_caption_says_so(key: str, name: str) -> None:
-    show = after_experiment("lead-on-in-higher-term", key).game.run.player.show
+@pytest.mark.parametrize("moves", ["elect n1, cut n1, elect n2, heal all, write n2", "elect n1, elect n2"])
+def test_a_leader_gets_a_higher_term_in_the_picture_whose_caption_says_so(moves: str) -> None:
+    show, name = run_after("lead-on-in-higher-term", moves).player.show, "n1"
     last = show.timeline.state(show.beats[-1].position).nodes[name].current_term
 
     beat = next(it for it in show.beats if show.timeline.state(it.position).nodes[name].current_term == last)
@@ -731,23 +739,28 @@ def test_experiment_6_begins_with_a_picture_for_each_term(secret: str) -> None:
     press(room, "6")
 
     player = room.game.run.player
-    leaders = [player.show.timeline.state(it.position).leader() for it in player.show.beats]
+    first, second = (player.show.timeline.state(it.position) for it in player.show.beats)
     assert (player.beat, player.show.terms) == (0, (1, 2))
-    assert [it.name for it in leaders if it] == ["n3", "n2"]
-    assert [it.commit_index for it in leaders[:2] if it] == [0, 1]
-    assert room.game.cluster().nodes["n3"].log.entry(1).term == 1
-    assert room.game.cluster().is_cut("n1", "n3")
-    assert [it.log.entry(1).text for it in room.game.cluster().nodes.values()] == ["y=2", "y=2", "x=1"]
-    assert "Undo step" not in [it.label for it in room.panel().buttons]
+    assert first.nodes["n3"].status.value == "crashed"
+    assert [(it.name, it.current_term) for it in second.leaders()] == [("n2", 2)]
+    assert [it.log.last_term for it in second.nodes.values()] == [0, 0, 1]
+
+
+@pytest.mark.parametrize("secret", suspects())
+def test_experiment_6_needs_two_elections_and_shows_only_its_own_mistake(secret: str) -> None:
+    run = after_experiment(secret, "6").game.run
+
+    assert sum(isinstance(it, SetTimer) for it in run.commands) == 2
+    assert run.broken == ("Log Matching" if secret == "append-without-comparing" else "")
 
 
 def test_experiment_6_names_the_different_entry_and_commits_only_the_new_entry() -> None:
     beats = after_experiment("vote-twice", "6").game.run.player.show.beats
 
-    assert len(beats) == 9
-    assert beats[6].sentence == "n3 refuses n1's message: their logs differ at entry 1."
-    assert beats[6].reason == "n3 steps down. n1's entry 1 is from term 2, but n3's is from term 1."
-    assert beats[7].sentence == "n1 commits `z=3`."
+    assert len(beats) == 10
+    assert beats[7].sentence == "n3 refuses n2's message: their logs differ at entry 1."
+    assert beats[7].reason == "n2's entry 1 is from term 2, but n3's is from term 1."
+    assert beats[8].sentence == "n2 commits `z=3`."
 
 
 def test_the_result_says_why_only_one_node_has_the_command() -> None:
@@ -977,11 +990,6 @@ def test_the_list_for_a_guess_names_the_experiments_that_went_well() -> None:
     assert "Experiment 4 went well." in room.panel().text
 
 
-def test_an_experiment_that_another_problem_stops_says_that_its_question_has_no_answer() -> None:
-    assert "before it can answer" in after_experiment("lead-on-in-higher-term", "6").panel().news
-    assert "before it can answer" not in after_experiment("append-without-comparing", "6").panel().news
-
-
 def test_the_game_says_why_nodes_refuse_a_candidate_from_an_older_term() -> None:
     captions = captions_after("vote-twice", "cut n3, elect n1, elect n2, heal all, elect n3")
     assert "n1 and n2 refuse to vote for n3: n3 has a lower term." in captions[-2]
@@ -1108,12 +1116,12 @@ def test_a_saving_that_leaves_out_an_entry_says_why() -> None:
     assert "began to save before it got" in " ".join(story_of(at_the_end("acknowledge-before-fsync", "1")))
 
 
-@pytest.mark.parametrize(("secret", "keys"), [("read-at-once", "u"), ("vote-twice", "n 1 enter")])
+@pytest.mark.parametrize(("secret", "keys"), [("read-at-once", "escape 2"), ("vote-twice", "n 1 enter")])
 def test_the_verdict_waits_until_the_messages_have_arrived(secret: str, keys: str) -> None:
     room = after_experiment(secret, "2")
     press(room, *keys.split())
     while "refuses" not in room.game.run.player.show.beats[room.game.run.player.beat].reason:
-        press(room, "enter")
+        go_on(room)
     assert not room.panel().news
     assert not room.game.run.player.scene().reason
 
@@ -1126,7 +1134,7 @@ def test_the_verdict_waits_until_the_messages_have_arrived(secret: str, keys: st
 async def test_the_terminal_shows_the_verdict_without_a_key_when_the_picture_stops() -> None:
     room = after_experiment("read-at-once", "2")
     async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
-        await pilot.press("u", "enter")
+        await pilot.press("left", "enter")
         assert isinstance(app.screen, RoomScreen)
         app.screen._tick(10_000)
         await pilot.pause()
@@ -1196,7 +1204,6 @@ def test_experiment_6_says_how_the_data_differs() -> None:
 
     assert logs == [["y=2", "z=3"], ["y=2", "z=3"], ["x=1", "z=3"]]
     assert "`y=2`" in room.panel().news
-    assert "`y=2`" not in after_experiment("lead-on-in-higher-term", "6").panel().news
 
 
 def test_the_game_has_no_pale_nodes() -> None:
@@ -1210,7 +1217,7 @@ def test_the_game_has_no_pale_nodes() -> None:
 @pytest.mark.parametrize("key", "123")
 def test_the_headline_tells_a_lost_election_after_the_messages_have_arrived(key: str) -> None:
     room = after_experiment("read-at-once", key)
-    press(room, "u", "enter")
+    press(room, "left", "enter")
     player = room.game.run.player
     assert "win" not in player.scene().sentence
 
@@ -1264,9 +1271,9 @@ async def test_a_small_terminal_needs_no_scrolling_after_a_win(secret: str) -> N
 
 
 def test_a_problem_in_another_experiment_counts_as_evidence() -> None:
-    room = after_experiment("lead-on-in-higher-term", "6")
+    room = after_experiment("vote-twice", "3")
 
-    room.game._guess("lead-on-in-higher-term")
+    room.game._guess("vote-twice")
 
     assert "Was it a guess?" not in room.panel().text
 
@@ -1310,7 +1317,7 @@ def test_a_winner_can_watch_how_two_leaders_commit_different_commands(secret: st
     assert room.game.run.broken == "State Machine Safety"
     assert "has already applied" in story_of(room)[-1]
     assert story_of(room)[-1].startswith(content().symptoms["State Machine Safety"])
-    assert "confirms `x=2`, but keeps `x=1`: both are entry 1 of term" in room.game.run.player.show.beats[-3].sentence
+    assert "believes that it already has `x=2`, but it has `x=1`" in room.game.run.player.show.beats[-3].sentence
     assert last_picture(room).marked == ("x=1", "x=2")
 
 
@@ -1433,7 +1440,7 @@ def test_the_picture_of_a_pre_vote_round_shows_no_election() -> None:
 def test_the_headline_of_experiment_6_tells_the_mistake() -> None:
     beats = after_experiment("append-without-comparing", "6").game.run.player.show.beats
 
-    assert beats[-2].sentence == "n3 accepts n1's message, although their logs differ at entry 1."
+    assert beats[-2].sentence == "n3 accepts n2's message, although their logs differ at entry 1."
 
 
 def test_the_game_on_the_site_offers_no_local_read() -> None:
@@ -1525,6 +1532,43 @@ def test_the_reason_after_a_repair_needs_only_one_line_of_a_small_terminal() -> 
 
 
 def test_the_caption_for_a_leader_without_votes_names_the_symptom() -> None:
-    run = SecretRun("lead-on-in-higher-term", [it for _, it in moves_of(content().experiments[5])])
+    run = run_after("lead-on-in-higher-term", "elect n1, elect n2")
 
     assert run.player.show.beats[-1].sentence == "A node leads a term that it hasn't won."
+
+
+@pytest.mark.parametrize("secret", suspects())
+def test_the_game_says_what_went_wrong_without_the_name_of_a_guarantee(secret: str) -> None:
+    room = after_experiment(secret, str([it.finds for it in content().experiments].index(secret) + 1))
+
+    assert room.game.run.broken not in " ".join([*story_of(room), room.panel().news])
+
+
+def test_a_prepared_experiment_has_only_one_button_that_goes_back() -> None:
+    labels = [it.label for it in after_experiment("vote-twice", "2").panel().buttons]
+
+    assert "Previous picture" in labels
+    assert not [it for it in labels if "Undo" in it]
+
+
+def test_the_game_mentions_a_waiting_read_until_it_ends() -> None:
+    moves = "elect n1, write n1, cut n1, read n2, heal all, write n1"
+
+    assert captions_after("vote-twice", moves)[-1] == "A client still waits for n2 to answer its read."
+    assert "still waits" not in captions_after("vote-twice", f"{moves}, elect n3")[-1]
+
+
+def test_the_partition_of_2020_shows_the_broken_link_between_the_followers() -> None:
+    player = at_the_end("partition-2020", "1").panel().player
+    assert player is not None
+
+    assert player.show.beats[2].sentence == "n2 can't reach n3 any more."
+    assert [player.show.act(it).end.broken for it in (1, 2)] == [(), (("n2", "n3"),)]
+
+
+def test_the_room_says_that_a_variant_also_changes_the_leader() -> None:
+    room = at_the_end("commit-past-message", "1")
+    while "heartbeat tells" not in (player := room.panel().player).show.beats[player.beat].sentence:
+        press(room, "left")
+
+    assert "also lets the leader send a heartbeat" in room.panel().note

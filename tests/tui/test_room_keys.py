@@ -83,9 +83,11 @@ async def test_quick_presses_of_enter_stop_at_the_result_of_an_experiment(monkey
     room.game = Game(["read-at-once"])
     async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
         await pilot.press("3", "enter", "enter", "enter", "1", *["enter"] * 3)
-        assert "Nothing went wrong" in words_on(app)
+        assert all(it in words_on(app) for it in ("Nothing went wrong", "Read the result first", "esc Experiments"))
 
-        now_s = 5.0
+        now_s = 0.9
+        await pilot.press("enter")
+        now_s = 1.1
         await pilot.press("enter")
         assert room.panel().id == "experiments"
 

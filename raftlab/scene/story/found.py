@@ -228,7 +228,15 @@ def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[t
 
 def step_beats(timeline: Timeline, start: int, stop: int) -> list[Beat]:
     """Return beats for the game. They only say what the nodes do, and name no broken rule."""
-    return _told(_steps(timeline, start, stop), _GAME)
+    steps = _steps(timeline, start, stop)
+    refusals = [it for it in steps if it.all(e.AppendRefused)]
+    # With pipelining, a heartbeat can follow a refused message. The node refuses it, too, but that is no news.
+    repeated = [it for earlier, it in pairwise(refusals) if it.name == earlier.name and _gets_heartbeat(it)]
+    return _told([it for it in steps if it not in repeated], _GAME)
+
+
+def _gets_heartbeat(step: NodeStep) -> bool:
+    return any(it.message and is_heartbeat(it.message) for it in step.all(e.MessageReceived))
 
 
 def _steps(timeline: Timeline, first: int, stop: int) -> list[NodeStep]:
@@ -336,10 +344,10 @@ def _unnoticed_conflict(step: NodeStep, message: m.Message | None) -> tuple[str,
     sent = message.entries[-1]
     if (own := step.after.log.entry(sent.index)) is None or own == sent or own.term != sent.term:
         return None
-    sentence = tr("{name} confirms {what}, but keeps {own}: both are entry {index} of term {term}.")
-    why = tr("Raft compares only index and term. With all rules on, that is enough.")
+    sentence = tr("{name} believes that it already has {what}, but it has {own}.")
+    why = tr("Both entries have index {index} and term {term}. Raft compares only these two numbers.")
     values = {"name": step.name, "what": _content(sent), "own": _content(own), "index": sent.index, "term": sent.term}
-    return sentence.format(**values), why
+    return sentence.format(**values), why.format(**values)
 
 
 def _old_leader(node: Node, leaders: Iterable[Node]) -> Iterator[str]:
@@ -741,7 +749,7 @@ def _results(step: NodeStep) -> Iterator[Beat]:
         for index in empty:
             sentence = tr("{name} stores an empty entry {index}.", name=name, index=index)
             why = tr("It needs an entry of its own term to finish an older membership change.")
-            yield step.beat(sentence, *([why] if new.config_index else []), kind="found.still")
+            yield step.beat(sentence, why, kind="found.still")
     yield from _commits_and_lists(step)
     if any(it.rule == "leave_cluster" for it in step.all(e.BecameFollower)):
         yield step.beat(tr("{node} steps down. It isn't a voter any more.", node=name), kind="found.still")

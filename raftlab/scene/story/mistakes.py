@@ -36,6 +36,8 @@ def add_timing_mistake(beats: list[Beat], variant: str) -> None:
         mistake = _beat(beat, name, _corrected(name, correction), variant)
         for it in beats:
             it.reason = "" if it.reason == mistake.reason else it.reason
+        if kind == "down.term":  # The usual reason says that the leader must step down. But here that is the mistake.
+            beat.reason = ""
         beats.insert(beats.index(beat) + 1, mistake)
 
 

@@ -72,6 +72,7 @@ class Experiment(Struct, frozen=True, eq=False):
     If a node restarts in the experiment, `compare_with` can number the same experiment without the restart.
     If the broken guarantee hasn't harmed the data yet, the moves in `damage` show this harm.
     The game does the moves of the `preparation` before the player begins.
+    With `has_pipelining`, a leader sends the next entry without the earlier entries that a follower hasn't confirmed.
     """
 
     title: str
@@ -88,6 +89,7 @@ class Experiment(Struct, frozen=True, eq=False):
     damage: tuple[str, ...] = ()
     predict: str = ""
     is_yes: bool = False
+    has_pipelining: bool = False
     purposes: dict[str, str] = {}
 
     @property

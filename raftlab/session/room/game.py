@@ -12,11 +12,11 @@ from raftlab.core.commands import AnyCommand, Crash, Heal, Partition, Propose, R
 from raftlab.core.errors import CommandError
 from raftlab.core.model import Cluster
 from raftlab.explore import GUARANTEES
-from raftlab.language import listed, sentences, shown, tr, tr_count
+from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.session.player import Player
 from raftlab.session.room.content import Experiment, content
 from raftlab.session.room.panel import Button, Panel, has_ended, is_last, paragraphs, start_at_difference, step_on
-from raftlab.session.room.secret_run import NODES, NOT_ELECTED, NOT_ELECTED_SYMPTOM, SecretRun
+from raftlab.session.room.secret_run import NODES, SecretRun, symptom_of
 
 ALLOWED: Final = ("timer", "propose", "read", "partition", "heal", "crash", "restart")
 """The player can give only these kinds of commands."""
@@ -31,7 +31,7 @@ MOVES: Final[dict[str, tuple[str, Callable[[str, str], AnyCommand]]]] = {
 }
 _HARMLESS: Final = {
     "vote-twice": tr("In this experiment, each term has only one candidate."),
-    "forget-vote-at-restart": tr("In this experiment, no node has restarted, so none forgot a vote."),
+    "forget-vote-at-restart": tr("In this experiment, no node votes for another node and then restarts."),
     "lead-on-in-higher-term": tr("No leader sees a higher term in this experiment."),
     "vote-without-comparing": tr("In this experiment, no node votes for a candidate whose log is behind."),
     "append-without-comparing": tr("In this experiment, no follower stores an entry after a wrong entry."),
@@ -128,7 +128,7 @@ class Game:
     def give(self, command: AnyCommand) -> None:
         """Run a command. If it isn't possible, raise CommandError and leave the run as it was."""
         if self.run.broken:
-            raise CommandError(tr("This run has already gone wrong. Undo your last action, or try another experiment."))
+            raise CommandError(tr("This run has already gone wrong. Try another experiment."))
         timeline = self.run.player.lane.timeline
         cluster = timeline.state(len(timeline) - 1)
         if isinstance(command, Heal) and not any(cluster.is_cut(one, other) for one in NODES for other in NODES):
@@ -191,11 +191,13 @@ class Game:
 
     def _is_possible(self, variant: str) -> bool:
         """Return whether `variant` fits the player's guesses, finished experiments and last bad run."""
-        runs = [(_commands(it), seen) for it, seen in self._results.items() if it is not _OWN]
+        runs = [_whole_run(self._secret, it) for it in self._results if it is not _OWN]
         if self._bad_run:
-            runs.append((self._bad_run.commands, self._bad_run.broken))
+            runs.append(self._bad_run)
         try:
-            return variant not in self._wrong and all(SecretRun(variant, it).broken == seen for it, seen in runs)
+            return variant not in self._wrong and all(
+                SecretRun(variant, it.commands, it.experiment).broken == it.broken for it in runs
+            )
         except CommandError:
             return False
 
@@ -221,7 +223,6 @@ class Game:
         experiment = _experiment_for(self._secret)[1]
         commands = _commands(experiment, *experiment.damage)
         self.run = SecretRun(self._secret, commands, experiment, only="State Machine Safety")  # not for people
-        self.run.player.show.beats[-1].sentence = _symptom(self.run.broken)  # No text here explains its name.
         # The shorter run has the same beats, and then one beat that names the broken guarantee.
         self.run.player.go(len(_whole_run(self._secret, experiment).player.show.beats) - 2)
 
@@ -288,7 +289,7 @@ class Game:
         text = experiment.question
         if experiment is not self._experiment:
             text = tr(
-                'Your steps now differ from experiment {number}. To go back, use "Undo step".',
+                'Your steps now differ from experiment {number}. To go back, use "Undo my action".',
                 number=content().experiments.index(self._experiment) + 1,
             )
         panel = Panel("running", _numbered(experiment), text, note=experiment.about, can_act=not self.run.broken)
@@ -302,10 +303,10 @@ class Game:
         buttons = list(panel.buttons)
         if not any("n" in it.key.split() for it in buttons):
             buttons.append(self._guess_button())
-        if len(self.run.commands) > len(self._experiment.prepared_moves):
-            buttons += [self._previous_button(), Button(tr("Undo step"), self._undo, "u")]
-        elif player.beat:
+        if player.beat or len(self.run.commands) > len(self._experiment.prepared_moves):
             buttons.append(self._previous_button())
+        if left is None and self.run.commands:
+            buttons.append(Button(tr("Undo my action"), self._undo, "u"))
         buttons += [self._hint_button(), self._back_button()]
         news = paragraphs(panel.news, self._news)
         return replace(panel, buttons=buttons, news=news, note="" if news else panel.note, player=player)
@@ -333,8 +334,6 @@ class Game:
         stop = tr("The experiment stops at the first problem.")
         if command := self.run.uncopied:
             stop = tr("The experiment stops at the first problem, before another node stores `{text}`.", text=command)
-        if experiment is not _OWN and content().rules[experiment.finds].protects != self.run.broken:
-            stop = tr("We didn't expect this problem here. The experiment stops before it can answer its question.")
         advice = cause or sentences(stop, tr("The previous pictures show how the problem began."))
         if not cause and (number := experiment.compare_with):
             other = content().experiments[number - 1]
@@ -361,7 +360,7 @@ class Game:
             rule = content().rules[name]
             button = partial(Button, rule.title, partial(self._guess, name), str(number), rule.sentence)
             options.append(button(tr("not this rule"), "bad") if name in self._wrong else button())
-        seen = [f"- {_symptom(name)} ({_numbered(it)})" for it, name in self._results.items() if name]
+        seen = [f"- {symptom_of(name)} ({_numbered(it)})" for it, name in self._results.items() if name]
         text = tr("No experiment has gone wrong yet.")
         if seen:
             text = paragraphs(tr("Your experiments have shown:"), "\n".join(seen))
@@ -431,23 +430,10 @@ def _next_button(player: Player) -> Button:
     return Button(tr("Next"), partial(step_on, player), "enter")
 
 
-def _symptom(guarantee: str) -> str:
-    if guarantee == NOT_ELECTED:
-        return NOT_ELECTED_SYMPTOM
-    return content().symptoms.get(guarantee, shown(guarantee))
-
-
 def _explained(guarantee: str, experiment: Experiment) -> str:
-    """Say in plain words what a broken guarantee means, and what harm follows."""
-    if guarantee == NOT_ELECTED:
-        return sentences(f"**{_symptom(guarantee)}**", tr("With all rules on, this never happens."))
-    if guarantee not in content().symptoms:
-        return tr("**{name}** means: {meaning}", name=shown(guarantee), meaning=GUARANTEES[guarantee])
-    breaks = tr("That breaks a guarantee, which is called “{name}”.", name=shown(guarantee))
-    harm = content().harms.get(guarantee, "")
-    if experiment.harm and guarantee == content().rules[experiment.finds].protects:
-        harm = experiment.harm
-    return sentences(f"**{content().symptoms[guarantee]}**", breaks, harm)
+    """Say in plain words what has gone wrong, and what harm follows."""
+    harm = content().harms.get(guarantee) or GUARANTEES.get(guarantee) or tr("With all rules on, this never happens.")
+    return sentences(f"**{symptom_of(guarantee)}**", experiment.harm or harm)
 
 
 def _numbered(experiment: Experiment) -> str:

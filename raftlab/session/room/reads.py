@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 def unanswered_reads(timeline: Timeline, start: int) -> Iterator[tuple[str, ...]]:
-    """Yield a sentence and a reason for each read that gets no value during an action.
+    """Yield a sentence and a reason for each read that gets no value during an action, also for older reads.
 
     If the read still waits, also yield its node. The events of the action go from `start` to the end of the timeline.
     """
@@ -35,6 +35,9 @@ def unanswered_reads(timeline: Timeline, start: int) -> Iterator[tuple[str, ...]
         if isinstance(event, e.ReadStarted) and event.origin is None and event.context in after[name].reads:
             why = _why_waiting(after, name, event.context, events)
             yield tr("{name} can't answer the read yet.", name=name), why, name
+    for name, node in after.items():
+        if any(it.origin is None and context in before[name].reads for context, it in node.reads.items()):
+            yield tr("A client still waits for {name} to answer its read.", name=name), "", name
 
 
 def _why_waiting(nodes: dict[str, Node], name: str, context: str, events: list[e.Event]) -> str:

@@ -22,13 +22,12 @@ from raftlab.scene.story import Beat
 from raftlab.scene.story.found import broken_beat, step_beats
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
-from raftlab.session.room.content import Experiment, Stage
+from raftlab.session.room.content import Experiment, Stage, content
 from raftlab.session.room.reads import unanswered_reads
 
 NODES: Final = ("n1", "n2", "n3")
 NOT_ELECTED: Final = "Election Quorum"  # not for people
 """This invariant is no guarantee of Raft. But a player can see that it breaks, so the game reports it, too."""
-NOT_ELECTED_SYMPTOM: Final = tr("A node leads a term that it hasn't won.")
 MOST_COMMANDS: Final = 40
 _MOST_EVENTS: Final = 10_000
 _TURN_US: Final = 1_000_000
@@ -36,7 +35,8 @@ _NEVER_US: Final = 100 * _TURN_US
 _TIMERS: Final = Parameters(
     heartbeat_interval_us=_NEVER_US, election_timeout_min_us=3 * _NEVER_US, election_timeout_max_us=4 * _NEVER_US
 )
-_CLUSTER: Final = Scenario("game", nodes=NODES, parameters=_TIMERS, link=LinkModel(10_000, 0))
+_PIPELINING: Final = replace(_TIMERS, max_inflight=MOST_COMMANDS)
+_CLUSTER: Final = Scenario("game", nodes=NODES, link=LinkModel(10_000, 0))
 _NO_PREPARATION: Final = Stage(
     tr("No node is the leader yet."),
     tr("A term is the number of an election. All nodes start in term 0."),
@@ -65,8 +65,9 @@ class SecretRun:
                     most_commands=MOST_COMMANDS,
                 )
             )
-        self.commands, self.broken, self.uncopied = commands, "", ""
-        lane = Lane.begin(replace(_CLUSTER, off=(variant,) if variant else ()))
+        self.commands, self.experiment, self.broken, self.uncopied = commands, experiment, "", ""
+        parameters = _PIPELINING if experiment and experiment.has_pipelining else _TIMERS
+        lane = Lane.begin(replace(_CLUSTER, parameters=parameters, off=(variant,) if variant else ()))
         timeline, start, checked = lane.timeline, 0, [only] if only else [*GUARANTEES, NOT_ELECTED]
         beats, numbered = [], enumerate(commands, 1)
         for stage in (experiment and experiment.preparation) or [_NO_PREPARATION]:
@@ -89,8 +90,7 @@ class SecretRun:
                 at, it = broken[0]
                 self.broken, self.uncopied = it.invariant, _uncopied(command, timeline.events(start, stop))
                 beats.append(broken_beat(timeline, at, it))
-                if it.invariant == NOT_ELECTED:  # No text of the game explains this name.
-                    beats[-1].sentence = NOT_ELECTED_SYMPTOM
+                beats[-1].sentence = symptom_of(it.invariant)
                 if it.invariant in ("Log Matching", "State Machine Safety"):  # not for people
                     beats[-1].marked = _commands_at(timeline.state(at), beats[-1].facts["lit"])
                 if it.invariant == "Election Safety":  # not for people
@@ -105,6 +105,13 @@ class SecretRun:
         self.player.go(max(0, sum(it.position < start for it in beats) - 1))
         if start:
             self.player.next()
+
+
+def symptom_of(guarantee: str) -> str:
+    """Say in plain words what has gone wrong. The game doesn't use the names of the guarantees."""
+    if guarantee == NOT_ELECTED:
+        return tr("A node leads a term that it hasn't won.")
+    return content().symptoms.get(guarantee, tr("A guarantee of Raft breaks."))
 
 
 def _give(lane: Lane, command: AnyCommand, at_us: int) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from functools import partial
+from itertools import combinations
 from time import monotonic
 from typing import Final
 
@@ -20,6 +21,7 @@ from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.session.room.content import content, harm_of
 from raftlab.session.room.panel import Button, Panel, is_last, paragraphs, start_at_difference, step_on
+from raftlab.trace import Timeline
 
 SLICE_S: Final = 0.04
 """The search pauses after this many seconds, so that the display can handle keys."""
@@ -66,6 +68,8 @@ class Trial:
         self._broken = self.result.property or ""
         runs = two_runs(self._search, goes_on=bool(self._rule.goes_on))
         bad, good = self._players = [Player(Lane(it), Show(it)) for it in runs]
+        for player in self._players:
+            player.show.add_detail(_with_links_between_followers)
         if self._rule.goes_on:
             won = [beat for beat in bad.show.beats if beat.kind.endswith(".win")][-1]
             won.reason = sentences(won.reason, self._rule.goes_on)
@@ -218,6 +222,17 @@ def _with_lost_entries(earlier: Picture, act: Act, beat: Beat, _: object) -> Act
     committed = ((row.name, it) for row in earlier.rows for it in row.log if it.state == "committed")
     lost = tuple((name, it.crossed_out()) for name, it in committed if (name, it.index, it.term) not in kept)
     return replace(act, start=replace(act.start, deleted=lost), end=replace(act.end, deleted=lost))
+
+
+def _with_links_between_followers(act: Act, _: Beat, timeline: Timeline) -> Act:
+    """Add the broken links between followers. The usual picture has only the links of a leader or candidate."""
+
+    def marked(picture: Picture) -> Picture:
+        is_cut = timeline.state(picture.position).is_cut
+        pairs = combinations([it.name for it in picture.rows if it.role == "follower"], 2)
+        return replace(picture, broken=tuple(it for it in pairs if is_cut(*it) or is_cut(*reversed(it))))
+
+    return replace(act, start=marked(act.start), end=marked(act.end))
 
 
 def _not_tried(search: Exploration) -> str:
