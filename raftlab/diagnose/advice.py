@@ -329,7 +329,12 @@ def nodes_with_data(case: Case, running: list[str]) -> dict[str, Any]:
     if good or any(it in history.files for it in to_start):
         good = sorted({*good, *to_start})  # A node that is down can have the newest data.
     misplaced = sorted(lost.intersection(case.voters) - {case.node})
+    # If somebody only moved a node's data or its database file, this node can run again without a majority.
+    moved = lost.union(it.node for it in history.all("damaged-files") if it.values.get("behind"))
+    can_recover = len(case.voters) != 1 and (not case.voters or is_majority((*good, *to_start, *moved), case.voters))
     return {
+        "can_recover": can_recover,
+        "cannot_recover": not can_recover,
         "to_start": to_start if is_majority((*good, *to_start, *misplaced), case.voters) else [],
         "voters_unknown": not case.voters,
         "survivor": good if len(good) == 1 else [],

@@ -177,12 +177,12 @@ def diagnose(
         facts = writer.time_without_leader(findings), writer.side_facts(findings)
         remarks = group, *facts, writer.remarks(), writer.owners(), writer.zone(findings)
         cut = tr("The files are incomplete or damaged.") if timeline.cut_short else ""
-        ending = writer.last_state(findings)
+        state, writes = writer.last_state(findings)
         endangers_data = writer.ending["is_split"] or writer.lacks_old_data() or writer.lacks_old_majority(findings)
-        can_test = history.is_etcd and ending.endswith(_WRITES_UNKNOWN) and not endangers_data
+        can_test = history.is_etcd and writes == _WRITES_UNKNOWN and not endangers_data
         return Diagnosis(
             False, findings[0].headline, findings, sentences(*remarks, cut), writer.surely_missing(),
-            ending=ending, cannot_write=writer.ending["too_few"] or writer.has_alarm(),
+            ending=sentences(state, writes), cannot_write=writer.ending["too_few"] or writer.has_alarm(),
             endangers_data=endangers_data, write_test=_WRITE_TEST if can_test else "",
         )  # fmt: skip
     found = writer.without_findings()
@@ -257,12 +257,13 @@ def _repeats_start(step: Step, changes: list[Change], kept: list[Step]) -> bool:
     )
 
 
-def _leaderless_us(case: Case, values: dict[str, Any]) -> tuple[int, ...]:
-    """Return the lengths of time without a leader that the effect of this case names."""
+def _named_in_effect(case: Case, values: dict[str, Any]) -> tuple[tuple[str, ...], tuple[int, ...]]:
+    """Return the times that the effect of this case names, and its lengths of time without a leader."""
     keys = shown_keys(kinds()[case.kind].effect, values) | shown_keys(_ALONE, values)
     if case.kind in _OTHER_LENGTH:
         keys.discard("length")
-    return tuple(values[f"{key}_us"] for key in _LEADERLESS if key in keys)
+    times = sorted(values[key] for key in keys if key.rpartition(".")[2] in ("time", "end"))
+    return tuple(times), tuple(values[f"{key}_us"] for key in _LEADERLESS if key in keys)
 
 
 def _earlier_restarts(cases: list[Case]) -> str:
@@ -311,7 +312,7 @@ class _Writer:
             first, headline=fill(kinds()[first.kind].together, values), effect=effect,
             nodes=tuple(nodes), from_us=min(it.from_us for it in found), to_us=max(it.to_us for it in found),
             steps=tuple(steps[:MOST_STEPS]), main=steps[0].event, last_when=steps[-1].when,
-            do_first=for_all_nodes(first, nodes, groups[0][-1].node), leaderless_us=(),
+            do_first=for_all_nodes(first, nodes, groups[0][-1].node), named_times=(), leaderless_us=(),
         )  # fmt: skip
 
     def finding(self, cases: list[Case]) -> Finding:
@@ -342,13 +343,14 @@ class _Writer:
         effect = sentences(effect, fill(tr("A majority is {needed} of the {size} voters."), values))
         effect = sentences(effect, fill(_ALONE, values))
         effect = sentences(effect, fill(_QUIET, values))
+        named_times, leaderless_us = _named_in_effect(case, values)
         if len(cases) > 1:
             again = tr("This kind of trouble happened at least {count:,} times.")
             is_late = kind.sign in ("higher-term", "new-leader")
             first_us = min(it.first.at_us if is_late else it.start_us for it in cases)
             first = tr("The first time was at {time}.")
             if case.kind == "leader-lost":  # The trouble began at an unknown time before the election.
-                first = "" if self._time(first_us) in effect else tr("The first such election was at {time}.")
+                first = "" if self._time(first_us) in named_times else tr("The first such election was at {time}.")
             effect = sentences(effect, again.format(count=len(cases)), first.format(time=self._time(first_us)))
         # A restart has not ended the trouble if a later case follows.
         last = case if case in ended else cases[-1]
@@ -357,7 +359,7 @@ class _Writer:
             case.kind, fill(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
             tuple(ranked), next((it.event for it in ranked), case.first.position),
             self.adviser.actions(case, values), can_be_earlier="unseen" in case.values,
-            leaderless_us=_leaderless_us(case, values), last_when=self._last_when(case, values, ranked),
+            named_times=named_times, leaderless_us=leaderless_us, last_when=self._last_when(case, values, ranked),
         )  # fmt: skip
 
     def _last_when(self, case: Case, values: dict[str, Any], steps: list[Step]) -> str:
@@ -494,7 +496,7 @@ class _Writer:
         history = self.history
         leader = None if self.ending["no_leader"] else history.last("new-leader")
         searches = history.all("search", start_us=leader.at_us) if leader else []
-        healthy = None
+        healthy, transfers = None, self._transfers()
         if not leader or any("back" not in it.marks and not history.first("removed", it.node) for it in searches):
             said = [tr("raftlab can't tell whether the cluster is healthy: it found no leader at the end.")]
             if error := history.last("error"):
@@ -513,13 +515,14 @@ class _Writer:
         else:
             healthy = None if self.missing or (len(history.files) == 1 and not history.voters()) else True
             sure = tr("Nothing went wrong.") if history.simulated else _NO_TROUBLE
+            sure = tr("Apart from that, raftlab found no trouble in these files.") if transfers else sure
             unsure = tr("raftlab found no trouble, but it doesn't know the state of every node.")
             said = [sure if healthy else unsure]
             is_lost = any(it.peer == leader.node for it in history.all("connection-broke", start_us=leader.at_us))
             leads = tr("{node} leads term {term}."), tr("{node} leads.")
             words = LAST_LEADER if is_lost or history.shutdown or leader.node not in history.files else leads
             said.append(fill(words, {**leader.values, "node": leader.node, "leader": leader.node, "enough": True}))
-        said.append(self._transfers())
+        said.insert(0 if healthy else len(said), transfers)
         removed = sorted({it.node for it in history.all("removed") + history.all("removed-still-running")})
         said.append(fill(tr("Somebody removed {nodes}."), {"nodes": removed}))
         restarted = sorted({it.node for it in history.all("started") if it.values.get("term")})
@@ -563,10 +566,10 @@ class _Writer:
         ended = ("back" in it.marks or it.kind == "paused" or self.outcomes[it].works_again for it in rest)
         return self.ending["all_follow"] and not can_last and all(ended)
 
-    def last_state(self, findings: Sequence[Finding]) -> str:
-        """Return sentences about the end of the files: the leader, the nodes that are down, and whether writes work."""
+    def last_state(self, findings: Sequence[Finding]) -> tuple[str, str]:
+        """Return two texts about the end of the files: which nodes lead or are down, and whether writes work."""
         if self.history.simulated or findings[0].kind == "many-groups":  # Many groups have no single leader.
-            return ""
+            return "", ""
         ending, writes = self.ending, ""
         if ending["enough"] and any(it.kind in _FORCED_OUT for it in findings):
             ending = ending | {"down": sorted({*ending["down"], *stopped_by_removal(self.history)})}
@@ -581,11 +584,11 @@ class _Writer:
         elif ending["enough"] and not ending["shutdown"] and any(ending[it] for it in ("leader", "down")):
             writes = _WRITES_UNKNOWN
         if ending["has_majority"] and not ending["replaced"]:
-            return sentences(fill(LEADS, ending), *(fill(it, ending) for it in OUTSIDE), writes)
+            return sentences(fill(LEADS, ending), *(fill(it, ending) for it in OUTSIDE)), writes
         # Always mention separate clusters, even if the first sentence is about something else.
         state = sentences(*dict.fromkeys((fill(SENTENCES, ending), fill(SPLIT, ending))))
         changes = leader_changes_in_shutdown(self.history)
-        return sentences(state, fill(LAST_LEADER, ending | {"is_first": not state, "changes": changes}), writes)
+        return sentences(state, fill(LAST_LEADER, ending | {"is_first": not state, "changes": changes})), writes
 
     def time_without_leader(self, findings: Sequence[Finding]) -> str:
         """Return when and for how long there was no leader. Only the files of a majority can show this."""
@@ -609,7 +612,7 @@ class _Writer:
         )
         main = findings[0]
         # The ending says that nobody can write, and the effect says since when.
-        is_said = self.ending["too_few"] and main.kind in _ABOUT_NO_LEADER and time in main.effect
+        is_said = self.ending["too_few"] and main.kind in _ABOUT_NO_LEADER and time in main.named_times
         if len(gaps) == 1 and (is_said or length in map(self._span, main.leaderless_us)):
             return ""  # The main finding already says it.
         values = {"count": len(gaps), "length": length, "time": time, "last": last, "end": end}
@@ -643,10 +646,11 @@ class _Writer:
         found = [it for it in changes if is_handover(history, it) and not history.period("down", it.peer, it.at_us)]
         if history.simulated or not found:
             return ""
-        one = tr("The files also show a planned change: at {time}, {old} transferred its leadership to {new}.")
+        one = tr("At {time}, {old} transferred its leadership to {new}.")
         several = tr(
-            "The files also show {count} planned changes of the leader. "
-            "The first was at {time}: {old} transferred its leadership to {new}. The last was at {last}."
+            "The files show {count} leadership transfers. "
+            "The first was at {time}: {old} transferred its leadership to {new}. The last was at {last}. "
+            "If you didn't expect these transfers, find out who or what asked for them."
         )
         values = {"count": len(found), "time": self._time(found[0].at_us), "old": found[0].peer, "new": found[0].node}
         return fill(several if len(found) > 1 else one, values | {"last": self._time(found[-1].at_us)})
@@ -727,7 +731,7 @@ class _Writer:
             values["leads_itself"] = back.peer == case.node
         values["never_a_leader"] = history.never_has_a_leader()
         values.setdefault("group", self.timeline.header.group)
-        values["no_other_way"] = not (too_few and values["several"])
+        values["no_other_way"] = not (too_few and values["can_recover"])
         values["region"] = values["group"] if "raft-rs" in self.timeline.header.source else ""
         values["no_group"] = not values["group"]
         values["sender"] = address = values.get("address", "")

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import re
+from math import inf
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.diagnose.history import EVER, MOMENT
 from raftlab.diagnose.signs import SECOND
+from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
     from raftlab.diagnose.history import History
@@ -47,9 +49,10 @@ class Case:
             self.marks[name] = sign
         return sign is not None
 
-    def is_majority(self, count: int) -> bool:
-        """Return whether `count` nodes are a majority. Return False if the voters are unknown."""
-        return bool(self.voters) and 2 * count > len(self.voters)
+    @property
+    def majority(self) -> float:
+        """Return how many nodes a majority needs. If the voters are unknown, no number is enough."""
+        return majority(len(self.voters)) if self.voters else inf
 
     def mark_new_leader(self, old: str) -> None:
         """If another node replaced the leader `old` during this case, add the events of this change to `marks`."""

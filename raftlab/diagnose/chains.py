@@ -123,7 +123,7 @@ def _add_to_stalls(search: Case, stalls: list[Case]) -> bool:
         return False
     causes = [it for it in stalls if it.node != search.node and _covers(it, search)]
     stalled = {node for it in causes for node in (it.node, *it.values.get("quiet", ()))}
-    if search.is_majority(len(set(search.voters) - stalled)):
+    if len(set(search.voters) - stalled) >= search.majority:
         return False
     for cause in causes:
         if search.end_us - search.start_us >= cause.values.get("alone_for_us", 0):

@@ -36,6 +36,8 @@ class Finding(Struct, frozen=True):
     """The effect names these lengths of time without a leader."""
     last_when: str = ""
     """If the headline is about several nodes, this is when the last one gets the trouble, never before `main`."""
+    named_times: tuple[str, ...] = ()
+    """The effect names these times."""
 
     def waits_for(self, main: Finding) -> bool:
         """Return whether the main finding's advice comes first. It doesn't if it sends the user to this finding."""

@@ -24,7 +24,7 @@ from raftlab.core.events import (
 )
 from raftlab.diagnose.changes import added_nodes
 from raftlab.diagnose.finding import Finding, Step
-from raftlab.diagnose.history import LOCK_WARNING, MOMENT, History
+from raftlab.diagnose.history import EVER, LOCK_WARNING, MOMENT, History
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.trace import Timeline
 
@@ -393,7 +393,9 @@ def _stops(history: History, findings: Sequence[Finding], end_us: int) -> Iterat
         yield Period(kind, end.node, end.at_us, to_us)
         # A start can fail before Raft runs. The node stays down, so only its fatal error shows this start.
         marked_us = end.at_us if kind == "crashed" else end.at_us - MOMENT
-        for line in history.all("line", end.node, end.at_us + 1, to_us):
+        if kind == "stopped":  # A stop can get its time from the error of the next start.
+            marked_us = -EVER
+        for line in history.all("line", end.node, end.at_us, to_us):
             if line.values.get("fatal") and line.at_us > marked_us + MOMENT:
                 marked_us = line.at_us
                 yield Period("crashed", end.node, line.at_us, to_us)

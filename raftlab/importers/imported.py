@@ -144,10 +144,9 @@ class TraceBuilder:
         self.turn_to(line.at_us, Origin(report.file, line.line, line.stamp))
         before = len(self.events) or 1  # The event ClusterCreated belongs to no line.
         reason = make_events(line)
-        added = len(self.events) - before
-        if added > 0:
+        report.events += max(0, len(self.events) - before)
+        if self.origin in self.origins[before:]:  # The end of a process can cite an earlier line.
             report.told += 1
-            report.events += added
         else:
             assert reason, f"line {line.line} gave no event, and no reason was given"
             report.skip(reason)

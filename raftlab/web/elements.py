@@ -89,7 +89,8 @@ def highlighted(element: Element, text: str) -> Element:
 
 def abbreviated(element: Element, short: dict[str, str]) -> Element:
     """Return a copy of the element with the `short` form of each long name. Code and log lines keep the long names."""
-    if not short or element.tag in ("pre", "code", "cite", "svg") or element.attributes.get("class") == "raw":
+    is_literal = element.tag in ("pre", "code", "cite", "blockquote") or element.attributes.get("class") == "raw"
+    if not short or is_literal or element.tag == "svg":
         return element
 
     def parts(child: Element | str) -> Child:

@@ -259,7 +259,7 @@ def test_the_last_good_node_is_used_even_if_it_is_down(tmp_path: Path) -> None:
     story = "healthy; 5 b stops; 8 a stops; 9 c stops"
     text = advice_after(tmp_path / "logs", story, a=f"20.000000 {WRONG_CHECKSUM}", b=f"15.000000 {WRONG_CHECKSUM}")
 
-    assert "no majority and only c has good data" in text
+    assert "If only c has good data" in text
     assert "The cluster needs a majority" not in text
 
 
@@ -469,7 +469,7 @@ def test_alternatives_share_one_number(name: str, numbers: str) -> None:
         ("copyrun-34", "Probably the process at n3's address confirmed them with n2's ID."),
         ("twodamaged-34", "Do this first: Copy the data directory of e2 to a safe place. Do this step for e3, too."),
         ("twodamaged-34", "etcdctl member add NAME --peer-urls=PEER_URL"),
-        ("twodamaged-34", "etcdctl member add e2 --peer-urls="),
+        ("torn-35", "etcdctl member add n2 --peer-urls="),
         ("oneway-35", "Run this command on n1."),
     ],
 )

@@ -9,6 +9,8 @@ import pytest
 
 from raftlab.core.model import Role, original_name
 from raftlab.diagnose import as_text, diagnose
+from raftlab.diagnose.answer import history_of
+from raftlab.diagnose.periods import periods
 from raftlab.diagnose.playbook import system_of
 from raftlab.diagnose.signs import SECOND
 from raftlab.importers.etcd.names import Names
@@ -128,7 +130,7 @@ def test_no_text_of_the_diagnosis_says_that_the_files_lack_an_answer() -> None:
         ("nofile-34", "^Leader n1 ran out of open files, and n3 replaced it", "^n1 ran"),
         ("dead-35", r"(?s)^Leader n3 was stopped.*transfer its leadership to n2.*n2 leads term 3", "n3 is down from"),
         ("dead-35/n3.log.gz", "Before the shutdown, the last known leader is n3", "these files, the last known"),
-        ("../etcd/move_leader-capnslog", "at 20:15:26, n3 transferred its leadership to n1", "n1 was down for"),
+        ("../etcd/move_leader-capnslog", "At 20:15:26, n3 transferred its leadership to n1", "n1 was down for"),
         ("../etcd/move_leader-capnslog", "n2's connection to n3 fails: `read tcp", "can't connect to n3: `read"),
         ("away-35", r"(?s)nc -vz 10.99.0.1 2380.*at 07:22:28 or shortly before", "ADDRESS"),
         ("snapdefrag-35/n2.log.gz", "nc -vz 10.99.0.1 2380", "RAFT_HOST"),
@@ -211,7 +213,7 @@ def test_a_leadership_transfer_is_mentioned_even_without_trouble(tmp_path: Path)
     found = diagnosed(tmp_path / "logs")
 
     assert found.healthy
-    assert "at 02:00:20, a transferred its leadership to b." in found.headline
+    assert "At 02:00:20, a transferred its leadership to b." in found.headline
 
 
 TWO_PAUSED = (
@@ -328,12 +330,50 @@ RARE_HEARTBEATS = (
 )
 
 
+def test_if_there_is_no_trouble_the_answer_begins_with_the_transfers(tmp_path: Path) -> None:
+    write_logs("healthy; 20 a hands-over b; 21 b leads 3; 23 b hands-over c; 24 c leads 4", tmp_path / "logs")
+
+    assert diagnosed(tmp_path / "logs").headline.startswith("The files show 2 leadership transfers.")
+
+
+def test_the_advice_expects_no_majority_if_too_few_nodes_have_good_data() -> None:
+    text = as_text(diagnosed(OUTAGES / "twodamaged-34"), 500)
+
+    assert "If the cluster has a majority" not in text
+    assert "2. If only e1 has good data, stop all nodes." in text
+
+
+FAILED_START = "healthy; 20 c stops; 20.1 c fails listen tcp c:1: bind: address already in use; 30 a connects b"
+
+
+@pytest.mark.parametrize(
+    "outage", [FAILED_START, "healthy; 20 c stops; 25 c boots", "healthy; 20 c stops; 25 c starts 2"]
+)
+def test_a_stop_cites_the_signal_and_no_line_of_the_next_process(outage: str, tmp_path: Path) -> None:
+    write_logs(outage, tmp_path / "logs")
+    timeline = open_traces([str(tmp_path / "logs")]).timeline
+
+    origin = timeline.origin(timeline.postings("NodeCrashed")[0])
+
+    assert origin
+    assert "received terminated signal" in Path(origin.file).read_text("utf-8").splitlines()[origin.line - 1]
+
+
+def test_a_failed_start_right_after_a_stop_has_its_own_period(tmp_path: Path) -> None:
+    write_logs(FAILED_START, tmp_path / "logs")
+    timeline = open_traces([str(tmp_path / "logs")]).timeline
+
+    times = periods(history_of(timeline), (), timeline.end_us)
+
+    assert [it.kind for it in times if it.node == "c"] == ["stopped", "crashed"]
+
+
 def test_of_several_transfers_the_diagnosis_names_the_first_and_the_last(tmp_path: Path) -> None:
     write_logs(RARE_HEARTBEATS, tmp_path / "logs")
 
     remarks = diagnosed(tmp_path / "logs").remarks
 
-    assert "2 planned changes of the leader. The first was at 02:00:10" in remarks
+    assert "2 leadership transfers. The first was at 02:00:10" in remarks
     assert "The last was at 02:00:20." in remarks
 
 

@@ -26,6 +26,7 @@ from raftlab.scene.moment import Moments
 from raftlab.scene.picture import Picture, Row, short_name
 from raftlab.scene.places import WIDE
 from raftlab.session import Lane, Opened
+from raftlab.session.debug_view import line_of
 from raftlab.session.opening import open_traces
 from raftlab.trace import Timeline
 from raftlab.web.elements import abbreviated, tag
@@ -101,6 +102,15 @@ def test_the_time_scale_agrees_with_the_diagnosis():
     assert {it.kind for it in found} == {"leads", "old", "gap", "lost", "stopped"}
 
 
+def _sides(mark):
+    """Return where a circle or a diamond of the time scale begins and ends."""
+    if mark.tag == "circle":
+        middle, radius = int(mark.attributes["cx"]), int(mark.attributes["r"])
+        return middle - radius, middle + radius
+    places = [int(it.split(",")[0]) for it in mark.attributes["points"].split()]
+    return min(places), max(places)
+
+
 def test_close_marks_do_not_overlap_on_a_phone_and_a_crash_stays():
     timeline = open_traces([str(LOGS[0])]).timeline
     times = range(timeline.time_of(0), timeline.end_us, (timeline.end_us - timeline.time_of(0)) // 50)
@@ -108,9 +118,9 @@ def test_close_marks_do_not_overlap_on_a_phone_and_a_crash_stays():
 
     view = TimeScale(Browser(width=390), timeline, {"n1": True}, found).view((), 0, print)
 
-    marks = sorted((int(it.attributes["cx"]), int(it.attributes["r"])) for it in view.walk() if it.tag == "circle")
+    marks = sorted(_sides(it) for it in view.walk() if it.tag in ("circle", "polygon"))
     crash = next(it for it in view.walk() if it.attributes.get("class") == "is-crashed")
-    assert min(right[0] - right[1] - left[0] - left[1] for left, right in pairwise(marks)) >= 0
+    assert min(right[0] - left[1] for left, right in pairwise(marks)) >= 0
     assert "circle" in [it.tag for it in crash.walk()]
 
 
@@ -121,8 +131,8 @@ def test_a_lost_election_does_not_cover_the_next_bar():
 
     view = TimeScale(Browser(width=390), timeline, {"n1": True}, found).view((), 0, print)
 
-    circle, bar = (next(it.attributes for it in view.walk() if it.tag == name) for name in ("circle", "rect"))
-    assert int(circle["cx"]) + int(circle["r"]) <= int(bar["x"])
+    diamond, bar = (next(it for it in view.walk() if it.tag == name) for name in ("polygon", "rect"))
+    assert _sides(diamond)[1] <= int(bar.attributes["x"])
 
 
 def test_the_time_scale_leaves_out_the_quiet_end_of_a_simulation():
@@ -687,14 +697,16 @@ def test_the_legend_has_the_colour_of_a_lost_election():
     assert circle.startswith(legend)
 
 
-@pytest.mark.parametrize(("term", "has_number"), [(7, True), (412, False), (0, False)])
-def test_the_legend_explains_the_number_only_if_a_circle_has_one(term, has_number):
+def test_on_the_time_scale_only_a_step_is_a_circle_with_a_number():
     timeline = open_traces([str(LOGS[0])]).timeline
-    lost = Period("lost", "n1", timeline.end_us, timeline.end_us, term)
+    lost = Period("lost", "n1", timeline.end_us, timeline.end_us, 7)
+    step = Step("n1 asks for votes.", 1, timeline.end_us, "", "n1.log", 1)
 
-    view = TimeScale(Browser(), timeline, {"n1": True}, [lost]).view((), 0, print)
+    view = TimeScale(Browser(), timeline, {"n1": True}, [lost]).view([step], 0, print)
 
-    assert ("the number is the term" in view.text) == has_number
+    assert [it.text for it in view.walk() if it.tag == "text" and it.text.isdigit()] == ["1"]
+    assert len([it for it in view.walk() if it.tag == "circle"]) == 1
+    assert "step of the diagnosis" in view.text
 
 
 def test_why_says_that_a_fatal_error_ends_a_running_node():
@@ -769,7 +781,8 @@ def test_the_picture_shows_each_removed_node_that_a_line_names():
     reader.use("Find a text or a time", "enter", "from removed member")
     reader.wait()
 
-    assert "n2" in texts(reader, "blockquote")[0]
+    assert "1d8ea38984f3624d" in texts(reader, "blockquote")[0]
+    assert "1d8ea38984f3624d is the ID of n2." in texts(reader, "card")[-1]
     assert "n2 was removed from the cluster." in "".join(texts(reader, "unseen"))
 
 
@@ -834,14 +847,14 @@ def test_if_the_text_does_not_know_the_last_leader_the_legend_does_not_know_it_e
 
 
 @pytest.mark.parametrize(("terms", "places"), [((7, 8, 9), (0, 3, 90)), ((98, 99, 100), (0, 40, 90))])
-def test_all_lost_elections_look_alike_if_one_has_no_room_for_its_number(terms, places):
+def test_all_lost_elections_have_the_same_size(terms, places):
     timeline = open_traces([str(LOGS[0])]).timeline
     times = [timeline.end_us - (timeline.end_us - timeline.time_of(0)) * it // 200 for it in places]
     lost = [Period("lost", "n1", at_us, at_us, term) for at_us, term in zip(times, terms, strict=True)]
 
     view = TimeScale(Browser(), timeline, {"n1": True}, lost).view((), 0, print)
 
-    assert len({it.attributes["r"] for it in view.walk() if it.tag == "circle"}) == 1
+    assert len({_sides(it)[1] - _sides(it)[0] for it in view.walk() if it.tag == "polygon"}) == 1
     assert not {it.text for it in view.walk() if it.tag == "text"} & set(map(str, terms))
     assert "tried to become the leader (the colour changes with each term)" in view.text
 
@@ -1241,11 +1254,19 @@ def test_the_first_picture_has_its_log_line_and_explains_the_red_cross():
     assert "A red cross marks" in texts(reader, "card")[-1]
 
 
+@pytest.mark.parametrize("name", ["copykill-34", "emptymajority-35", "torn-35"])
+def test_a_quotation_has_only_the_words_of_its_line(name):
+    place, words = texts(outage(name), "blockquote")[0].split(" ", 1)
+    file, number = place.split(":")
+
+    assert words.removeprefix("… ") in line_of(str(OUTAGES / name / file), int(number), is_trusted=True)
+
+
 def test_a_line_of_a_log_file_is_a_quotation_under_a_plain_title():
     reader = dropped(*sorted((OUTAGES / "copykill-34").glob("*.gz")))
 
     assert texts(reader, "sentence")[0].startswith("The process at n3's address has the ID of")
-    assert re.search('This line says, in short: ".*ID mismatch.*"$', texts(reader, "blockquote")[0])
+    assert "ID mismatch" in texts(reader, "blockquote")[0]
     reader.use("All events")
     assert any("logs a warning. ignored streaming request" in it for it in texts(reader, "event"))
 
@@ -1641,7 +1662,7 @@ def test_a_step_down_shows_the_message_of_its_line_and_no_bar_has_a_bare_number(
 
     reader.use("n1 steps down, because no majority answers.")
 
-    assert texts(reader, "blockquote")[0].endswith('stepped down to follower since quorum is not active"')
+    assert texts(reader, "blockquote")[0].endswith('stepped down to follower since quorum is not active"}')
     assert not [it for it in texts(reader, "is-leads") if it.strip().isdigit()]
 
 

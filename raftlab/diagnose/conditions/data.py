@@ -28,7 +28,7 @@ def empty_nodes_elect(case: Case) -> bool:
     case.mark("before", history.last("new-leader", end_us=case.start_us))
     first_starts = {it.node: it for it in reversed(case.signs)}
     case.mark("last_start", max(first_starts.values(), key=lambda it: it.at_us))
-    if not (new and new.node in case.nodes and case.is_majority(len(case.nodes))):
+    if not (new and new.node in case.nodes and len(case.nodes) >= case.majority):
         return False
     for name in case.values["rest"]:
         case.mark("joins", history.first("follows", name, new.at_us))
@@ -413,7 +413,7 @@ def meets_old_data(case: Case) -> bool:
     history = case.history
     roles = (history.last(it, case.marks["first"].node, end_us=case.start_us - 1) for it in ("follows", "leads"))
     before = max(filter(None, roles), key=lambda it: it.at_us, default=None)
-    if not (before and case.is_majority(len(case.nodes))):
+    if not (before and len(case.nodes) >= case.majority):
         return False
     for sign in history.all("follows", "", case.start_us, case.end_us + 3600 * SECOND):
         new, old = (sign.node, sign.peer) if sign.node in case.nodes else (sign.peer, sign.node)
@@ -528,7 +528,7 @@ def nobody_saw_a_removal(case: Case) -> bool:
     history = case.history
     case.nodes = sorted({it.node for it in case.signs})
     return (
-        case.is_majority(len(case.nodes))
+        len(case.nodes) >= case.majority
         and all(set(case.nodes) <= set(history.voters(it.node, it.at_us)) for it in case.signs)
         and not history.first("forced-new-cluster", end_us=case.end_us)
     )

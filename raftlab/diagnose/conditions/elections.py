@@ -125,7 +125,7 @@ def term_has_no_leader(case: Case) -> bool:
         case.values["away"] = was_cut and not is_heard and tries > 1 and not _has_just_reconnected(case, search)
     if new:
         case.marks["new_leader"], case.end_us = new, new.at_us
-        if case.is_majority(len(history.files)):
+        if len(history.files) >= case.majority:
             case.values["leaderless_us"] = new.at_us - sign.at_us
     return True
 
@@ -233,7 +233,7 @@ def few_answer(case: Case) -> bool:
     # The voters are unknown, so the nodes that answered may be a majority.
     if answered and not case.voters and "gave_up" not in case.marks:
         return False
-    return not case.is_majority(len(answered) + 1)
+    return len(answered) + 1 < case.majority
 
 
 def _end_of_silence(case: Case, end_us: int) -> int:
@@ -292,7 +292,7 @@ def _out_of_reach(case: Case) -> list[str]:
     history, at_us = case.history, case.start_us
     failed = {it.peer for it in history.all("unreachable", case.node, at_us - OLD_NEWS, at_us)}
     silent = [name for name in case.voters if name in failed or history.period("down", name, at_us)]
-    return [] if case.is_majority(len(case.voters) - len(silent)) else silent
+    return [] if len(case.voters) - len(silent) >= case.majority else silent
 
 
 def _answers(case: Case, end_us: int) -> list[Sign]:
@@ -313,7 +313,7 @@ def answers_come_late(case: Case) -> bool:
     is_led = history.first("new-leader", start_us=case.start_us + SECOND, end_us=late[-1].at_us)
     # The candidate doesn't log whether a late answer was a yes. So the headline can't say why an election failed.
     case.values["late_nodes"] = sorted({it.node for it in history.all("late-answer", "", case.start_us, case.end_us)})
-    is_common = case.is_majority(len(searching)) or searching.issuperset(history.files)
+    is_common = len(searching) >= case.majority or searching.issuperset(history.files)
     return is_common and not is_led and case.mark("late", late[0])
 
 
@@ -397,7 +397,7 @@ def _note_that_nobody_leads(case: Case) -> None:
         return
     # The nodes without log files must be too few to elect a leader that the files don't show.
     seen = [it for it in case.voters if history.first("line", it, end_us=step_down.at_us)]
-    if case.is_majority(sum(history.last_us[it] >= new.at_us - SECOND for it in seen)):
+    if sum(history.last_us[it] >= new.at_us - SECOND for it in seen) >= case.majority:
         case.marks["last_step_down"], case.values["nobody_leads_us"] = step_down, case.end_us - step_down.at_us
 
 
@@ -443,7 +443,7 @@ def note_the_higher_term(case: Case) -> bool:
     signs = [it for it in signs if it.peer == case.node and it.values.get("term") == term]
     if signs and not (new and new.values.get("term") == term):
         case.marks["raised"], case.values["moved"] = signs[0], sorted({it.node for it in signs})
-        if new and case.is_majority(len(case.values["moved"]) + 1) and new.values.get("term") == (term or 0) + 1:
+        if new and len(case.values["moved"]) + 1 >= case.majority and new.values.get("term") == (term or 0) + 1:
             case.values["leaderless_us"] = new.at_us - signs[-1].at_us
     return True
 

@@ -212,7 +212,7 @@ def too_few_run(case: Case) -> bool:
     """Check that the running voters are no longer a majority after this node stops."""
     history = case.history
     downs = [it for name in case.voters if (it := history.period("down", name, case.start_us))]
-    if len(case.voters) < 2 or case.node not in case.voters or case.is_majority(len(case.voters) - len(downs)):
+    if len(case.voters) < 2 or case.node not in case.voters or len(case.voters) - len(downs) >= case.majority:
         return False
     needed = _until_a_majority_runs(case)
     if start := _start_with_other_voters(case, needed.end_us):
@@ -293,7 +293,7 @@ def _until_a_majority_runs(case: Case) -> Sign:
     history, needed, at_us = case.history, case.first, case.start_us
     while True:
         downs = [it for name in case.voters if (it := history.period("down", name, at_us))]
-        if case.is_majority(len(case.voters) - len(downs)):
+        if len(case.voters) - len(downs) >= case.majority:
             again = history.first("down", needed.node, at_us + 1, at_us + SECOND)
             if not again or again.values["how"] != "fatal":
                 return needed

@@ -232,11 +232,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         reason: &needs-majority "Without a majority, you can't remove or add a node."
       - text: "{?too_few}{?voters_unknown}The cluster needs a majority. Start each node that is down and has good data."
         reason: *needs-majority
-      - text: "{?too_few}{?several}If the cluster has a majority again, remove {node}. Add it again with an empty directory."
+      - text: "{?too_few}{?can_recover}If the cluster has a majority, remove {node}. Add it again with an empty directory."
         wipes: true
         command: *add-again
         reason: *start-again
-      - text: "{?too_few}If there is still no majority and only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
+      - &one-survivor
+        text: "{?too_few}{?can_recover}If there is still no majority and only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
         wipes: true
         is_fallback: true
         command: &force |-
@@ -244,12 +245,14 @@ advice:  # A list inside a list is a group of actions that several kinds share.
           etcd FLAGS --force-new-cluster
         reason: &after-force "After this start, remove the flag."
         risk: &after-force-risk "Risk: the cluster keeps only this node's data. You lose all changes that this node doesn't have."
-      - text: "{?too_few}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and add `--force-new-cluster`."
-        wipes: true
-        is_fallback: true
-        command: *force
-        reason: *after-force
-        risk: *after-force-risk
+      - <<: *one-survivor
+        text: "{?too_few}{?cannot_recover}If only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
+        is_fallback: false
+      - <<: *one-survivor
+        text: "{?too_few}{?can_recover}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and add `--force-new-cluster`."
+      - <<: *one-survivor
+        text: "{?too_few}{?cannot_recover}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and add `--force-new-cluster`."
+        is_fallback: false
       - text: "{?too_few}{?several}{?has_survivor}If you used `--force-new-cluster`, add the other nodes again, one by one."
         wipes: true
         command: &add-one etcdctl member add NAME --peer-urls=PEER_URL
@@ -262,7 +265,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         reason: *from-copy
         risk: *from-copy-risk
       - <<: *from-backup
-        text: "{?no_survivor}{?too_few}{?several}If too few nodes have good data, restore the cluster from a backup."
+        text: "{?no_survivor}{?too_few}{?can_recover}If too few nodes have good data, restore the cluster from a backup."
         is_fallback: true
       - text: "{?is_needed}Don't remove {node} yet: without it, too few voters would be running. First start the nodes that are down."
         wipes: true

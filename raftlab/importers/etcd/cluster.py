@@ -35,12 +35,12 @@ class Member(KnownNode):
     says whether the times of its commits are known. `unplaced` is true if the trace has times, but we can find none for
     this WAL. `last` is the last index of its log, and `end` the last known (term, index). `tail_known` says whether the
     trace shows that end now. `led_at` is the last term with a leader since `end` was seen. `trigger` is the position of
-    the event that causes the node's next lines.
+    the event that causes the node's next lines. `signal` is the position of the signal that stops its process.
     """
 
     up: bool = False
     introduced: bool = False
-    got_signal: bool = False
+    signal: int | None = None
     booting: bool = False
     removed: bool = False
     wal: bool = False
@@ -178,10 +178,16 @@ class Builder:
         return position
 
     def crash(self, member: Member, *, earlier: bool = False) -> None:
-        """If the node is running, emit a crash or a stop. Forget the node's role, leader and progress."""
+        """If the node is running, emit a crash or a stop. Forget the node's role, leader and progress.
+
+        `earlier` means that the current line comes from the next process. Then a stop cites the line about the signal.
+        """
         if member.up:
-            member.emit(e.NodeCrashed, stopped=member.got_signal, earlier=earlier and not member.got_signal)
-            member.up = member.got_signal = False
+            stopped = member.signal is not None
+            position = member.emit(e.NodeCrashed, stopped=stopped, earlier=earlier and not stopped)
+            if earlier and member.signal is not None:
+                self.trace.origins[position] = self.trace.origins[member.signal]
+            member.up, member.signal = False, None
             member.known.update(role=UNKNOWN, leader=None)
             member.progress.clear()
             member.trigger = member.trigger_fact = None

@@ -157,6 +157,12 @@ LINE_STARTS: Final = (
 _NAMED_IN_TEXT: Final = frozenset({"new_raft", "leader_learned", "leader_lost"})
 
 
+def voters_last_entry(line: str) -> tuple[int, int] | None:
+    """Return the term and the index of the voter's last entry, if a line about a vote shows them."""
+    found = None if _ABSURD.search(line) else re.search(_OWN, line)
+    return (int(found[1]), int(found[2])) if found else None
+
+
 def form_of(text: str) -> tuple[str, str, tuple[str, ...]] | None:
     """Return (form, node id, args) for a message of the Raft library, or None. The id is "" if the text has none."""
     words = text.split(" ", 2)

@@ -244,13 +244,14 @@ def note(builder: Builder, member: Member, fact: Fact) -> None:
     if can_need_repair and (place := builder.places.pop(member.id, None)):
         builder.trace.emit(e.SourceNoted, member.name, text=place)
     text = builder.readable(fact.args[0])
-    member.got_signal |= member.up and text.startswith("received signal")  # not for people
     if fact.form == "fatal":
-        if member.got_signal and text.startswith(_EARLY_ERRORS):
-            builder.crash(member)
+        if member.signal is not None and text.startswith(_EARLY_ERRORS):
+            builder.crash(member, earlier=True)
         member.emit(e.SourceNoted, text=f"fatal: {text}")  # not for people
         builder.crash(member)
     elif member.booting:  # The node counts as running only when Raft starts.
         builder.trace.emit(e.SourceNoted, member.name, text=text)
     else:
         member.emit(e.SourceNoted, text=text)
+    if member.up and text.startswith("received signal"):  # not for people
+        member.signal = len(builder.trace.events) - 1

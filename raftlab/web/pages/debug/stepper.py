@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Callable, Iterable, Sequence
 from functools import partial
@@ -31,6 +30,7 @@ from raftlab.diagnose.answer import id_warning
 from raftlab.diagnose.finding import Finding, Step
 from raftlab.diagnose.periods import Period
 from raftlab.diagnose.playbook import kinds
+from raftlab.importers.etcd.raft_lines import voters_last_entry
 from raftlab.language import listed, sentences, tr
 from raftlab.scene.colours import term_line
 from raftlab.scene.moment import Moments
@@ -71,7 +71,6 @@ _LEVELS: Final = {
 }
 _MESSAGE_NAMES: Final = {"MsgVote": "RequestVote", "MsgPreVote": "PreVote", "MsgApp": "AppendEntries"}
 _OTHER_GROUP: Final = re.compile(r"in another group \((?P<group>.+?); raftlab shows (?P<chosen>.+?)\): (?P<text>.*)")
-_VOTERS_LOG_END: Final = re.compile(r"\[logterm: (\d{1,19}), index: (\d{1,19}), vote: ")
 _TIME: Final = re.compile(r"\d\d?:\d\d(:[\d.]+)?|[\d.]+m?s")
 
 
@@ -155,11 +154,10 @@ class Stepper:
             if isinstance(event, VoteCounted):  # The picture includes the node's own vote, which follows the step.
                 self._scene, self._marked = replace(self._scene, sentence=screen_text(step.text)), self.proofs[step]
             if event.node != proof.node or event.at_us < proof.at_us:
-                self._is_named_by_step, self._marked, self._quote = True, self.proofs[step], ""
+                self._is_named_by_step, self._marked = True, self.proofs[step]
                 self._scene = replace(self._scene, sentence=screen_text(step.text), reason=step.when)
             # The panel also shows the step's line, but the panel can be far below the advice.
-            if not (self._quote and self.place(position) == self.place(self.proofs[step])):
-                self._step_line = self._line(self.proofs[step], "blockquote.line")
+            self._step_line = self._line(self.proofs[step], "blockquote.line")
 
     def _visit(self, position: int) -> None:
         """Go to an event, but keep the old list of causes in the panel "Why?"."""
@@ -231,10 +229,10 @@ class Stepper:
         event, origin = timeline.event(here), timeline.origin(here)
         # The trace leaves out a follower's last entry, because the leader can add entries that no line shows.
         if isinstance(event, VoteRefused) and event.node in cluster.nodes and origin and self._has_lines:
-            found = _VOTERS_LOG_END.search(line_of(origin.file, origin.line, is_trusted=True))
+            found = voters_last_entry(line_of(origin.file, origin.line, is_trusted=True))
             if found and cluster.nodes[event.node].log.last_index is UNKNOWN:
                 cluster = cluster.copy()
-                term, index = map(int, found.groups())
+                term, index = found
                 NodeObserved(0, event.node, None, None, last_index=index, last_term=term).evolve(cluster)
         for position in range(here + 1, min(here + 10, len(timeline))):
             event = timeline.event(position)
@@ -376,12 +374,10 @@ class Stepper:
             self._found_line or (self.front == "why" and self._proof()) or self._line(self._marked),
         )
         words = self._with_hits(caption(self._scene))
-        quoted = tr('This line says, in short: "{words}"', words=screen_text(self._quote))
-        source = tag("cite", self.place(self.lane.position)), " ", quoted
-        quote = bool(self._quote) and self._with_hits(tag("blockquote", source, tabindex=0))
+        quote = self._step_line or (bool(self._quote) and self._line(self.lane.position, "blockquote.line"))
         content = (
             tag("div.moment", words, steps),
-            self._step_line or quote,
+            quote,
             self._why_down(),
             _snapshot_note(self._scene.after),
             picture,
@@ -440,9 +436,14 @@ class Stepper:
 
     def _raw(self, file: str, line: int, element: str = "p.raw") -> Child:
         text = screen_text(line_of(file, line, is_trusted=self._has_lines)[:_LONGEST_LINE])
-        words = _in_short(text) if element.startswith("blockquote") else text  # The card has room for only 4 lines.
+        # The card has room for only 4 lines. So it leaves out the fields before the message of a line in JSON.
+        start = text.find('"msg":') if element.startswith("blockquote") else 0
+        words = f"… {text[start:]}" if start > 0 else text
         raw = tag(element, tag("b", self._place(file, line)), " ", words, tabindex=0)
-        return self._with_hits(raw), _message_note(text)
+        nodes = self._now.cluster.nodes.values() if self._quote and element.startswith("blockquote") else ()
+        named = (it for it in nodes if it.id != it.name and it.id in re.findall(r"[0-9a-f]{8,}", words))
+        ids = sentences(*(tr("`{id}` is the ID of {node}.", id=it.id, node=it.name) for it in named))
+        return self._with_hits(raw), bool(ids) and tag("p.muted", marked(screen_text(ids))), _message_note(text)
 
     def _row(
         self,
@@ -622,19 +623,6 @@ def _snapshot_note(shown: Picture) -> Child:
         )
         notes.append(text.format(index=first))
     return bool(notes) and tag("p.muted.snapshot-note", marked(sentences(*notes)))
-
-
-def _in_short(line: str) -> str:
-    """Return the message and the values of a log line in JSON. Return any other line as it is."""
-    try:
-        fields = json.loads(line)
-        message = fields["msg"]
-    except (ValueError, KeyError, TypeError, RecursionError):
-        return line
-    left_out = "level", "ts", "logger", "caller", "msg"
-    values = ", ".join(f"{key}: {it}" for key, it in fields.items() if key not in left_out)
-    words = f"{message} ({values})" if values else str(message)
-    return tr('This line says, in short: "{words}"', words=screen_text(words))
 
 
 def _message_note(line: str) -> Child:

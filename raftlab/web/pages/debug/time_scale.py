@@ -133,29 +133,27 @@ class TimeScale:
 
         shown = self._shown()
         radii = _with_one_size(shown, list(self._radii(shown)))
-        circles = [(it, radius) for it, radius in zip(shown, radii, strict=True) if it.kind == "lost" and radius]
-        has_numbers = bool(circles) and all(radius >= 9 and 0 < it.term < 100 for it, radius in circles)
+        terms = {it.term for it, radius in zip(shown, radii, strict=True) if it.kind == "lost" and radius}
+        pins = list(self._pins(steps, position, go))
         drawing = tag(
-            "svg", self._names(), self._times(), self._pins(steps, position, go),
+            "svg", self._names(), self._times(), pins,
             tag("path.now", d=f"M{self._x(now_us)} {_TOP - 4}V{self._bottom + 2}"),
-            # Draw the periods last, so no line covers their numbers.
-            map(partial(self._period, has_number=has_numbers), shown, radii),
+            # Draw the periods last, so no line covers their words.
+            map(self._period, shown, radii),
             viewBox=f"0 0 {self._width} {self._bottom + 22}", on_point=point, role="img", aria_label=tr('Time scale'),
         )  # fmt: skip
         kinds = dict.fromkeys(it.kind for it in shown)
-        # A circle and a leader's bar have the colour of their term. The legend shows the first of these colours.
+        # An election and a leader's bar have the colour of their term. The legend shows the first of these colours.
         fills = {it.kind: f"--fill:{term_colour(it.term)}" for it in reversed(shown) if it.term or it.kind == "leads"}
         words = self._words
-        if has_numbers:
-            words = words | {"lost": tr("tried to become the leader (the number is the term)")}
-        elif len({it.term for it, _ in circles}) > 1:
+        if len(terms) > 1:
             words = words | {"lost": tr("tried to become the leader (the colour changes with each term)")}
         if len(led := sorted({it.term or 0 for it in shown if it.kind in ("leads", "unsure")})) > 1:
             words = words | {"leads": tr("leader (the colour changes with each term)")}
             # With only one colour, a follower in the picture could look like a leader.
             fills["leads"] = f"--fill:linear-gradient(90deg, {term_colour(led[-2])} 50%, {term_colour(led[-1])} 0)"
         signs = (tag(f"span.is-{it}", words[it], style=fills.get(it)) for it in kinds)
-        has_white = "lost" in fills and any(not it.term for it, _ in circles)
+        has_white = "lost" in fills and not all(terms)
         white = has_white and tag("span.is-lost", tr("tried to become the leader (PreVote, or an unknown term)"))
         missing = not all(self._lanes.values()) and tag("span.is-missing", tr("no log file"))
         more = tr_count("{count} more node isn't shown", "{count} more nodes aren't shown", self._left_out)
@@ -168,7 +166,8 @@ class TimeScale:
             )
         )
         left_out = self._left_out > 0 and tag("span", more)
-        legend = tag("div.legend", signs, white, missing, left_out, tag("div.row", zooms))
+        pin = bool(pins) and tag("span.is-step", tr("step of the diagnosis"))
+        legend = tag("div.legend", pin, signs, white, missing, left_out, tag("div.row", zooms))
         return tag("section.card.time-scale", drawing, self._hidden(), legend)
 
     def _hidden(self) -> Child:
@@ -213,9 +212,9 @@ class TimeScale:
                 yield tag("text.tick", words, x=self._x(time_us), y=self._bottom + 14)
 
     def _radii(self, periods: list[Period]) -> Iterator[int]:
-        """Yield the radius of each period's circle, or 0 if the period gets no circle.
+        """Yield the radius of each period's mark, or 0 if the period gets no mark.
 
-        A circle is smaller if it is near another circle or the next leader's bar.
+        A mark is smaller if it is near another mark or the next leader's bar.
         Crashes come before lost elections in `periods`, so they get their room first.
         """
         lanes: dict[str, dict[int, int]] = {it.node: {} for it in periods}
@@ -231,9 +230,9 @@ class TimeScale:
             room = [abs(x - at) // 2 for at in marks.values() if at != x]
             room += [abs(x - at) - _CRASH for other, at in marks.items() if periods[other].kind != period.kind]
             room += [max(3, left - x) for node, left in leads if node == period.node and left >= x]
-            yield min([11, *room]) if place in marks else 0
+            yield min([10, *room]) if place in marks else 0
 
-    def _period(self, period: Period, radius: int, *, has_number: bool) -> Element:
+    def _period(self, period: Period, radius: int) -> Element:
         kind, term = period.kind, period.term
         x, y = self._x(period.from_us), self._y.get(period.node, 0)
         width = max(2, self._x(period.to_us) - x)
@@ -266,10 +265,9 @@ class TimeScale:
                 shapes = tag("rect", x=x - 4, y=y - 4, width=8, height=8)
             case "old":
                 shapes = bar
-            case "lost" if radius < 9:
-                shapes = radius > 0 and tag("circle", cx=x, cy=y, r=radius)
-            case "lost":
-                shapes = tag("circle", cx=x, cy=y, r=radius), tag("text", str(term) if has_number else "", x=x, y=y)
+            case "lost":  # Draw a diamond without a number. A circle with a number is a step of the diagnosis.
+                corners = f"{x - radius},{y} {x},{y - radius} {x + radius},{y} {x},{y + radius}"
+                shapes = radius > 0 and tag("polygon", points=corners)
             case "crashed" if radius:
                 cross = tag("path.sign", d=f"M{x - 3} {y - 3}l6 6m0 -6l-6 6")
                 shapes = line, tag("circle", cx=x, cy=y, r=radius), cross
