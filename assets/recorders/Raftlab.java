@@ -15,7 +15,7 @@
 //
 // 2. Add these lines, where the node has its lock:
 //
-//     raftlab.record();   before the node sends a message, and at the end of each handler
+//     raftlab.record();   before the node sends a message, applies entries or asserts, and at the end of each handler
 //     raftlab.saved();    after the node has written to its disk
 //
 // 3. Run: raftlab check -n 20 --test testElection -- mvn test -Dtest=RaftTest#{}

@@ -22,6 +22,8 @@ package raft
 //	rf.mu.Record(rf.raftlab)   in Make(), after readPersist() and before the first goroutine
 //	rf.mu.Saved()              at the end of persist()
 //
+// Unlock records the state. So after a change, call Unlock before you answer, apply entries or panic.
+//
 // 3. Run: raftlab check -n 20 -- go test
 //    This runs all your tests. To run only some, add for example -run 3A.
 //

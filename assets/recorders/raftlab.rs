@@ -19,6 +19,7 @@
 //!
 //!     recorder: raftlab::Recorder           in your struct; use `Default::default()` at each start
 //!     self.record();                        after the start, before each message, and at the end of each handler
+//!     self.record();                        before the node applies entries or asserts
 //!     self.recorder.saved(); self.record(); after the node has written to its disk
 //!
 //! 3. Run: raftlab check -n 20 -- cargo test

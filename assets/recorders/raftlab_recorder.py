@@ -14,11 +14,12 @@
 2. Write `from raftlab_recorder import Record`, and add three lines:
 
     self.record = Record(self.raftlab)   when the node starts, after it has read its disk
-    self.record()                        before the node sends a message, and at the end of each handler
+    self.record()                        before it sends a message or applies entries, and at the end of each handler
     self.record.saved()                  after the node has written to its disk
 
    With threads, replace each `with lock:` by `with self.record:`, and add no `self.record()` calls.
-   But if this same thread sends a message before the block ends, call `self.record()` before it sends.
+   But if this same thread sends a message or applies entries inside the block, call `self.record()` first.
+   Also record before each `assert`. Otherwise a failed test can end before it records the mistake.
 
 3. Run: raftlab check -n 20 -- pytest
 

@@ -193,13 +193,29 @@ def _check_report_names(gradescope: Path | None, html: Path | None, files: tuple
 
 
 def _print(groups: dict[str, list[Run]], pages: list[str]) -> None:
-    """Print one line for each test or student. Then explain the run that is most useful for debugging."""
-    shown = min((it for runs in groups.values() for it in runs), key=Run.rank, default=Run(""))
+    """Print one line for each test or student. Then explain the run that is most useful for debugging.
+
+    If that run breaks a rule, first explain one test that fails without a broken rule.
+    """
+    best = sorted((min(runs, key=Run.rank) for runs in groups.values()), key=Run.rank)
+    shown = best[0] if best else Run("")
     if groups:
         print_groups(groups)
     for runs in groups.values():
         for error in [it.error for it in runs if it.error][:1]:
             say(error, err=True)
+    failed = [it for it in best if it.failed and not it.first and it.test in groups]  # In a class, groups are students.
+    if shown.first and failed:
+        _explain(failed[0], groups)
+        say()
+    _explain(shown, groups)
+    for page in pages:
+        print_history(page, shown.answer.files if shown.answer else ())
+    if shown.answer:
+        offer_debugger(shown.answer)
+
+
+def _explain(shown: Run, groups: dict[str, list[Run]]) -> None:
     if len(groups) > 1 and (shown.first or shown.failed or (shown.answer and shown.answer.notes)):
         say(next(f"{name}:" for name, runs in groups.items() if shown in runs))
     only_failed = shown.failed and not shown.first
@@ -213,7 +229,3 @@ def _print(groups: dict[str, list[Run]], pages: list[str]) -> None:
         say(tr("To see it: {command}", command=shlex.join(["raftlab", "debug", *files])))
     if shown.stem and os.path.isfile(page := shown.stem + PORCUPINE):
         say(tr("To see what the test did: {command}", command=shlex.join(["raftlab", "check", *files, page])))
-    for page in pages:
-        print_history(page, files)
-    if shown.answer:
-        offer_debugger(shown.answer)

@@ -57,6 +57,8 @@ def _rule_words(runs: list[Run]) -> str:
         return tr("can't read the recording")
     if any(it.restarts_empty for it in runs):
         return tr("all nodes restarted with no saved state")
+    if any(it.answer and it.answer.is_undecided for it in runs):
+        return tr("perhaps a rule is broken")
     return tr("no rule broken") if any(it.answer for it in runs) else tr("no recording")
 
 

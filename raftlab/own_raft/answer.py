@@ -48,6 +48,10 @@ _UNCHECKED: Final = {
         "In the recording, a node becomes the leader or commits an entry without a majority. But perhaps some lines "
         "are missing. To be sure, give each line a number in the field `n`: 1, 2, 3 and so on."
     ),
+    Claim.ORDER: tr(
+        "With several files, raftlab can't be sure about the order of the lines. So it can miss a node that becomes "
+        "the leader or commits an entry too early. To check this, let all nodes write into one file."
+    ),
 }
 
 
@@ -105,6 +109,11 @@ class Answer(Struct, frozen=True):
     def first(self) -> Finding | None:
         """Return the first broken rule, or None. The later broken rules are often only its effects."""
         return self.broken[0] if self.broken else None
+
+    @property
+    def is_undecided(self) -> bool:
+        """Return whether the lines lack a majority, but can't prove that a rule is broken."""
+        return _UNCHECKED[Claim.MAJORITIES] in self.notes
 
     def as_json(self) -> dict[str, Any]:
         """Return what `--format json` prints."""
@@ -165,7 +174,7 @@ def _timer_hints(unrest: timers.Unrest, trace: Imported) -> tuple[str, ...]:
 
 def _notes(recording: Recording, timer_hints: tuple[str, ...]) -> tuple[str, ...]:
     notes = [text for claim, text in _UNCHECKED.items() if claim not in recording.claims][:1]
-    if recording.violations and notes == [_UNCHECKED[Claim.MAJORITIES]]:
+    if recording.violations and notes in ([_UNCHECKED[Claim.MAJORITIES]], [_UNCHECKED[Claim.ORDER]]):
         notes = []
     if len(recording.nodes) == 1:
         notes = [

@@ -120,10 +120,10 @@ RULES: Final = {
         _LOSS,
         _APPEND_ENTRIES,
         tr(
-            "First, the node must refuse a request whose term is lower than the node's term. Second, a request with "
-            "fewer entries can arrive late. So at each index, compare the terms of the new entry and the stored entry. "
-            "If no terms differ, delete nothing. Otherwise delete the first entry whose term differs, and all entries "
-            "after it."
+            "A request with fewer entries can arrive late. So at each index, compare the terms of the new entry and "
+            "the stored entry. If no terms differ, delete nothing. Otherwise delete the first entry whose term "
+            "differs, and all entries after it. If your code already does this, check that it refuses requests from "
+            "lower terms."
         ),
     ),
     "Commit Is Final": RuleTexts(

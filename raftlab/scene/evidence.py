@@ -35,14 +35,16 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
     cluster, node = timeline.state(position), str(timeline.event(position).node)
     term, voters = cluster.nodes[node].current_term, timeline.header.nodes
     bars: list[Bar] = []
-    if broken.invariant in ("Vote Once", "Step Down", "Election Quorum", "Election Safety"):
+    is_about_votes = broken.invariant in ("Vote Once", "Step Down", "Election Quorum", "Election Safety")
+    if is_about_votes:
         votes = _votes(timeline, position, term)
         mine = [candidate for candidate, yes in votes.items() if node in yes]
         twice = node if len(mine) > 1 else ""
         leaders = [it.name for it in cluster.leaders() if it.current_term == term and it.name in votes]
         for name in mine if broken.invariant == "Vote Once" else dict.fromkeys((*leaders, *mine)):
             yes = tuple(votes[name])
-            bars.append(Bar(name, voters, yes, term, share_of(len(yes), len(voters), "votes"), twice=twice))
+            label = _old_vote(timeline, broken, position) if name == broken.node else ""
+            bars.append(Bar(name, voters, yes, term, label or share_of(len(yes), len(voters), "votes"), twice=twice))
     elif broken.invariant == "Quorum Commit" and (entry := cluster.nodes[node].log.entry(broken.index)):
         have = tuple(it.name for it in cluster.nodes.values() if it.log.term_at(entry.index) == entry.term)
         bars.append(Bar(node, voters, have, entry.term, share_of(len(have), len(voters), "have", index=entry.index)))
@@ -65,6 +67,8 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
         # A voter compares only the last entries of the logs, so we hide all other entries.
         ends = (replace(row, log=(), snapshot=0, last=_end(cluster.nodes[row.name])) for row in rows)
         return Picture(tuple(ends), tuple(bars), only_ends=True)
+    if is_about_votes:
+        return Picture(tuple(replace(row, log=(), snapshot=0, last="") for row in rows), tuple(bars))
     return Picture(tuple(rows), tuple(bars), columns, lit, longest=stage.longest)
 
 
@@ -76,6 +80,15 @@ def double_vote_bars(timeline: Timeline, position: int, term: int) -> tuple[Bar,
         for candidate, yes in votes.items()
         for twice in [it for it in yes if sum(it in others for others in votes.values()) > 1][:1]
     )
+
+
+def _old_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> str:
+    """Return a label for the vote from an older term in the proof against a new leader. Without one, return ""."""
+    first = broken.proofs[0][0]
+    voter = str(timeline.event(first).node)
+    if broken.invariant != "Election Quorum" or voter == broken.node or position < broken.proofs[-1][0]:
+        return ""
+    return tr("{node} voted in term {term}", node=voter, term=timeline.state(first).nodes[voter].current_term)
 
 
 def _end(node: Node) -> str:

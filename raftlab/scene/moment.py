@@ -89,8 +89,9 @@ class Moments:
             about |= {bar.node for bar in picture.bars}
             down = {row.name: row for row in usual if row.status == "crashed" and row.name not in about}
             rows = tuple(down.get(row.name, row) for row in picture.rows)
-            if picture.only_ends:
-                rows = tuple(replace(new, last=old.last) for old, new in zip(picture.rows, rows, strict=True))
+            if not picture.columns:
+                pairs = zip(picture.rows, rows, strict=True)
+                rows = tuple(replace(new, last=old.last, snapshot=old.snapshot) for old, new in pairs)
             picture = replace(picture, rows=rows)
             return Scene(sentence, reason, picture, picture, 1.0, (), (), 0, 0)
         is_recording = self._stage.is_recording

@@ -315,3 +315,12 @@ def test_a_folder_name_that_is_not_in_utf8_does_not_stop_the_json_of_a_class() -
     found = json.loads(raftlab("check class -j 1 --format json").stdout)
 
     assert {it["file"] for it in found if it["lines"]} == {"class/ada/a.jsonl", "class/b\\udcff/a.jsonl"}
+
+
+def test_a_failed_test_is_explained_although_another_test_breaks_a_rule() -> None:
+    record("bug", "S1", "S2")
+    record("fails", "S1")
+
+    ran = raftlab("check --test bug --test fails -- sh -c", 'cp {} "$RAFTLAB"; echo output of {}; test {} = bug')
+
+    assert 0 < ran.stdout.find("output of fails") < ran.stdout.find("S3 votes twice")

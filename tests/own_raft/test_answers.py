@@ -250,7 +250,7 @@ def test_a_note_appears_only_where_it_fits(path, changes, part):
 @pytest.mark.parametrize(
     ("changes", "parts"),
     [
-        (f"{SECOND}; b log=12; c log=12; c log=11", ["with an entry from term 1", "request whose term is lower"]),
+        (f"{SECOND}; b log=12; c log=12; c log=11", ["with an entry from term 1", "refuses requests from lower terms"]),
         (f"{SECOND}; a term=2 vote=none; b log=12; c log=12; c log=11", ["At run.jsonl:12, a is still the leader"]),
         (f"{ELECTED}; a log=1; a commit=1", ["more than half"]),
         (f"{ELECTED}; c term=1 vote=a unsaved=true", ["c votes for a, but doesn't save its vote"]),
@@ -289,13 +289,18 @@ def test_a_candidate_without_its_own_vote_is_not_a_missing_line(path):
     ("changes", "parts", "wrong"),
     [
         (f"{STORED}; a role=follower log=", ["a itself was the leader"], "its leader"),
-        (f"{STORED}; b log=", ["the leader of term 1 has stored the same entry"], "itself"),
+        (f"{STORED}; b log=", ["matches the log of leader a", "a leads term 1, and has entry 1"], "itself|First"),
         (
             f"{ELECTED}; a log=11; a term=3 role=follower vote=none; a log=21",
             ["a stores entry 1 from term 1.", "with an entry from term 2, but keeps entry 2"],
             "entry before it",
         ),
-        (f"{ELECTED}; a log=11; a term=3 role=follower vote=none log=2; a log=21", ["appears twice"], "doesn't delete"),
+        (
+            f"{ELECTED}; a log=11; a term=3 role=follower vote=none log=2; a log=21",
+            ["a stores entry 2 from term 1 again"],
+            "doesn't delete",
+        ),
+        (f"{SECOND}; b log=12; c log=22", ["b and c both store entry 2 from term 2"], "twice|again"),
         (f"{SECOND}; b log=122; c log=122; b commit=3; c commit=3; c log=1", ["c deletes entry 2"], "snapshot"),
         (f"{SECOND}; b log=122; c log=122; b commit=3; c commit=3; c log=2", ["the field `first`"], "`boot`"),
         (f"{STORED}; a commit=1; a role=follower commit=0", ["Start the recorder again"], "`boot`"),
@@ -384,3 +389,50 @@ def test_the_page_explains_dashed_entries_and_gives_each_sentence_of_a_proof_its
 @pytest.mark.parametrize(("later", "has_note"), [("c boot=1 term=0 unsaved=false", True), ("c vote=a", False)])
 def test_an_unsaved_change_just_before_a_restart_names_the_field_down(path, later, has_note):
     assert ("the field `down`" in said(path, f"{ELECTED}; c term=1 unsaved=true; {later}")) == has_note
+
+
+@pytest.mark.parametrize(
+    ("changes", "lines"),
+    [
+        (f"{STORED}; b log=", [7, 8, 9]),
+        (f"{SECOND}; c log=1; c log=", [11, 12, 13]),
+        (
+            f"{STORED}; c term=1 log=1; b term=2 role=candidate vote=b; c term=2 vote=b; b role=leader; c log=",
+            [11, 12, 13],
+        ),
+        (f"{ELECTED}; a log=1 n=0; b log=1; b log=11; b log=1; a log=11", [9, 10]),
+    ],
+)
+def test_the_proof_of_a_needless_truncation_has_the_line_of_the_leader(path, changes, lines):
+    path.write_text(recording(changes))
+
+    first = check(path).first
+
+    assert (first.invariant, [it.line for it in first.steps]) == ("Needless Truncation", lines)
+
+
+@pytest.mark.parametrize("ms", [0.03, 10])
+def test_a_majority_that_comes_too_late_in_lines_without_numbers_is_not_a_clean_result(path, ms):
+    text = said(path, f"a n=0; {ELECTED}; a log=1; a commit=1; b log=1 ms={ms}")
+
+    assert "perhaps a rule is broken" in text
+    assert "give each line a number" in text
+
+
+def files_of_nodes(folder, changes):
+    lines = recording(changes).splitlines(keepends=True)
+    for node in "abc":
+        (folder / node).write_text("".join(it for it in lines if f'"node": "{node}"' in it))
+    return [folder / it for it in "abc"]
+
+
+def test_several_files_say_that_the_order_of_their_lines_is_unknown(tmp_path):
+    (note,) = check(*files_of_nodes(tmp_path, f"{ELECTED}; a log=1; a commit=1; b log=1")).notes
+
+    assert "order" in note
+
+
+def test_in_several_files_a_wrong_vote_can_have_a_later_time_than_the_win(tmp_path):
+    changes = f"{ELECTED}; a log=1; b term=2 role=candidate vote=b; b role=leader; a term=2 role=follower vote=b"
+
+    assert check(*files_of_nodes(tmp_path, changes)).first.invariant == "Vote Up To Date"

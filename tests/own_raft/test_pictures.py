@@ -175,3 +175,12 @@ def test_a_wrong_vote_shows_only_where_each_log_ends(tmp_path, width):
 def test_a_crashed_node_shows_what_it_had_committed(tmp_path):
     picture = last_picture(played(tmp_path, f"{STORED}; a commit=1 log=11; a down=true; b log="), "InvariantBroken")
     assert [it.state for it in picture.row("a").log] == ["committed", "waiting"]
+
+
+def test_an_election_without_a_majority_shows_the_old_vote_and_no_entries(tmp_path):
+    changes = f"{STORED}; b term=2 role=candidate vote=b; c term=2 vote=b; b term=3; b role=leader"
+
+    picture = last_picture(played(tmp_path, changes), "InvariantBroken")
+
+    assert not picture.has_logs
+    assert [(it.counted, it.label) for it in picture.bars] == [(("b",), "c voted in term 2")]

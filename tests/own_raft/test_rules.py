@@ -20,10 +20,10 @@ BUGS = [
     ("Vote Once", DOUBLE_VOTE),
     ("Vote Once", f"{ELECTED}; c term=1 role=candidate vote=c; b vote=none; b vote=c"),
     ("Vote Up To Date", f"{STORED}; c term=1; c term=2 role=candidate vote=c; b term=2 vote=c"),
-    ("Vote Up To Date", f"{BEHIND}; b role=leader; a term=2 role=follower vote=b ms=0.1"),
     ("Monotonic Term", "a term=2; a term=1"),
     ("Candidate Term", f"{STORED}; c term=1 log=1; c role=candidate vote=c"),
     ("Election Quorum", f"{ELECTED}; c term=1 role=candidate vote=c; c role=leader"),
+    ("Election Quorum", "a term=1 role=candidate vote=a; a role=leader | b term=1 vote=a ms=0.1"),
     ("Step Down", f"{ELECTED}; b term=2 role=candidate vote=b; a term=2 vote=b"),
     ("Election Safety", "a term=1 role=leader; b term=1 role=leader"),
     ("Leader Creates Entries", f"{ELECTED}; b log=1 | a"),
@@ -38,6 +38,7 @@ BUGS = [
     ("Leader Completeness", "a term=1 role=leader log=1; b term=1 log=1; a commit=1; c term=2 role=leader"),
     ("Own Term", f"{SECOND}; b commit=1"),
     ("Quorum Commit", f"{ELECTED}; a log=1; a commit=1"),
+    ("Quorum Commit", f"{ELECTED}; a log=1; a commit=1 | b log=1 ms=0.03"),
     ("Quorum Commit", f"{RIVAL}; b log=2; c commit=1; a commit=1"),
     ("State Machine Safety", f"{RIVAL}; b log=2; c commit=1; a term=2 role=follower vote=none commit=1"),
     (
@@ -67,7 +68,9 @@ CORRECT = {
     "the line of a copy is missing": f"{ELECTED}; a log=1; a commit=1 n=9; c term=1; b log=1",
     "a candidate raises its term a moment later": f"{STORED}; b role=candidate; b term=2 vote=b",
     "a leader saves the term before it steps down": f"{SECOND}; a term=2 vote=none; a role=follower",
-    "a voter answers before it writes": "a term=1 role=candidate vote=a; a role=leader; b term=1 vote=a ms=0.1",
+    "a voter answers before it writes, and the lines have no numbers": (
+        "a n=0; a term=1 role=candidate vote=a; a role=leader; b term=1 vote=a ms=0.1"
+    ),
     "a killed node still confirms": f"{ELECTED}; a log=1; b down=true; b log=1; a commit=1",
     "a killed node handles a late answer": f"{SECOND}; a term=2 role=follower vote=none; a boot=1 term=1 vote=a",
     "a killed node asks for votes": f"{ELECTED}; b term=2 role=candidate vote=b; b boot=1 term=1 vote=a role=follower",
@@ -96,6 +99,7 @@ def test_a_bug_breaks_its_rule_first_and_all_faces_agree(tmp_path, rule, changes
 
     first = answer.first
     steps = 1 if changes.endswith("unsaved=true") else 2  # One line proves that a change is not saved.
+    steps += rule in ("Needless Truncation", "Current Leader")  # A third line shows the leader's entry.
     assert (first.invariant, first.line, len(first.steps)) == (rule, answer.lines - changes.count("|"), steps)
     assert [timeline.origin(it.event).line for it in first.steps] == [it.line for it in first.steps]
     (finding,) = diagnose(timeline).findings

@@ -181,7 +181,7 @@ class Check(Page):
             tag(
                 "button.recording",
                 tag("span", re.sub(r"\.jsonl(\.gz)?$", "", _name(it.file))), " ",
-                tag("b", shown(it.first.invariant)) if it.first else tag("span.muted", tr('no rule broken')),
+                tag("b", shown(it.first.invariant)) if it.first else tag("span.muted", _unbroken_words(it)),
                 on_click=partial(self._choose, it),
                 aria_current=self._chosen is not None and it is self._chosen[0] and "true",
             )
@@ -190,6 +190,10 @@ class Check(Page):
         return tag(
             "h2", tr("Your code breaks a rule in {broken} of {count} recordings.", broken=broken, count=count)
         ), tag("div.scrolls", rows)
+
+
+def _unbroken_words(answer: Answer) -> str:
+    return tr("perhaps a rule is broken") if answer.is_undecided else tr("no rule broken")
 
 
 def _zoomed(stage: Stage, scene: Callable[[], Scene]) -> Element:

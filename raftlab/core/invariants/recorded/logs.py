@@ -108,10 +108,21 @@ class Logs:
             )
             proofs = _stores(old, replaced), Proof(state, "log", text)
         else:
-            headline = stored(
-                "Entry {index} from term {term} appears twice, with different entries before it.",
-                index=entry.index,
-                term=entry.term,
+            headline = (
+                stored(
+                    "{node} stores entry {index} from term {term} again, but now after a different entry.",
+                    node=node,
+                    index=entry.index,
+                    term=entry.term,
+                )
+                if first.node == node
+                else stored(
+                    "{first} and {node} both store entry {index} from term {term}, but after different entries.",
+                    first=first.node,
+                    node=node,
+                    index=entry.index,
+                    term=entry.term,
+                )
             )
             proofs = _stores_after(first, entry, first_before), _stores_after(state, entry, before)
         self._found.add("Log Matching", headline, *proofs, index=index)
@@ -165,11 +176,11 @@ class Logs:
         ):
             leader = self._elections.leaders.get(state.term)
             text = stored(
-                "{node} deletes entry {index}, but the leader of term {term} has stored the same entry.",
+                "{node} deletes entry {index}, although this entry comes from the leader of the current term.",
                 node=node,
                 index=index,
-                term=state.term,
             )
+            proofs = [has]
             if leader is not None and leader.node == node:
                 text = stored(
                     "{node} deletes entry {index} in term {term}, but {node} itself was the leader of this term.",
@@ -177,6 +188,14 @@ class Logs:
                     index=index,
                     term=state.term,
                 )
+            elif leader is not None and (leader_has := self._leader_proof(leader, entry)):
+                text = stored(
+                    "{node} deletes entry {index}, although this entry matches the log of leader {leader}.",
+                    node=node,
+                    index=index,
+                    leader=leader.node,
+                )
+                proofs = sorted((has, leader_has), key=lambda it: (it.state.at_us, it.state.line))
             # If the term has changed, the recording may lack a line in which another leader deleted the entry.
             needs = () if state.term == old.term else (Claim.EVERY_CHANGE,)
             rule = "Needless Truncation"
@@ -189,7 +208,7 @@ class Logs:
                     index=index,
                     term=state.term,
                 )
-            self._found.add(rule, text, has, deletes, needs=needs, index=index)
+            self._found.add(rule, text, *proofs, deletes, needs=needs, index=index)
         if index <= old.commit:
             has = Proof(old, "commit", stored("{node} has committed entry {index}.", node=node, index=index))
             self._found.add(
@@ -199,6 +218,23 @@ class Logs:
                 deletes,
                 index=index,
             )
+
+    def _leader_proof(self, leader: State, entry: Entry) -> Proof | None:
+        """Return a line so far in which this leader has the entry in its log, or None."""
+        states = [leader]
+        if first := self._stored.get((entry.index, entry.term)):
+            states.append(first[2])
+        for it in states:
+            if (it.node, it.term) == (leader.node, leader.term) and it.log.term_at(entry.index) == entry.term:
+                text = stored(
+                    "{node} leads term {term}, and has entry {index} from term {entry_term}.",
+                    node=it.node,
+                    term=it.term,
+                    index=entry.index,
+                    entry_term=entry.term,
+                )
+                return Proof(it, "last", text)
+        return None
 
     def _snapshot(self, state: State) -> None:
         index, term = state.log.snapshot_index, state.log.snapshot_term

@@ -6,14 +6,11 @@ from bisect import bisect_right
 from collections.abc import Sequence
 from enum import Enum, auto
 from operator import attrgetter
-from typing import Final
 
 from msgspec import Struct
 
 from raftlab.core.log import Entry, Log
 from raftlab.core.model import FOLLOWER, Role
-
-_WRITING_US: Final = 900
 
 
 class Claim(Enum):
@@ -140,15 +137,9 @@ class Findings:
     def nodes_until(self, now: State, states: dict[str, State]) -> set[str]:
         """Return the nodes that may have reached their state in `states` before the state `now`.
 
-        A node may send its answer just before it writes its line. So also return nodes with a line just after `now`.
+        The times don't matter. With a simulated clock, a whole election can fit into one real millisecond.
         """
-        if Claim.ORDER not in self.claims:
-            return set(states)
-        return {
-            node
-            for node, it in states.items()
-            if it.line <= now.line or (it.previous.line < now.line and 0 < it.at_us - now.at_us < _WRITING_US)
-        }
+        return {node for node, it in states.items() if it.line <= now.line or Claim.ORDER not in self.claims}
 
     def next_states(self, now: State) -> list[State]:
         """For each node, return the first state that is certainly later than `now`. Skip nodes without such a state."""
