@@ -248,7 +248,7 @@ def _read_lease(text: str, words: list[str]) -> AnyOperation:
             ttl_us = parse_duration(parts[3]) if len(parts[3]) <= _MOST_DIGITS else 0
         except ValueError as error:
             return Malformed(str(error))
-        if not 0 < ttl_us < _LONGEST_US:
+        if parts[3].isdecimal() or not 0 < ttl_us < _LONGEST_US:  # etcdctl would read a bare number as seconds.
             return Malformed(stored("{time!r} isn't a valid time for a lease: write a time such as 10s", time=parts[3]))
         return Grant(parts[2], ttl_us)
     return Malformed(stored("{text!r} isn't valid. Write `lease grant L1 10s` or `lease revoke L1`", text=text))

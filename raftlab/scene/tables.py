@@ -119,7 +119,8 @@ def _times(
         if node is None or time is None:
             yield (Box(_STOPPED.get(node.status, _NONE) if node else _NONE, "muted"),)
         else:
-            yield (Box(f"{round(time / 1000)} ms", "bar", node.current_term, time / full_us),)
+            time_ms = round(time / 1000)
+            yield (Box(f"{time_ms} ms", "bar", node.current_term, time / full_us if time_ms else 0),)
 
 
 def _timers(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
@@ -161,17 +162,13 @@ def _keys(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box
         found = newest.get(key)
         if found is None:
             yield (Box(tr("no such key"), "muted"),)
-        else:
-            text = tr("revision {mod_revision}", mod_revision=found.mod_revision)
-            if found.lease:
-                left = _time_left(cluster, found.lease)
-                text = tr(
-                    "revision {mod_revision}, lease {lease}: {left}",
-                    mod_revision=found.mod_revision,
-                    lease=found.lease,
-                    left=left,
-                )
-            yield Box(f"= {found.value}", "strong"), Box(text)
+            continue
+        note = ""
+        if table.kind == "revisions":
+            note = tr("revision {mod_revision}", mod_revision=found.mod_revision)
+        elif found.lease:
+            note = tr("lease {lease}: {left}", lease=found.lease, left=_time_left(cluster, found.lease))
+        yield Box(f"= {found.value}", "strong"), Box(note)
 
 
 def _time_left(cluster: Cluster, lease: str) -> str:
@@ -267,6 +264,7 @@ KINDS: Final = {
     "values": (tr("The value on each node"), _values),
     "commits": (tr("The commit index of each node"), _commits),
     "keys": (tr("The keys in the store"), _keys),
+    "revisions": (tr("The keys in the store"), _keys),
     "sessions": (tr("The last request that each node has applied"), _sessions),
     "voters": (tr("The list of voters that each node uses"), _voters),
     "hears": (tr("The working links of these nodes"), _hears),

@@ -29,8 +29,8 @@ from raftlab.core.commands import (
 from raftlab.core.errors import CommandError
 from raftlab.core.model import LEADER, REMOVED, UP
 from raftlab.core.operations import Put, parse
-from raftlab.core.times import parse_duration
 from raftlab.language import tr, tr_as
+from raftlab.session.changes import typed_duration_us
 from raftlab.sim.commands import check, resolve
 from raftlab.view.quorum import configuration
 
@@ -54,13 +54,6 @@ class Action(Struct, frozen=True):
     command: Callable[[str, str], AnyCommand] | None = None
     question: str = ""
     field: tuple[str, str, str] | None = None
-
-
-def _duration(text: str) -> int:
-    try:
-        return parse_duration(text)
-    except ValueError as error:
-        raise CommandError(str(error)) from None
 
 
 def _rate_ppm(text: str) -> int:
@@ -123,7 +116,7 @@ ACTIONS: Final = {
         tr("slow a disk"),
         tr("you choose how long each fsync takes"),
         "disk",
-        lambda node, text: SetDisk(node, fsync_us=_duration(text)),
+        lambda node, text: SetDisk(node, fsync_us=typed_duration_us(text)),
         tr("Which disk should be slow?"),
         (tr("fsync takes"), "20ms", tr("how long each fsync on {} takes, such as 20ms")),
     ),
@@ -131,7 +124,7 @@ ACTIONS: Final = {
         tr("stop a disk"),
         tr("the disk writes nothing for a while"),
         "stall",
-        lambda node, text: StallDisk(node, _duration(text)),
+        lambda node, text: StallDisk(node, typed_duration_us(text)),
         tr("Which disk should stop for a while?"),
         (tr("stop for"), "500ms", tr("how long the disk of {} writes nothing, such as 500ms")),
     ),

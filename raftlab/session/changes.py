@@ -34,6 +34,14 @@ LEAST_HEARTBEAT_US: Final = 10_000
 MOST_HEARTBEATS: Final = 500
 
 
+def typed_duration_us(text: str) -> int:
+    """Parse a time from a dialog, or raise a CommandError. A whole number without a unit is in ms."""
+    try:
+        return parse_duration(text) * (1000 if text.strip().isdecimal() else 1)
+    except ValueError as error:
+        raise CommandError(str(error)) from None
+
+
 def link_changes(cluster: Cluster, one: str, other: str) -> dict[str, SetLink]:
     """Return a map from labels to the possible changes of a link. A repair of both directions comes first."""
     ways = {way: cluster.is_cut(*way) for way in ((one, other), (other, one))}
@@ -49,10 +57,7 @@ def link_changes(cluster: Cluster, one: str, other: str) -> dict[str, SetLink]:
 
 def link_delay(source: str, target: str, text: str) -> SetLink:
     """Return the command that delays messages from `source` to `target`. `text` is a time such as "500ms"."""
-    try:
-        delay_us = parse_duration(text)
-    except ValueError as error:
-        raise CommandError(str(error)) from None
+    delay_us = typed_duration_us(text)
     if delay_us > 10_000_000:
         raise CommandError(tr("Choose a delay of at most 10s, or cut the link."))
     return SetLink(source, target, latency_us=delay_us)

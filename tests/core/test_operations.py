@@ -97,6 +97,7 @@ def test_free_text_means_nothing(text: str) -> None:
         ("lease grant L1", "lease grant L1 10s"),
         ("lease grant L1 ten", "12.345s"),
         ("lease grant L1 0s", "10s"),
+        ("lease grant L1 60", "10s"),
         ("lease grant L1 " + "9" * 5000 + "s", "10s"),
         ("if x==3", "then"),
         ("if x=3 then x=4", "x==3"),

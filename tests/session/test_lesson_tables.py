@@ -5,6 +5,8 @@ from __future__ import annotations
 import pytest
 
 from raftlab.core.errors import LessonError
+from raftlab.scene.sheet import Box
+from raftlab.scene.tables import Table
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
 from raftlab.tui.learn import LearnScreen
@@ -46,11 +48,12 @@ def words(show: LessonShow) -> str:
         ("values: [x]", "{crash: n3}", "x n1: none n2: none n3: down"),
         ("disks: [n1, n2]", "{disk: {node: n2, fsync: 20ms}}", "disks n1: 0 ms n2: 20 ms"),
         ("round-trips: [n1, n2 in Rome]", "{wait: 1ms}", "round trips n1: none n2: 20 ms"),
-        ("keys: [x]", "{propose: lease grant L 2s}, {propose: x=1 @L}", "x = 1 revision 2, lease L: 1.8 s left"),
+        ("keys: [x]", "{propose: lease grant L 2s}, {propose: x=1 @L}", "x = 1 lease L: 1.8 s left"),
+        ("revisions: [x]", "{propose: x=1}", "x = 1 revision 2"),
         (
             "keys: [x]",
             "{propose: lease grant L 100ms}, {propose: x=1 @L}, {wait: 60ms}, {crash: n2}, {crash: n3}",
-            "x = 1 revision 2, lease L: it ends now",
+            "x = 1 lease L: it ends now",
         ),
         ("voters: [n3, n4]", "{crash: n3}", "n3 down n4 has no list of voters"),
         (
@@ -102,3 +105,13 @@ def test_a_table_of_words_shows_each_page_and_keeps_its_rows() -> None:
 def test_a_cluster_can_only_be_like_one_above_it() -> None:
     with pytest.raises(LessonError, match="there is no 'three' with keys and values"):
         play("", "{wait: 1s}", STRUCTURE.replace("like: five", "like: three"))
+
+
+def test_a_time_of_0_ms_has_an_empty_bar() -> None:
+    lesson = play("disks: [n1]", "{disk: {node: n1, fsync: 20us}}")
+    lesson.conclude()
+    timeline = lesson.session.timeline
+
+    *_, (_, bar) = Table("disks", ("n1",)).rows(timeline, len(timeline) - 1, heading=True)
+
+    assert bar == Box("0 ms", "bar", 1, 0)

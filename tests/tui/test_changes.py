@@ -7,7 +7,7 @@ import pytest
 from raftlab.core.commands import Propose, Restart, SetLink, SetParameters, SetTimer
 from raftlab.core.errors import CommandError
 from raftlab.core.model import Parameters
-from raftlab.session.changes import parameter_change
+from raftlab.session.changes import link_delay, parameter_change
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
 from raftlab.tui.learn import LearnScreen
@@ -44,6 +44,10 @@ async def test_keys_end_in_their_commands(keys: str, commands: list[object]) -> 
 def test_an_impossible_time_is_refused(word: str, text: str) -> None:
     with pytest.raises(CommandError):
         parameter_change(Parameters(), word, text)
+
+
+def test_a_delay_without_a_unit_is_in_milliseconds() -> None:
+    assert link_delay("n1", "n2", " 500 ") == SetLink("n1", "n2", latency_us=500_000)
 
 
 @pytest.mark.parametrize("text", ["1-2s", "1000-2000 ms", "1.0 - 2 s", "1 to 2 s", "1000ms-2s", " 1000-2000 "])

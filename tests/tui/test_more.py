@@ -61,6 +61,8 @@ def line(app: RaftlabApp, text: str) -> str:
         ("members", ("5", "5", "enter"), ChangeMembers(("n1", "n2", "n3", "n4"))),
         ("snapshot", ("2",), TakeSnapshot("n2")),
         ("disk", ("2", "enter"), SetDisk("n2", fsync_us=20_000)),
+        ("disk", ("2", "3", "0", "enter"), SetDisk("n2", fsync_us=30_000)),
+        ("stall", ("2", "9", "0", "enter"), StallDisk("n2", 90_000)),
         ("stall", ("2", "2", "s", "enter"), StallDisk("n2", 2_000_000)),
         ("clock", ("2", "9", "8", ".", "5", "percent_sign", "enter"), SetClock("n2", 985_000)),
         ("remove", ("5",), Remove("n5")),

@@ -13,6 +13,7 @@ import zstandard
 
 from raftlab.cli.bench.site import bytes_until_live, wait_until_kept
 from raftlab.content import data_path
+from raftlab.tutor.progress import LessonRecord, write_records
 from tests.web import runs
 
 
@@ -650,3 +651,17 @@ def test_enter_goes_forwards_after_a_click_on_previous_picture(visit):
         page.wait_for_selector("body[data-state=still]")
 
     assert page.inner_text(":focus") == "Next"
+
+
+def test_each_typed_digit_goes_into_the_next_field_of_the_lock(visit):
+    page = visit("", reduced_motion="reduce")
+    progress = write_records({"final-exam": LessonRecord(at="lock")}).decode()
+    page.evaluate("(it) => (localStorage['raftlab progress final-exam'] = it)", progress)
+    page.goto(f"{page.url}?again#/learn/final-exam")
+    page.get_by_label("Votes that n4 needs").wait_for()
+
+    page.keyboard.type("3, 5\t23")
+    page.get_by_label("Votes that n4 can get").click()
+    page.keyboard.type("4\n")
+
+    page.get_by_text("The lock opens.").wait_for(timeout=20_000)

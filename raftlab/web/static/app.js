@@ -228,6 +228,7 @@ addEventListener("click", ({ target, clientX, clientY, detail }) => {
   if (target.closest("[data-restart]")) return start();
   if (target.closest("[data-fullscreen]")) changeFullScreen();
   if (copied) copy(copied.dataset.copy);
+  if (target.maxLength === 1) target.select(); // The next digit replaces the digit in this field.
   // After a mouse click, Enter must confirm the dialog, and not press the clicked button again. A key has `detail` 0.
   const dialog = $("[role=dialog]:has([data-keys=enter], [on-enter])");
   if (clicked && detail && dialog) (dialog.querySelector("[on-enter]") ?? dialog).focus({ preventScroll: true });
@@ -324,6 +325,8 @@ addEventListener("keydown", (event) => {
   const isShortcut = key === "escape" || (target.inputMode === "numeric" && /^[a-z]$/.test(key));
   if (target.matches("input, textarea, select") && !isShortcut) {
     if (key === "enter") act(target, "on-enter", target.value);
+    // The next digit after a full field belongs to the next field.
+    if (target.maxLength === 1 && target.selectionStart === 1 && /^\d$/.test(key)) focusNext(all("input[maxlength='1']")), document.activeElement.select();
     return;
   }
   if (target.matches("button, a, summary") && (key === "enter" || key === "space")) return;
