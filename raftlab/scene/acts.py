@@ -906,6 +906,7 @@ _ACTS: Final[dict[str, Callable[[Director, Beat], Act]]] = {
     "conf.learn": Director.learn,
     **dict.fromkeys(("conf.joint", "conf.yes"), Director.joint),
     "conf.new": Director.new_members,
+    "conf.done": Director.committed,
     **dict.fromkeys(_CLIENT_WORDS, Director.client),
     "read.index": Director.ask_leader,
     "read.proof": Director.prove,

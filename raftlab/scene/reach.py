@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
+from msgspec.structs import replace
+
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, CRASHED, LEADER, REMOVED, UP
 from raftlab.language import tr_as
@@ -72,8 +74,11 @@ def own_copy(leader: Node, index: int) -> tuple[str, ...]:
 
 def config_of(cluster: Cluster, name: str) -> Config:
     """Return the configuration that a node uses to count votes and confirmations."""
-    config = cluster.nodes[name].config
-    return config if config is not UNKNOWN and config.voters else configuration(cluster)
+    own = cluster.nodes[name].config
+    config = own if own is not UNKNOWN and own.voters else configuration(cluster)
+    if config.outgoing and "quorum-of-the-union" in cluster.off:  # This wrong rule counts all voters as one group.
+        return replace(config, voters=tuple(sorted(voters_of(config))), outgoing=())
+    return config
 
 
 def is_voter(cluster: Cluster, node: Node) -> bool:

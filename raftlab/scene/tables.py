@@ -14,8 +14,8 @@ from msgspec import Struct
 from raftlab.core import events as e
 from raftlab.core.model import CRASHED, PAUSED, REMOVED
 from raftlab.core.widths import cells
-from raftlab.language import tr, tr_as
-from raftlab.scene.reach import groups, reached, runs, share_of
+from raftlab.language import listed, tr, tr_as
+from raftlab.scene.reach import config_of, groups, reached, runs, share_of
 from raftlab.scene.sheet import Box, Rows
 
 if TYPE_CHECKING:
@@ -50,7 +50,7 @@ class Table(Struct, frozen=True):
         if self.kind in _IN_ONE_ROW and not heading:
             times = "  ".join(f"{name.text.partition(' ')[0]}: {time.text}" for name, time in rows)
             return ((Box(_IN_ONE_ROW[self.kind]), Box(times, "strong")),)
-        return ((), (Box(title, "muted"),), *rows) if heading else tuple(rows)
+        return ((), (Box(title.format(nodes=listed(self.names)), "muted"),), *rows) if heading else tuple(rows)
 
 
 def _values(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
@@ -89,11 +89,11 @@ def _voters(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[B
         elif node.status in (CRASHED, REMOVED):
             yield (Box(_DOWN, "muted"),)
         else:
-            lists, near = groups(node.config), set(reached(cluster, name))
+            lists, near = groups(config_of(cluster, name)), set(reached(cluster, name))
             names = [" ".join(voters) for _, voters in lists]
             shares = [share_of(len(near & set(voters)), len(voters)) for _, voters in lists]
             counts, reaches = tr("counts {voters}", voters=names[0]), tr("reaches {share} voters", share=shares[0])
-            if node.config.outgoing:
+            if len(lists) == 2:
                 counts = tr("counts old {old}, new {new}", old=names[0], new=names[1])
                 reaches = tr("reaches {old} old, {new} new voters", old=shares[0], new=shares[1])
             yield Box(counts, "strong"), Box(reaches)
@@ -266,8 +266,8 @@ KINDS: Final = {
     "keys": (tr("The keys in the store"), _keys),
     "revisions": (tr("The keys in the store"), _keys),
     "sessions": (tr("The last request that each node has applied"), _sessions),
-    "voters": (tr("The list of voters that each node uses"), _voters),
-    "hears": (tr("The working links of these nodes"), _hears),
+    "voters": (tr("The list of voters on {nodes}"), _voters),
+    "hears": (tr("The working links of {nodes}"), _hears),
     "clients": (tr("What the clients know"), _clients),
 }
 """This maps a table's name in lesson.yaml to its heading and to the function that makes its rows."""

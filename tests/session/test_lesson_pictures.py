@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from raftlab.content import data_path
 from raftlab.core import messages as m
-from raftlab.core.commands import Crash, Partition, Propose, Restart
+from raftlab.core.commands import ChangeMembers, Crash, Partition, Propose, Restart
 from raftlab.core.log import Log
 from raftlab.scene.acts import look_of
 from raftlab.scene.cells import CellDrawing
@@ -729,3 +729,40 @@ def test_a_table_of_commits_does_not_hide_the_broken_links() -> None:
 
     assert picture.broken == (("n3", "n4"),)
     assert all(it.commit_index is not None for it in picture.rows)
+
+
+def test_the_bars_count_like_a_node_that_merges_old_and_new_voters() -> None:
+    shown = " ".join(pictures("joint-consensus", 4))
+
+    assert "3 of 5 confirmed" in shown
+    assert "old voters confirmed" not in shown
+    assert "reaches 1 of 3 old" not in shown
+
+
+def test_the_learner_sees_the_commit_of_a_membership_change_before_the_next_turn() -> None:
+    show = at("single-server-changes", 10)
+    show.do(ChangeMembers(voters=("n1", "n2"), learners=("n4",)))
+    show.finish()
+
+    rows = show.players[0].scene().after.rows
+    assert show.learners_turn
+    assert [row.name for row in rows for it in row.log if (it.text, it.state) == ("-n3", "committed")] == ["n1", "n2"]
+
+
+def test_an_entry_that_changes_only_the_learners_says_so() -> None:
+    show = at("joint-consensus", 5)
+    show.solve()
+    show.finish()
+
+    assert "learner" in [cell.text for cell in show.players[0].scene().after.rows[0].log]
+
+
+@pytest.mark.parametrize(
+    ("name", "step", "heading"),
+    [
+        ("single-server-changes", 1, "The list of voters on n1 and n2"),
+        ("partial-partitions", 6, "The working links of n1, n2 and n5"),
+    ],
+)
+def test_a_table_of_some_nodes_names_them_in_its_heading(name: str, step: int, heading: str) -> None:
+    assert at(name, step).tables(headings=True)[1][0].text == heading

@@ -282,20 +282,8 @@ class _Store:
 
 
 def _command(entry: Entry) -> str:
-    match entry.kind, entry.text.split():
-        case "config", ["voters", names]:
-            return stored("the list of voters {names}", names=names)
-        case "config", ["voters", names, "learners", learners]:
-            return stored("the list of voters {names} (learners: {learners})", names=names, learners=learners)
-        case "config", ["voters", names, "outgoing", old, "learners", learners, *_]:
-            return stored(
-                "the list of voters {names} (old voters: {old}; learners: {learners})",
-                names=names,
-                old=old,
-                learners=learners,
-            )
-        case "config", ["voters", names, "outgoing", old, *_]:
-            return stored("the list of voters {names} (old voters: {old})", names=names, old=old)
+    if entry.kind == "config":
+        return stored("a membership change")
     return f"`{entry.text}`" if entry.text else stored("an empty entry")
 
 

@@ -14,7 +14,7 @@ from raftlab.scene.cells.bars import Bars
 from raftlab.scene.cells.canvas import BOLD, CROWN, UNDERLINE
 from raftlab.scene.cells.palette import hue
 from raftlab.scene.cells.places import BAR, MARGIN
-from raftlab.scene.picture import CANDIDATE_LABEL, COLUMNS, JOINT, LONGEST, MEMBERS, short_name, snapshot_text
+from raftlab.scene.picture import CANDIDATE_LABEL, COLUMNS, JOINT, LEARNER, LONGEST, MEMBERS, short_name, snapshot_text
 from raftlab.scene.story.beat import LETTERS
 
 if TYPE_CHECKING:
@@ -33,6 +33,7 @@ SHORTER: Final = {
     JOINT: tr_as("entry", "joint"),
     tr_as("entry", "joint"): tr_as("entry", "both"),
     MEMBERS: tr_as("entry", "list"),
+    LEARNER: tr_as("entry", "list"),
 }
 _CUT_LINKS: Final = {"": "━ ━ ━", "in": "━ ━ →", "out": "← ━ ━"}
 LAST: Final = re.compile(r"(\d+)\D+(\d+)\D*")

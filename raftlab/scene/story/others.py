@@ -171,7 +171,8 @@ class Members:
         )  # fmt: skip
 
     def commit(self, event: e.CommitAdvanced) -> None:
-        """Add a beat for the last confirmations when the leader commits a joint configuration."""
+        """Add a beat when the leader commits a list of voters. For a joint one, show the last confirmations."""
+        self._commit_new_list(event)
         joint = self._joint
         if joint is None or joint[0] > event.index or not self._leads_with(str(event.node), joint[1]):
             return
@@ -185,6 +186,20 @@ class Members:
         elif who:
             self._confirm(who, because, before).position -= 1
         self._joint = None
+
+    def _commit_new_list(self, event: e.CommitAdvanced) -> None:
+        walk = self.walk
+        if not walk.timeline.header.is_simulation or walk.cluster.parameters.config_on == "apply":
+            return  # Log files don't show every commit. In etcd, the commit comes before the change.
+        leader = walk.cluster.nodes[event.node]
+        index, voters = leader.config_index, leader.config.voters
+        change: dict[str, Any] = {"node": leader.name, "index": index, "entry_term": leader.current_term}
+        if index > event.index or not walk.has("conf.new", **change) or walk.has("conf.done", **change):
+            return
+        if leader.name in voters and len(voters) > 1:  # A leader that removes itself gets a beat when it steps down.
+            others = (name for name, it in leader.progress.items() if name != leader.name and it.match_index >= index)
+            have = [name for name in (*own_copy(leader, index), *others) if name in voters]
+            walk.note("conf.done", **change, voters=have, share=share_in_words(len(have), len(voters), "voters"))
 
     def refuse(self, event: e.ConfigRefused) -> None:
         """Add a beat when a node refuses a membership change."""

@@ -133,6 +133,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     ),
     "conf.yes": (8, "{text}", "{because}"),
     "conf.new": (9, "{text}", "{because}"),
+    "conf.done": (7, tr("{node} commits the new list of voters."), tr("{share} have confirmed it.")),
     "conf.end": (8, tr("{node} cancels the membership change."), "{because}"),
     "conf.lost": (
         8,
