@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import errno
 import os
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -238,3 +239,23 @@ def test_standard_output_is_not_appended_to_an_input_file(tmp_path: Path) -> Non
         ended = subprocess.run([sys.executable, "-c", program], stdout=output, stderr=subprocess.PIPE, check=False)
 
     assert b"this is an input file" in ended.stderr
+
+
+def test_the_data_is_on_the_disk_before_it_replaces_the_old_file(tmp_path: Path, monkeypatch) -> None:
+    path, seen = tmp_path / "story.txt", []
+    path.write_text("before")
+    monkeypatch.setattr(os, "fsync", lambda descriptor: seen.append((os.fstat(descriptor).st_size, path.read_text())))
+
+    with whole_file(path) as file:
+        file.write(b"after")
+
+    assert seen == [(len(b"after"), "before")]
+
+
+def test_only_an_abandoned_temporary_folder_is_deleted(tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
+
+    with files.temporary_folder("running") as running:
+        abandoned = shutil.copytree(running, tmp_path / "raftlab-killed")
+        with files.temporary_folder("second"):
+            assert (running.exists(), abandoned.exists()) == (True, False)

@@ -58,7 +58,7 @@ class Document:
                 line=line,
                 column=column,
             ) from None
-        except yaml.YAMLError as problem:
+        except (yaml.YAMLError, RecursionError) as problem:
             raise error(tr("this isn't valid YAML: {problem}", problem=problem), file=file, line=1, column=1) from None
         if self.root is None:
             raise error(tr("the file is empty"), file=file, line=1, column=1)

@@ -119,6 +119,15 @@ def detect(source: Path | str | bytes) -> str | None:
     return found.KIND if found else None
 
 
+def can_open(path: str) -> bool:
+    """Return whether a file begins like a log file with a known format, like an archive, or like a trace."""
+    try:
+        head = Source(path).head
+    except TraceError:
+        return False
+    return is_archive(head) or is_ours(path) or _reader_for(head) is not None
+
+
 def _reader_for(head: bytes) -> Importer | Part | None:
     found = next((each for each in _ALL if each.recognises(head)), None)
     if found is None and (cleaned := clean_head(head)) != head:

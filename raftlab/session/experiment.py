@@ -157,12 +157,9 @@ def _actions_in(options: Mapping[str, str]) -> list[Action]:
     if not (text := options.get("do")):
         return []
     try:
-        data = urlsafe_b64decode(text + "==")
-        if data.count(b"[") + data.count(b"{") <= 6 * MOST_ACTIONS:  # In a browser, deeply nested JSON crashes Python.
-            return msgspec.json.decode(data, type=list[Action])
-    except (ValueError, msgspec.DecodeError):
-        pass
-    raise RaftlabError(_DAMAGED)
+        return msgspec.json.decode(urlsafe_b64decode(text + "=="), type=list[Action])
+    except (ValueError, msgspec.DecodeError, RecursionError):
+        raise RaftlabError(_DAMAGED) from None
 
 
 def _is_offered(command: c.AnyCommand) -> bool:

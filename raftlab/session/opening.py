@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import os
 import re
 from contextlib import contextmanager, suppress
@@ -30,6 +31,7 @@ _FIRST_STEPS: Final = ("healthy-cluster", "leader-crash", "split-vote", "symmetr
 """These scenarios come first, in this order. The others are sorted by title within their topic."""
 
 _SAME_TIME_US: Final = 60_000_000
+_PIECE: Final = 1 << 20
 
 MOST_INPUT_BYTES: Final = 4 << 30
 """raftlab reads at most this many bytes from standard input. An endless input would fill the disk."""
@@ -148,7 +150,7 @@ def _open(
         check_readable(path, TraceError)
         refuse_scenario(path)
     if "-" in paths:
-        with _standard_input() as file:
+        with _standard_input(kind) as file:
             files = [file if path == "-" else path for path in paths]
             opened = open_traces(files, kind, progress, whole=whole, skip=skip)
         opened.input_copy = file
@@ -195,17 +197,14 @@ def _open(
 
 
 @contextmanager
-def _standard_input() -> Iterator[str]:
+def _standard_input(kind: str | None) -> Iterator[str]:
     """Copy standard input to a temporary file, and yield its path. The importers must read their input twice."""
-    import sys
     import tempfile
 
     with temporary_folder("input") as folder:
         copy = Path(folder, "stdin")
         try:
-            with copy.open("wb") as file:
-                while file.tell() <= MOST_INPUT_BYTES and (data := sys.stdin.buffer.read(1 << 20)):
-                    file.write(data)
+            _copy_input(copy, kind)
         except OSError as error:
             raise TraceError(
                 tr(
@@ -227,6 +226,31 @@ def _standard_input() -> Iterator[str]:
             yield str(copy)
         except TraceError as error:
             raise TraceError(str(error).replace(str(copy), copy.name)) from None
+
+
+def _copy_input(copy: Path, kind: str | None) -> None:
+    """Copy standard input. Raise an OSError before the disk is full.
+
+    Stop early if the input is too long, or if raftlab will refuse the copy because of its beginning.
+    """
+    import shutil
+    import sys
+
+    room, written = shutil.disk_usage(copy.parent).free * 0.9, 0
+    with copy.open("wb") as file:
+        while file.tell() <= MOST_INPUT_BYTES and (piece := sys.stdin.buffer.read(_PIECE)):
+            if piece == bytes(len(piece)):  # A log file can begin with many zeros.
+                file.seek(len(piece), os.SEEK_CUR)  # On most disks, such a gap needs no space.
+                continue
+            if written + len(piece) > room:
+                raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
+            written += file.write(piece)
+            if kind is None and written == 2 * _PIECE:  # The first piece can be almost only zeros.
+                from raftlab.importers.registry import can_open
+
+                if not can_open(str(copy)):
+                    break
+        file.truncate()
 
 
 def refuse_scenario(name: str) -> None:

@@ -47,6 +47,8 @@ gc.disable()  # worker.js turns it on again: the start makes many objects, but l
 # Pyodide would start an event loop. That takes time, and raftlab needs none.
 sys.modules["asyncio"] = sys.modules["pyodide.webloop"] = empty = types.ModuleType("empty")
 empty._initialize_event_loop = lambda: None
+# The C code of `json` can fill the browser's stack. Its Python code raises a RecursionError instead.
+sys.modules["_json"] = None
 import packs
 # Pyodide would also import its tools to install packages.
 sys.modules["pyodide._package_loader"] = empty

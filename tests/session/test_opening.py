@@ -6,7 +6,9 @@ import gzip
 import io
 import re
 import sys
+import zipfile
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
@@ -113,6 +115,35 @@ def test_standard_input_is_a_file_like_any_other(monkeypatch: pytest.MonkeyPatch
     pipe(b"x" * 1_001)
     with pytest.raises(TraceError, match="standard input has more than"):
         open_traces(["-"])
+
+
+@pytest.mark.parametrize(
+    ("piece", "kind", "says"),
+    [
+        (b"y\n", None, "stdin:1: raftlab doesn't know the format"),
+        (b"\0\0", None, "standard input has more than"),
+        (b"y\n", "etcd-log", "Free some space"),
+    ],
+)
+def test_endless_input_does_not_fill_the_disk(piece: bytes, kind: str | None, says: str, monkeypatch) -> None:
+    monkeypatch.setattr(opening, "MOST_INPUT_BYTES", 20 << 20)
+    monkeypatch.setattr("shutil.disk_usage", lambda folder: Mock(free=10 << 20))
+    monkeypatch.setattr(sys, "stdin", Mock(buffer=Mock(read=lambda size: piece * (size // 2))))
+
+    with pytest.raises(TraceError, match=says):
+        open_traces(["-"], kind)
+
+
+@pytest.mark.parametrize("form", ["plain", "gzip", "zip"])
+def test_a_long_standard_input_is_read_to_its_end(form: str, monkeypatch) -> None:
+    log = gzip.decompress(data) if (data := Path(LOGS[0]).read_bytes()).startswith(b"\x1f") else data
+    log += (b"x" * 999 + b"\n") * 3000 + b"the end\n"
+    with zipfile.ZipFile(zipped := io.BytesIO(), "w") as archive:
+        archive.writestr("n1.log", log)
+    data = {"plain": bytes((2 << 20) - 9) + log, "gzip": gzip.compress(log, 0), "zip": zipped.getvalue()}[form]
+    monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(data)))
+
+    assert open_traces(["-"]).files[0].lines == log.count(b"\n")
 
 
 @pytest.mark.parametrize(

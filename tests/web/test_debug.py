@@ -282,6 +282,13 @@ def test_the_end_of_a_large_file_keeps_its_line_numbers(tmp_path, monkeypatch):
     assert "only the end" in texts(reader, "header")[0]
 
 
+def test_a_large_file_with_an_unknown_format_is_refused_at_once(tmp_path, monkeypatch):
+    monkeypatch.setattr(files, "LARGE_BYTES", 1000)
+    (tmp_path / "a.gz").write_bytes(gzip.compress(b"a" * 1_000_000))
+
+    assert texts(dropped(tmp_path / "a.gz"), "h1") == ["raftlab finds no Raft events in a.gz."]
+
+
 def test_another_page_hands_files_over_and_they_show_their_progress(monkeypatch):
     monkeypatch.setattr(files, "QUIET_S", 0)
     reader, answers = Reader("#/nowhere"), []

@@ -45,6 +45,19 @@ def test_three_etcd_logs_that_are_dropped_on_the_home_page_get_their_diagnosis(v
     question.value.dismiss()
 
 
+def test_deeply_nested_input_does_not_end_python(visit, tmp_path):
+    deep = '{"a":' * 20_000 + "1" + "}" * 20_000
+    (tmp_path / "deep.json").write_text(deep + "\n")
+    page = visit("#/debug", reduced_motion="reduce")
+
+    page.set_input_files("input[type=file]", tmp_path / "deep.json")
+
+    assert "no Raft events" in page.inner_text("h1:has-text('deep.json'), #failure:visible")
+    for code in ("import json; json.loads(deep)", "import msgspec; msgspec.json.decode(deep)"):
+        script = f"deep = {deep!r}\ntry: {code}\nexcept RecursionError as error: deep = str(error)\ndeep"
+        assert "recursion depth" in page.workers[0].evaluate("script => python.runPython(script)", script)
+
+
 @contextmanager
 def python_is_late(page, address, first="canvas"):
     """Open an address, and wait for the element `first`. Python arrives only at the end of the block."""

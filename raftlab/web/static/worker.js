@@ -85,6 +85,23 @@ function withoutOpenGL(imports) {
   return { ...imports, "GOT.func": new Proxy(imports["GOT.func"], { get }) };
 }
 
+// Python doesn't notice when the browser's stack is full, so deeply nested JSON would end Python.
+// msgspec calls these two functions for each level of the JSON. Our versions raise a RecursionError in time.
+function limitNesting(imports, { PyErr_SetString, PyExc_RecursionError }, mostLevels = 200) {
+  let levels = 0;
+  imports.env.Py_LeaveRecursiveCall = () => levels--;
+  imports.env.Py_EnterRecursiveCall = () => {
+    if (levels === mostLevels) {
+      const runtime = self.python._module, text = runtime.stringToNewUTF8("maximum recursion depth exceeded");
+      PyErr_SetString(runtime.HEAPU32[PyExc_RecursionError.value >> 2], text);
+      runtime._free(text);
+      return -1;
+    }
+    levels++;
+    return 0;
+  };
+}
+
 async function loadAhead(name) {
   if (!loaded.has(name)) loaded.set(name, await (await load(name)).arrayBuffer());
 }
@@ -142,7 +159,11 @@ async function start(address) {
   ]).catch(cannotLoad);
   // Pyodide can't load compressed files, and it hangs if a download fails. So we give it the files that we have loaded.
   self.fetch = async (url) => new Response(String(url).endsWith(".zip") ? boot : null);
-  WebAssembly.instantiateStreaming = async (_, imports) => ({ module: program, instance: await WebAssembly.instantiate(program, withoutOpenGL(imports)) });
+  WebAssembly.instantiateStreaming = async (_, imports) => {
+    const instance = await WebAssembly.instantiate(program, withoutOpenGL(imports));
+    limitNesting(imports, instance.exports);
+    return { module: program, instance };
+  };
 
   // The saved memory has pointers into msgspec's compiled code. We load this code first, so its address is the same at each visit.
   function onRuntimeInitialized() {

@@ -52,7 +52,7 @@ def describe(entry_type: int, data: bytes) -> Described:
         if not data:
             return Described("noop", "")
         return _request(data)
-    except (ValueError, TypeError, AttributeError):
+    except (ValueError, TypeError, AttributeError, RecursionError):
         kind = "config" if entry_type in (CONFIG_CHANGE, CONFIG_CHANGE_V2) else "normal"
         return Described(kind, f"not understood: {len(data)} B, sha256 {_digest(data)}")
 

@@ -134,8 +134,6 @@ class Debug(Page):
         self._take(paths, None)
 
     def _take(self, paths: Sequence[str], drop: _Drop | None) -> None:
-        from raftlab.importers.source import on_disk  # Importing here lets the page open faster.
-
         if not paths:
             return
         # Recordings go to the page "Your own Raft", unless they come with an HTML file from the checker Porcupine.
@@ -144,9 +142,7 @@ class Debug(Page):
             return
         self._name, self._names, self._run, self._replay = "", _names(paths), None, None
         self._dropped = drop
-        # Compression shrinks a log file to about a tenth of its size.
-        size = sum(on_disk(Path(it)).stat().st_size * (10 if it.endswith(_COMPRESSED) else 1) for it in paths)
-        if size < LARGE_BYTES:
+        if (size := _bytes_to_read(paths)) < LARGE_BYTES:
             self._read()
         else:
             self._notice = self._large(round(size / _BYTES_A_MINUTE))
@@ -186,7 +182,7 @@ class Debug(Page):
         return tag("p.dropped", said, " ", offer, role="status")
 
     def _read(self, skip: float = 0) -> None:
-        kind = next((it for it in self._names if it.endswith((".yaml", ".yml")) and not is_notes(it)), None)
+        kind = _format_file(self._names)
         logs = [it for it in self._names if it != kind]
         self._files_read, self._shown_s = 0, monotonic()
         try:
@@ -325,6 +321,20 @@ class Debug(Page):
         )
         choices = tag("div.row", each, chooser("label.button", tr("Choose other files"), self.take_files))
         return tag("div", Findings(found, lambda it: self._place(it.file, it.line), None).view(), choices)
+
+
+def _format_file(paths: Iterable[str]) -> str | None:
+    return next((it for it in paths if it.endswith((".yaml", ".yml")) and not is_notes(it)), None)
+
+
+def _bytes_to_read(paths: Sequence[str]) -> int:
+    """Estimate the unpacked size of the files. Leave out a file that raftlab will refuse because of its beginning."""
+    from raftlab.importers.registry import can_open  # Importing here lets the page open faster.
+    from raftlab.importers.source import on_disk
+
+    known = paths if _format_file(paths) else filter(can_open, paths)
+    # Compression shrinks a log file to about a tenth of its size.
+    return sum(on_disk(Path(it)).stat().st_size * (10 if it.endswith(_COMPRESSED) else 1) for it in known)
 
 
 def _joined(old: Iterable[str], new: Sequence[str]) -> list[str]:
