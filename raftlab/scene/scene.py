@@ -123,11 +123,15 @@ class Show:
         cuts: Sequence[tuple[str, range]] = (),
         is_lecture: bool = False,
         is_complete: bool = False,
+        has_short_commits: bool = False,
     ) -> None:
         if only_lines:
             story = recite(timeline, lines)
         else:
-            story = tell(timeline, topic, teaches, lines, start=start, stop=stop, is_complete=is_complete or is_lecture)
+            story = tell(
+                timeline, topic, teaches, lines, start=start, stop=stop,
+                is_complete=is_complete or is_lecture, has_short_commits=has_short_commits,
+            )  # fmt: skip
         self.timeline = timeline
         self._first_us = timeline.time_of(0)
         self.hidden = tuple(hidden)

@@ -129,7 +129,7 @@ class LessonPlay:
         labels = [
             tr("modified Raft: which rule?") if name in secret else tr("modified Raft")
             for name, lane in zip(self.step.show, self.session.lanes, strict=True)
-            if variants_of(lane.timeline, lane.state())
+            if set(variants_of(lane.timeline, lane.state())) - {"no-sessions"}  # Raft without sessions is still Raft.
         ]
         return " · ".join(dict.fromkeys(labels))
 

@@ -334,17 +334,18 @@ class LessonShow:
     def _part(self, lane: Lane, first: int) -> Show:
         """Return the animation of a cluster's events after position `first`, with the beats that the step asks for."""
         start, stop = first + 1, lane.position + 1
+        is_short = self.play.lesson.has_short_commits
         lines = [
             line if line.at_us is None else replace(line, at_us=line.at_us + self._since_us)
             for line in self.play.step.beats
         ]
         try:
-            return Show(lane.timeline, lines=lines, start=start, stop=stop)
+            return Show(lane.timeline, lines=lines, start=start, stop=stop, has_short_commits=is_short)
         except ScenarioError as error:
             self.missed.append(str(error))
             # The step's beats are not in this run. Perhaps they fit the other cluster, or the learner has changed
             # the run. So let `Show` choose the beats.
-            return Show(lane.timeline, start=start, stop=stop)
+            return Show(lane.timeline, start=start, stop=stop, has_short_commits=is_short)
 
     def _first_positions(self) -> list[int]:
         """Return for each cluster the position after which its animation begins."""
@@ -366,7 +367,7 @@ class LessonShow:
             ahead = Lane.forked(lane.timeline, lane.position, lane.title)
             longest_us = lane.state().parameters.election_timeout_max_us
             ahead.move_to(now_us + max(LEAST_AHEAD_US, 3 * longest_us))
-            shows.append(Show(ahead.timeline, start=first + 1))
+            shows.append(Show(ahead.timeline, start=first + 1, has_short_commits=self.play.lesson.has_short_commits))
             aheads.append(ahead)
         can_prevent = self.play.verdict is None and not to_the_end and not self.play.allowed <= _REQUESTS
         self._begin(shows, self._lost_us(aheads) if can_prevent else None)

@@ -102,6 +102,7 @@ class Lesson(Struct, frozen=True):
     has_simple_commits: bool = False
     shows_checks: bool = False
     hides_terms: bool = False
+    has_short_commits: bool = False
 
     @property
     def exam(self) -> tuple[Step, ...]:

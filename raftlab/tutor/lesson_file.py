@@ -35,7 +35,8 @@ if TYPE_CHECKING:
 
 NAME = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
 _COMMON = ("show", "focus", "do", "tables", "beats", "on-the-way", "real-etcd")
-_SWITCHES = ("skip-lost-elections", "simple-commits", "log-checks", "hide-terms")  # `Lesson` has the same order.
+# `Lesson` has the same order.
+_SWITCHES = ("skip-lost-elections", "simple-commits", "log-checks", "hide-terms", "short-commits")
 _DEFAULT_WITHIN_US = 30_000_000
 _NOTHING = Query("False")  # This replaces a wrong query, so that the check of the file can continue.
 

@@ -19,7 +19,7 @@ from raftlab.scene.drawing import Drawing, Painting
 from raftlab.scene.log_details import with_check
 from raftlab.scene.places import WIDE, fitted
 from raftlab.scene.shapes import SOLID, Box, Circle, Text
-from raftlab.scene.story import status
+from raftlab.scene.story import status, tell
 from raftlab.session.actions import next_value
 from raftlab.session.lesson_controls import LessonControls
 from raftlab.session.lesson_play import LessonPlay
@@ -766,3 +766,50 @@ def test_an_entry_that_changes_only_the_learners_says_so() -> None:
 )
 def test_a_table_of_some_nodes_names_them_in_its_heading(name: str, step: int, heading: str) -> None:
     assert at(name, step).tables(headings=True)[1][0].text == heading
+
+
+def captions(show: LessonShow) -> str:
+    return " ".join(f"{it.sentence} {it.reason}" for it in show.players[0].show.beats)
+
+
+def test_a_wrong_commit_index_of_a_follower_does_not_fill_its_entry() -> None:
+    show = at("commit", 6)
+    show.solve()
+    show.finish()
+    timeline = show.play.session.timeline
+    deletion = timeline.postings("LogTruncated")[0]
+
+    assert [(it.text, it.was_committed) for _, it in show.players[0].scene().after.deleted] == [("x=2", False)]
+    assert "No leader has committed it." in [it.reason for it in tell(timeline, start=deletion).beats]
+
+
+@pytest.mark.parametrize("step", [2, 3])
+def test_raft_without_sessions_is_not_called_modified_or_broken(step: int) -> None:
+    show = at("exactly-once", step)
+    show.solve()
+
+    assert not show.play.label
+    assert not re.search("breaks|request 1", captions(show))
+
+
+def test_the_task_about_a_safe_command_shows_only_the_old_value_and_the_learners_entries() -> None:
+    show = at("exactly-once", 6)
+    for _ in range(2):
+        show.do(Propose("x=2"))
+        assert [it.kind for it in show.players[0].show.beats] == ["entry.commit", "stays"]
+        show.finish()
+
+    assert show.play.passed
+    assert [it.text for it in show.players[0].scene().after.rows[0].log] == ["x=1", "x=2", "x=2"]
+
+
+@pytest.mark.parametrize(("name", "step"), [("disks", 2), ("figure-8", 4), ("partition-recovery", 6)])
+def test_a_later_lesson_tells_a_commit_in_one_beat(name: str, step: int) -> None:
+    show = at(name, step)
+    show.solve()
+
+    assert [it.kind for it in show.players[0].show.beats if it.is_about("entry.")] == ["entry.commit"]
+
+
+def test_the_learner_can_start_an_election_in_the_task_about_a_short_log() -> None:
+    assert "timer" in at("vote-rule", 3).play.allowed

@@ -91,6 +91,7 @@ def tell(
     stop: int | None = None,
     *,
     is_complete: bool = False,
+    has_short_commits: bool = False,
 ) -> Story:
     """Return the story of a run, or of a part of it.
 
@@ -102,6 +103,7 @@ def tell(
         start: The part begins with the event at this position.
         stop: The part ends before this position. With None, it goes to the end of the run.
         is_complete: If true, the story tells whole elections and every commit, even beyond `most`.
+        has_short_commits: If true, one beat shows how a leader sends an entry, gets confirmations and commits it.
     """
     if (
         timeline.header.source == OWN_RAFT
@@ -116,6 +118,8 @@ def tell(
     first = timeline.event(start) if 0 < start < len(timeline) else None
     _weigh(found, about, has_setup=not (isinstance(first, e.CommandGiven) and isinstance(first.command, SetTimer)))
     _lift_causes(found)
+    if has_short_commits:
+        found = [it for it in found if not it.is_about("entry.send", "entry.yes")]
     # `teaches` becomes the sentence and the reason of the last beat.
     # If a rule is off, `teaches` can be false, so we don't use it.
     text, *rest = _first_sentence_and_rest(teaches) if teaches and not cluster.off else [status(cluster)]

@@ -515,11 +515,13 @@ class Others:
         text = tr("{sentence}.", sentence=shown(event.text))
         if event.invariant == "Linearizable Read":  # The checker's text names revisions, but the picture shows none.
             text = tr("{node} answers a read with old data.", node=event.node)
+        elif event.invariant == "At Most Once":  # The picture shows no request numbers.
+            text = tr("{node} applies the same request twice.", node=event.node)
         wrong = [it for rule in RULES for it in rule.variants if it.id in cluster.off]
         if set(cluster.off) == {"no-pre-vote"}:
             because = tr("PreVote, an extension of Raft, is off in this run.")
         elif set(cluster.off) == {"no-sessions"}:
-            because = tr("Sessions, an extension of Raft, are off in this run.")
+            because = tr("Without sessions, no node checks whether a request has already run.")
         elif set(cluster.off) == {"lease-without-drift"} and event.invariant == "Linearizable Read":
             text, because = self._lease_read(event.node, text)
         elif len(wrong) == 1 and event.invariant == "Liveness":

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import Cluster, Config
+from raftlab.core.model import LEADER, Cluster, Config
 from raftlab.scene.story.beat import Beat
 from raftlab.view.quorum import configuration, voters_of
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from raftlab.core.log import Entry, Log
-    from raftlab.core.model import Link, Role
+    from raftlab.core.model import Link, Node, Role
     from raftlab.trace import Timeline
 
     Handler = Callable[[Any], None]
@@ -120,16 +120,20 @@ class Walk:
         self.actions: list[int] = []
         self.commits = Commits(partial(_before_snapshot, timeline) if timeline.header.is_simulation else None)
         for node in self.cluster.nodes.values():
-            if node.commit_index is not UNKNOWN:
-                self.commits.add(start - 1, node.log, node.commit_index)
+            self._add_commit(start - 1, node, node.commit_index)
         # A node forgets its commit index when it crashes. So we also read the last commit events.
         postings = timeline.postings("CommitAdvanced")
         for position in postings[max(0, bisect_left(postings, start) - _LAST) : bisect_left(postings, start)]:
             event = timeline.event(position)
-            if isinstance(event, e.CommitAdvanced) and event.index is not UNKNOWN:
+            if isinstance(event, e.CommitAdvanced):
                 # If a rule is off, the node may have replaced its committed entries after this event.
                 cluster = timeline.state(position) if self.cluster.off else self.cluster
-                self.commits.add(start - 1, cluster.nodes[event.node].log, event.index)
+                self._add_commit(start - 1, cluster.nodes[event.node], event.index)
+
+    def _add_commit(self, position: int, node: Node, index: int) -> None:
+        """Record a commit. If a rule is off, a follower's commit index can cover entries that no leader committed."""
+        if index is not UNKNOWN and (node.role is LEADER or not self.cluster.off):
+            self.commits.add(position, node.log, index)
 
     def note(self, kind: str, position: int | None = None, **facts: Any) -> Beat:
         """Add a beat about the current event, or about an earlier one."""
@@ -183,8 +187,8 @@ class Walk:
                 if found:
                     self._remember(event)
                 cluster.fold((event,))
-                if type(event) is e.CommitAdvanced and event.index is not UNKNOWN:
-                    self.commits.add(self.position, cluster.nodes[event.node].log, event.index)
+                if type(event) is e.CommitAdvanced:
+                    self._add_commit(self.position, cluster.nodes[event.node], event.index)
                 for handler in found or ():
                     handler(event)
                 self.position += 1
