@@ -183,17 +183,15 @@ def test_the_legend_explains_the_grey_crown_before_the_lesson_about_terms():
 
 
 def test_a_menu_in_a_lesson_opens_with_the_commit_that_has_already_happened():
-    learner = at("partition-recovery", "vanish")
-    learner.press("r")
-    learner.see_all()
-    learner.give(Propose("x=9"), learner.play.session.state())
-    while "confirmations of `x=9`" not in learner.host.page._show.players[0].scene().sentence:
+    learner = at("commit", "crash-it-now")
+    learner.give(Propose("x=2"), learner.play.session.state())
+    while "confirmations of `x=2`" not in learner.host.page._show.players[0].scene().sentence:
         learner.press("enter")
 
     learner.press("c")
 
     assert learner.play.session.state().leader().commit_index == 2
-    assert "Entry 2 (x=9, term 2) is committed." in learner.view.text
+    assert "Entry 2 (x=2, term 1) is committed." in learner.view.text
 
 
 def test_two_clusters_side_by_side_have_rows_of_the_same_height():
