@@ -59,8 +59,8 @@ class Canvas:
             x += 1 + wide
 
     def is_free(self, x: int, y: int, width: int) -> bool:
-        """Return whether the `width` cells that begin at (x, y) are all empty."""
-        return all(cell[0] == " " for cell in self.rows[y][x : x + width])
+        """Return whether the `width` cells that begin at (x, y) are all empty. Below the canvas, they are."""
+        return y >= self.height or all(cell[0] == " " for cell in self.rows[y][x : x + width])
 
     def fill(self, x: int, y: int, width: int, height: int, ground: str) -> None:
         """Fill a rectangle with a background colour, and erase its characters."""

@@ -359,7 +359,7 @@ class Painting:
         """Draw a red line for each partition, and label the first line. A line doesn't cross a majority bar."""
         bar = self.places.bar
         for place, y in enumerate(self.places.cuts):
-            x = MARGIN if y >= self.places.height or self.canvas.is_free(MARGIN, y, bar) else MARGIN + bar + 4
+            x = MARGIN if self.canvas.is_free(MARGIN, y, bar) else MARGIN + bar + 4
             width = self.places.width - MARGIN - x
             words = " " + tr("no connection") if place == 0 else ""
             line = ("━━━ " * width)[: width - cells(words)]
