@@ -298,7 +298,7 @@ def test_the_hall_tells_a_screen_reader_no_role_while_crowns_are_hidden():
 def test_the_link_of_the_hall_keeps_a_rule_turned_off():
     hall = Reader("#/present/lecture?scene=8&step=4")
     press(hall, "o")
-    assert "a majority is enough to commit an older term's entry" in hall.view.text
+    assert "What if a majority were enough for an old entry?" in hall.view.text
     press(hall, "pagedown pagedown 2 c")
     assert values(hall, "data-copy") == [hall.now["address"]]
     assert follow(hall.now["address"]).view.text == hall.view.text
