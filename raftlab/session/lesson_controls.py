@@ -185,9 +185,10 @@ class LessonControls:
             self.said = self._wanted()
 
     def next(self) -> None:
-        """Skip the animation. Then go to the next step, if the learner can go on."""
-        self.show.finish()
-        if self.play.passed or self.play.index < self.play.reached:
+        """Skip the animation, and stop at its result. Without an animation, go to the next step if that is possible."""
+        if self.show.telling:
+            self.show.finish()
+        elif self.play.passed or self.play.index < self.play.reached:
             self.said = ""
             self._next_step()
         elif self.play.kind == "watch":

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from time import monotonic
 from typing import TYPE_CHECKING, ClassVar, Final
 
 from textual.binding import Binding, BindingType
@@ -23,12 +22,13 @@ from raftlab.tui.bars import TitleLine
 from raftlab.tui.chooser import Chooser, Option
 from raftlab.tui.keys import KeyLine, bindings_of, hidden, is_enabled, key_words, shown
 from raftlab.tui.modal import is_open
-from raftlab.tui.playing import READING_S, Clock
+from raftlab.tui.playing import Clock
 from raftlab.tui.prompt import Prompt
 from raftlab.tui.prose import ProsePane, prose
+from raftlab.tui.reading_pause import ReadingPause
 from raftlab.tui.scene_view import SceneView
 from raftlab.tui.sheet_view import SheetView
-from raftlab.tui.task import reply_lines, step_lines
+from raftlab.tui.task import step_parts
 from raftlab.tutor.course import lesson_after
 from raftlab.tutor.library import last_change, open_lesson
 from raftlab.tutor.report import free_path, write_report
@@ -89,11 +89,13 @@ class LearnScreen(Acting):
     def __init__(self, play: LessonPlay) -> None:
         super().__init__()
         self.controls = LessonControls(play, self._enter_step, self._end)
-        self._reads = self._moved = self._with_picture = True
+        self._moved = self._with_picture = True
+        self._wants_picture: bool | None = None  # None means that the learner hasn't chosen with `tab`.
         self._front = self._notice = ""
         self._saved = last_change(play.lesson)
-        self._turned = False
-        self._enter_from_s = 0.0
+        self._turned = self._is_tight = False
+        self._keys = KeyLine(id="keys")
+        self._pause = ReadingPause(self._keys)
         self._clock = Clock(self, lambda: self.show.moving, self._move)
 
     @property
@@ -123,7 +125,7 @@ class LearnScreen(Acting):
                 yield SceneView(id="cluster1")
                 yield SheetView(id="tables")
             yield ProsePane(id="text", margin=2)
-        yield KeyLine(id="keys")
+        yield self._keys
 
     # -- showing ------------------------------------------------------------------------------------------
 
@@ -158,39 +160,44 @@ class LearnScreen(Acting):
             tr("progress not saved") if self._cannot_save else "",
             self.play.label,
         )
-        self.query_one(KeyLine).redraw()
+        self._keys.redraw()
         self._clock.follow()
 
     def _show_text(self) -> None:
-        """Show the text. If text and picture don't both fit, the text gets the whole screen first."""
-        pane, telling = self.query_one(ProsePane), self.show.telling
-        step, reply = step_lines(self.controls), reply_lines(self.controls)
+        """Show the text. If its important part doesn't fit below the picture, the text gets the whole screen first."""
+        pane, controls = self.query_one(ProsePane), self.controls
         self.query_one("#lesson").set_class(self.beside, "beside")
         height, width = self.size.height - 2, TEXT_WIDTH if self.beside else self.size.width
         height -= 0 if self.beside else len(self._tables().rows)
         most = height - LEAST_PICTURE - (len(self._pictures()) > 1)  # Two pictures need a row for a title.
-        if not self.beside and pane.height_of(step + reply, width) > most:
-            step, reply = [line for line in step if line], [line for line in reply if line]
-        before, needed = pane.height_of(step, width), pane.height_of(step + reply, width)
-        only_hints = bool(self.controls.hints) and not self.controls.reply() and not self.controls.remark
-        fits = pane.height_of(step if only_hints else reply or step, width) <= most
-        with_picture = self.beside or fits or telling or not self._reads
+        parts = step_parts(controls)
+        if not self.beside and sum(pane.height_of(part, width) for part in parts) > most:
+            parts = [[line for line in part if line] for part in parts]
+        text, goal, answers, reply = (pane.height_of(part, width) for part in parts)
+        needed, has_news = text + goal + answers + reply, bool(controls.reply() or controls.remark)
+        if not has_news:
+            important = needed - reply if controls.hints else needed
+        elif self.play.step.goal is not None:  # The reply explains the picture, so keep the picture if possible.
+            important = reply
+        else:
+            important = goal + answers + reply
+        if self.show.telling and not self._wants_picture:
+            self._wants_picture = None
+        self._is_tight = not self.beside and not self.show.telling and needed > most
+        wants_picture = important <= most if self._wants_picture is None else self._wants_picture
+        self._with_picture = with_picture = wants_picture or not self._is_tight
         room = height if self.beside or not with_picture else min(needed, most)
         is_ruled = with_picture and not self.beside and room < most
         self.query_one("#lesson").set_class(is_ruled, "ruled")
         pane.styles.height = room + is_ruled
         self.query_one("#clusters").display = with_picture or bool(self.play.step.tables)
-        self._with_picture = with_picture
-        top = pane.top
-        if self._moved:
-            # Scroll to the beginning of the reply. Without a reply, scroll down to the question.
-            last = before if reply and not only_hints else needed
-            top = max(0, min(needed - room, last)) if with_picture or only_hints else 0
-            self._moved = False
         way = [] if with_picture else [(), *prose(tr("Press `tab` to see the picture."), "muted")]
-        pane.top = top
-        pane.show_lines(step + reply + way)
-        pane.top = top  # The pane still has its old height, which can limit `top` too much.
+        pane.show_lines([line for part in (*parts, way) for line in part])
+        if self._moved:
+            # Scroll down to the question or the hint, but not past the beginning of a reply.
+            last = needed - reply if has_news else needed if with_picture or controls.hints else 0
+            pane.scroll_to_row(min(needed + len(way) - room, last))
+            self._moved = False
 
     def _tables(self) -> Sheet:
         """Return the tables below the cluster. They stay visible even if a long text hides the picture."""
@@ -224,7 +231,7 @@ class LearnScreen(Acting):
             view.display = self._with_picture and name in pictures and (both or name == self._front)
             if name in pictures:
                 title = titles[name]
-                if not both and (others := [it for key, it in titles.items() if key != name]):
+                if not both and not self.show.telling and (others := [it for key, it in titles.items() if key != name]):
                     title = tr("{title} (press tab to see: {other})", title=title, other=others[0])
                 view.border_title = Content(f"{'▸ ' if name == focus else ''}{title}")
             view.set_class(len(pictures) > 1, "one-of-two")
@@ -244,7 +251,7 @@ class LearnScreen(Acting):
         """Advance the animation by `elapsed_ms`."""
         self.show.tick(elapsed_ms)
         if not self.show.telling:
-            self._enter_from_s = monotonic() + READING_S
+            self._pause_at_result()
             self._changed()  # The animation is over, so the tutor's reply can appear.
         elif self._in_front() != self._front:
             self._show_clusters()
@@ -260,20 +267,23 @@ class LearnScreen(Acting):
 
     def action_do(self, name: str) -> None:
         """Call the method of `LessonControls` that has this name."""
+        self._pause.end()
         getattr(self.controls, name)()
         self._changed()
 
     def action_enter(self) -> None:
-        """Handle `enter`. Ignore it if the result of an animation has only just appeared."""
-        telling = self.show.telling
-        is_too_early = not telling and self.play.verdict is not None and monotonic() < self._enter_from_s
-        if telling or is_too_early:
-            self._enter_from_s = monotonic() + READING_S
-        if not is_too_early:
+        if self.show.telling:
+            self.action_do("enter")
+            self._pause_at_result()
+        elif not self._pause.blocks_enter():
             self.action_do("enter")
 
+    def _pause_at_result(self) -> None:
+        if self.play.verdict is not None and not self.show.telling:
+            self._pause.begin()
+
     def _enter_step(self) -> None:
-        self._reads, self._turned, self._enter_from_s = True, False, 0.0
+        self._wants_picture, self._turned = None, False
 
     def _end(self) -> None:
         """Open the next lesson. After the last lesson, close this screen."""
@@ -406,7 +416,7 @@ class LearnScreen(Acting):
         window.ask(self, lambda answer: self._make(f"{key.move} {answer}"))
 
     def _make(self, move: str) -> None:
-        self._reads = self._turned = False
+        self._wants_picture, self._turned = True, False
         self.controls.move(move)
         self._changed()
 
@@ -448,6 +458,8 @@ class LearnScreen(Acting):
         action = str(parameters[0]) if action == "do" else action
         if action == "hint":
             return play.hints_left > 0 and self.controls.is_open
+        if action == "tab":
+            return self._is_tight or (len(self._pictures()) > 1 and not self.show.telling)
         if action == "game":
             return play.step.game
         if action == "demo":
@@ -489,6 +501,8 @@ class LearnScreen(Acting):
             return None
         if action == "do('reset')" and play.kind != "act":
             return tr("watch again")
+        if action == "enter" and self._pause.is_on:
+            return None
         if action == "enter" and self.controls.asks and play.step.type_key(self.controls.typed, " ").endswith(" "):
             return tr("next number")
         return self.controls.enter_words if action == "enter" else ""
@@ -498,9 +512,11 @@ class LearnScreen(Acting):
         session = self.play.session
         if self._with_picture and len(self._pictures()) > 1:
             self._turned = not self._turned
-            if len(session.lanes) > 1 and not self.show.telling:
+            self._wants_picture = True if self._turned else None
+            if len(session.lanes) > 1:
                 session.focus = 1 - session.focus
-        self._reads = self._with_picture and not self._turned
+        else:
+            self._wants_picture = not self._with_picture
         self._changed()
 
     def action_quit(self) -> None:

@@ -19,8 +19,6 @@ FRAMES: Final = 15
 """Frames per second."""
 LONGEST_MS: Final = 200
 """One tick advances an animation by at most this time. So the animation doesn't jump if the computer is busy."""
-READING_S: Final = 1.0
-"""After an animation, `enter` works again after a pause of this length. So tapping `enter` doesn't skip the result."""
 STEPS_PER_S: Final = 6
 """How many events play in a second, if the trace has no times."""
 

@@ -41,6 +41,11 @@ def marked(line: str, ink: str = "ink", attributes: int = 0) -> Line:
 class ProsePane(Pane):
     """A pane that wraps all long lines between words, even lines with several styles."""
 
+    def scroll_to_row(self, row: int) -> None:
+        """Scroll to a row after the next layout. Until then, the pane's old height could limit the scrolling."""
+        self.top = row
+        self.call_after_refresh(lambda: self.scroll_lines(row - self.top))
+
     def rows(self, line: Line, room: int) -> list[Line]:
         rows = flow(line, room)
         if line and line[0].attributes & REVERSE:  # The highlight of a chosen line fills the whole width.

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from contextlib import suppress
 from pathlib import Path
-from time import monotonic
 from typing import TYPE_CHECKING, ClassVar, Final
 
 from msgspec.structs import replace
@@ -26,8 +25,9 @@ from raftlab.tui.cells import REVERSE
 from raftlab.tui.keys import KeyLine, hidden, shown
 from raftlab.tui.modal import is_open
 from raftlab.tui.pane import Line, Pane, Said
-from raftlab.tui.playing import READING_S, Clock
+from raftlab.tui.playing import Clock
 from raftlab.tui.prose import ProsePane, flow, prose
+from raftlab.tui.reading_pause import ReadingPause
 from raftlab.tui.scene_view import LEAST, SceneView
 from raftlab.tutor.progress import state_directory
 
@@ -98,12 +98,13 @@ class RoomScreen(Acting):
         self._rows: dict[int, int] = {}
         self._saved = room.game.saved()
         self._refusal = ""  # This text says why the last key did nothing.
-        self._enter_from_s = 0.0
+        self._keys = KeyLine(id="keys", is_tight=True)
+        self._pause = ReadingPause(self._keys, self.update_views)
 
     def compose(self) -> ComposeResult:
         yield TitleLine(id="title")
         yield Container(self._words, self._list, self._picture, id="room", classes="row")
-        yield KeyLine(id="keys", is_tight=True)
+        yield self._keys
 
     def on_resize(self) -> None:
         self.call_after_refresh(self.update_views)
@@ -113,8 +114,12 @@ class RoomScreen(Acting):
         if (player := self.room.panel().player) and player.moving:
             self._show_scene(player)
         else:
-            self._enter_from_s = monotonic() + READING_S
+            self._pause_at_result()
             self.update_views()
+
+    def _pause_at_result(self) -> None:
+        if self.room.panel().look in ("good", "bad"):
+            self._pause.begin()
 
     def _show_scene(self, player: Player) -> None:
         self._picture.show(replace(player.scene(), shows_time=False))  # Most runs here have no real timers.
@@ -130,9 +135,10 @@ class RoomScreen(Acting):
         is_wide = width >= _WIDE
         if is_wide and not (panel.player or panel.options or panel.page):  # The right side would be empty.
             panel = replace(panel, text="", news="", page=paragraphs(panel.text, panel.news))
-        words, most = _words(panel, width), height - 2 - (LEAST[1] if panel.player else 9)
+        most = height - 2 - (LEAST[1] if panel.player else 9)
+        words = _words(panel, width, enter_works=not self._pause.is_on)
         if not is_wide and self._words.height_of(words, width) + 1 > most:  # The legend is no reason to scroll.
-            words = _words(panel, width, has_legend=False)
+            words = _words(panel, width, enter_works=not self._pause.is_on, has_legend=False)
         self.query_one("#room").set_class(is_wide, "beside").set_class(bool(panel.player), "playing")
         needed = min(self._words.height_of(words, width) + 1, most)
         self._words.styles.height = "1fr" if is_wide else max(7 if panel.player else 0, needed)
@@ -146,7 +152,7 @@ class RoomScreen(Acting):
         else:
             self._list.show_lines(self._options(panel, width, height) if panel.options else [])
         self.query_one(TitleLine).show(tr("Break Raft"), panel.title if self.room.name else "")
-        self.query_one(KeyLine).redraw()
+        self._keys.redraw()
         self._clock.follow()
 
     def _save_game(self) -> None:
@@ -225,12 +231,9 @@ class RoomScreen(Acting):
             self.action_press("enter")
 
     def action_enter(self) -> None:
-        """Handle `enter`. If the result of a run has only just appeared, ask the user to read it first."""
-        if self.room.panel().look in ("good", "bad") and monotonic() < self._enter_from_s:
-            self.refused(tr("Read the result first. Then press `enter` again."))
-        else:
-            self._enter_from_s = monotonic() + READING_S
+        if not self._pause.blocks_enter():
             self.action_press("enter")
+            self._pause_at_result()
 
     def action_press(self, key: str) -> None:
         panel = self.room.panel()
@@ -258,6 +261,7 @@ class RoomScreen(Acting):
             self._cursors.update(experiments=0, guessing=0)
         self._refusal = ""
         self.room.take(button)
+        self._pause.end()
         self._words.top = self._list.top = 0
         self.update_views()
         self.call_after_refresh(self.update_views)  # Draw again, because scrolling needs the list's new height.
@@ -303,7 +307,7 @@ def _in_rows(buttons: list[Line], width: int) -> list[Line]:
     return rows
 
 
-def _words(panel: Panel, width: int, *, has_legend: bool = True) -> list[Line]:
+def _words(panel: Panel, width: int, *, enter_works: bool = True, has_legend: bool = True) -> list[Line]:
     """Return the lines with the texts and the buttons. A narrow window gets no empty lines."""
     is_wide = width >= _WIDE
     lines: list[Line] = [(Said(panel.title, "ink", BOLD),), ()] if is_wide else []
@@ -317,7 +321,8 @@ def _words(panel: Panel, width: int, *, has_legend: bool = True) -> list[Line]:
     for it in panel.buttons:
         key = _KEYS.get(it.key, it.key.split()[0]).ljust(6 if is_wide else 0)
         if "enter" in it.key or it.look == "answer":
-            lines += [(Said(f" {key} {it.label.replace('`', '')}", "ink", BOLD | REVERSE),), ()]
+            label = f" {key} {it.label.replace('`', '')}"
+            lines += [(Said(label, "ink", BOLD | REVERSE) if enter_works else Said(label, "muted"),), ()]
         else:
             others.append((Said(f" {key} ", "ink", BOLD), Said(f"{it.label}  ", "muted")))
     about_terms = tr("Each entry shows its term first, and then its command.")

@@ -19,15 +19,13 @@ if TYPE_CHECKING:
     from raftlab.session.lesson_play import LessonPlay
 
 
-def step_lines(controls: LessonControls) -> list[Line]:
-    """Return the step's text, its question or goal, and the options for the answer."""
-    lines = prose(without_buttons(controls.play.text))
-    if controls.goal:
-        lines += [(), *prose(controls.goal, attributes=BOLD)]
-    return lines + _answers(controls)
+def step_parts(controls: LessonControls) -> list[list[Line]]:
+    """Return four parts: the step's text, its question or goal, the options for the answer, and the reply."""
+    goal = [(), *prose(controls.goal, attributes=BOLD)] if controls.goal else []
+    return [prose(without_buttons(controls.play.text)), goal, _answers(controls), _reply(controls)]
 
 
-def reply_lines(controls: LessonControls) -> list[Line]:
+def _reply(controls: LessonControls) -> list[Line]:
     """Return the lines below the question: the hints, the tutor's reply, and a remark about the last key."""
     lines: list[Line] = []
     for hint in controls.hints:
@@ -62,12 +60,15 @@ def _last_words(play: LessonPlay) -> str:
 
 
 def _answers(controls: LessonControls) -> list[Line]:
-    """Return the options, or the field for a number. Mark the right option if the lesson has revealed it."""
+    """Return the options, or the field for a number. If the right option is known, leave out the unchosen others."""
     play = controls.play
     if play.asks_number:
         return [(), *(row for line in play.form(controls.typed) for row in prose(line) or [()])]
     found: list[Line] = [()] if play.choices else []
+    is_solved = any(right for _, _, right in controls.options())
     for place, (label, marked, right) in enumerate(controls.options()):
+        if is_solved and not (marked or right):
+            continue
         attributes = BOLD | REVERSE if marked else BOLD if right else 0
         end = f"  {RIGHT_MARK}" if right and not marked else ""
         pieces = prose(label, attributes=attributes)[0]

@@ -40,5 +40,4 @@ def patient_pilot(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.fixture(autouse=True)
 def learner_reads_each_result(monkeypatch: pytest.MonkeyPatch) -> None:
     """Let a minute pass between two keys in a lesson or a game. The screen ignores an `enter` that comes too early."""
-    for screen in ("learn", "room"):
-        monkeypatch.setattr(f"raftlab.tui.{screen}.monotonic", count(step=60).__next__)
+    monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", count(step=60).__next__)

@@ -244,7 +244,7 @@ def test_the_logs_are_not_the_same_while_a_disk_is_writing() -> None:
 @pytest.mark.parametrize("ends_by_itself", [False, True])
 async def test_tapping_enter_stops_at_the_result(monkeypatch: pytest.MonkeyPatch, ends_by_itself: bool) -> None:
     now_s = 0.0
-    monkeypatch.setattr("raftlab.tui.learn.monotonic", lambda: now_s)
+    monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: now_s)
     screen = screen_at("commit", 1)
     async with showing(lambda: screen) as (_, pilot):
         await pilot.press("enter")

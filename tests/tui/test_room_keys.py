@@ -78,14 +78,14 @@ async def test_p_sends_a_command_in_an_experiment() -> None:
 
 async def test_quick_presses_of_enter_stop_at_the_result_of_an_experiment(monkeypatch: pytest.MonkeyPatch) -> None:
     now_s = 0.0
-    monkeypatch.setattr("raftlab.tui.room.monotonic", lambda: now_s)
+    monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: now_s)
     room = Room("game")
     room.game = Game(["read-at-once"])
     async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
         await pilot.press("3", "enter", "enter", "enter", "1", *["enter"] * 3)
         assert all(it in words_on(app) for it in ("Nothing went wrong", "Read the result first", "esc Experiments"))
 
-        now_s = 0.9
+        now_s = 0.4  # One early press doesn't make the pause longer.
         await pilot.press("enter")
         now_s = 1.1
         await pilot.press("enter")

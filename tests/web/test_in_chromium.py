@@ -203,6 +203,8 @@ def test_the_keyboard_alone_plays_a_whole_lesson_on_a_phone(visit):
         page.get_by_text(f"step {number} of 8").wait_for()
         for key in [*keys.split(), "Enter", "n"]:
             press(key)
+        if page.get_by_text(f"step {number} of 8").count():  # The first `n` has only skipped an animation.
+            press("n")
     page.get_by_text("This lesson is done.").wait_for()
     page.go_back()
     page.get_by_text("1 of 3 done").wait_for()
@@ -479,7 +481,9 @@ def test_on_a_low_screen_a_lesson_keeps_its_steps_in_view_and_the_legend_covers_
     page.locator(".option").first.click()
     page.get_by_text("Check my answer").click()
     page.wait_for_selector("#key-space")
-    page.keyboard.press("n")  # This skips the animation, but it also leaves the step.
+    page.keyboard.press("n")  # This skips the animation, and stops at the explanation.
+    page.wait_for_selector(".verdict")
+    page.keyboard.press("n")
     page.get_by_text("step 3 of").wait_for()
     page.keyboard.press("b")
     page.wait_for_selector(".verdict")
@@ -515,6 +519,8 @@ def test_on_a_phone_the_picture_stays_in_view_above_the_explanation_of_an_answer
         page.get_by_text(step).wait_for()
         page.click("#enter")
         page.wait_for_selector("#go-on")
+        page.keyboard.press("n")
+        page.wait_for_selector(".verdict")
         page.keyboard.press("n")
 
     page.get_by_text("leaves a gap in its log").click()

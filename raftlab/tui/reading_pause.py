@@ -1,0 +1,56 @@
+"""Keeps a result on the screen when somebody taps `enter` through the animation before it."""
+
+from __future__ import annotations
+
+from time import monotonic
+from typing import TYPE_CHECKING, Final
+
+from raftlab.language import tr
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from raftlab.tui.keys import KeyLine
+
+READING_S: Final = 1.0
+"""After a result has appeared, `enter` doesn't work for this time."""
+TAPPING_S: Final = 0.6
+"""Presses of `enter` that follow each other within this time make the pause longer."""
+
+
+class ReadingPause:
+    """A short pause in which `enter` doesn't work. The last line asks the user to read the result.
+
+    While `is_on` is true, the screen must hide `enter` or show it in grey. The pause calls `redraw` after each change.
+    """
+
+    def __init__(self, keys: KeyLine, redraw: Callable[[], None] = lambda: None) -> None:
+        self._keys, self._redraw = keys, redraw
+        self._end_s = 0.0
+
+    @property
+    def is_on(self) -> bool:
+        return monotonic() < self._end_s
+
+    def begin(self, length_s: float = READING_S) -> None:
+        self._end_s = max(self._end_s, monotonic() + length_s)
+        self._show()
+
+    def end(self) -> None:
+        if self._end_s:
+            self._end_s = 0.0
+            self._show()
+
+    def blocks_enter(self) -> bool:
+        """Return whether the screen must ignore this press of `enter`."""
+        if not self.is_on:
+            return False
+        self.begin(TAPPING_S)
+        return True
+
+    def _show(self) -> None:
+        left_s = self._end_s - monotonic()
+        self._keys.say(tr("Read the result first.") if left_s > 0 else "")
+        self._redraw()
+        if left_s > 0:
+            self._keys.set_timer(left_s, self._show)

@@ -1,0 +1,79 @@
+"""In a small terminal, a lesson shows what the learner needs now, and offers only keys that work."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.tui.screens import SMALL, picture_on, showing, words_in
+from tests.tui.test_task_keys import screen_at
+
+
+@pytest.mark.parametrize(("lesson", "step"), [("a-real-outage", 2), ("cost", 2)])
+async def test_n_stops_at_the_explanation(lesson: str, step: int) -> None:
+    screen = screen_at(lesson, step)
+    async with showing(lambda: screen, SMALL) as (_, pilot):
+        await pilot.press("2", "enter")
+        assert screen.show.telling
+
+        await pilot.press("n")
+        assert screen.play.index == step - 1
+        assert screen.controls.reply()
+
+        await pilot.press("n")
+        assert screen.play.index == step
+
+
+async def test_the_last_line_offers_enter_only_while_it_works(monkeypatch: pytest.MonkeyPatch) -> None:
+    now_s = 0.0
+    monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: now_s)
+    screen = screen_at("vote-rule", 1)
+    async with showing(lambda: screen, SMALL) as (app, pilot):
+        await pilot.press(*["enter"] * 30)
+        assert "enter" not in words_in(app, "#keys")
+        assert "Read the result first." in words_in(app, "#keys")
+
+        now_s = 2.0
+        while "Read" in words_in(app, "#keys"):  # A timer ends the pause, without any key.
+            await pilot.pause(0.05)
+        assert "enter next step" in words_in(app, "#keys")
+
+
+async def test_an_answered_question_stays_with_the_chosen_option() -> None:
+    async with showing(lambda: screen_at("partition-recovery", 8), SMALL) as (app, pilot):
+        await pilot.press("2", "enter")
+
+        rows = [row.strip() for row in words_in(app, "#text").splitlines()]
+        at = rows.index("Right.")
+        assert rows[at - 2].endswith("?")
+        assert rows[at - 1] == "2  Alice and Bob"
+
+
+async def test_after_a_wrong_answer_the_question_and_all_options_stay() -> None:
+    async with showing(lambda: screen_at("partition-recovery", 9), SMALL) as (app, pilot):
+        await pilot.press("1", "enter")
+
+        assert all(it in words_in(app, "#text") for it in ("impossible?", " 1  ", " 4  ", "Not yet."))
+
+
+async def test_a_long_summary_gets_the_whole_screen() -> None:
+    async with showing(lambda: screen_at("etcd-from-zero", 12), SMALL) as (app, _):
+        assert not {"↑", "↓"} & set(words_in(app, "#text"))
+
+
+async def test_tab_shows_the_text_that_the_picture_hides() -> None:
+    async with showing(lambda: screen_at("reads", 6), SMALL) as (app, pilot):
+        await pilot.press("1", "enter", "n")
+        assert "↑" in words_in(app, "#text")
+
+        await pilot.press("tab")
+        assert "↑" not in words_in(app, "#text")
+
+        await pilot.press("tab")
+        assert "n3" in picture_on(app)
+
+
+async def test_the_help_lists_no_tab_if_nothing_is_hidden() -> None:
+    async with showing(lambda: screen_at("vote-rule", 1), SMALL) as (app, pilot):
+        await pilot.press("question_mark")
+
+        assert "other cluster" not in words_in(app, "#box-lines")
