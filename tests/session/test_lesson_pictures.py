@@ -569,7 +569,7 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
     ("lesson", "fact", "before"),
     [
         ("01-why-logs", "**pale**", "n1 knows that a majority has"),
-        ("01-why-logs", "its own price: see the table", "## break-one"),
+        ("01-why-logs", "to its price: see the table", "## break-one"),
         ("02-quorum-math", "`x=2` sets the value `x` to 2", "Both entries are committed"),
         ("04-elections", "The candidate will get a ring", "## two-candidates"),
         ("04-elections", "restarts its timer only when", "When does n2 start its own election?"),
