@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     )
 )
 @off_option
-@click.option("--property", "guarantee", metavar="P", help=tr("Check only this guarantee, such as log-matching."))
+@click.option("--property", "guarantee", metavar="P", help=tr("Check only this guarantee. Example: `log-matching`."))
 @click.option("--reach", metavar="PREDICATE", help=tr("Find a run in which this condition becomes true."))
 @click.option(
     "--limit",

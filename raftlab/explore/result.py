@@ -38,7 +38,7 @@ class Progress(Struct, frozen=True):
         if self.estimate is None or self.estimate <= self.distinct:
             return tr("States: {distinct:,} · Steps: {depth}", distinct=self.distinct, depth=self.depth)
         return tr(
-            "States: {distinct:,} of about {estimate:,} · Steps: {depth}",
+            "States: {distinct:,} (estimated total: {estimate:,}) · Steps: {depth}",
             distinct=self.distinct,
             estimate=self.estimate,
             depth=self.depth,

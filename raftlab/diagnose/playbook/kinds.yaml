@@ -832,7 +832,7 @@ killed:
     - "{?unseen}{node} ended between {alive.time} and {time}."
     - "{?unseen}{node} restarts at {back.time}. raftlab can't tell when it ended."
     - "{?unseen}{node} ended at {time} or earlier."
-    - "From {time} on, {node} was down for {length}.{?back}"
+    - "At {time}, {node} went down for {length}.{?back}"
     - "{node} restarts at {back.time}."
     - "{?no_reserve}{node} is down from {time} on. If one more node fails, nobody can write."
     - "The files don't show that {node} restarted after {time}."
@@ -1091,7 +1091,7 @@ log-behind:
       - "{?refused}{failure} can't reach {failure.peer}: this address refuses connections. This often means that the process isn't running."
       - "{failure} can't reach {failure.peer}: `{failure.error}`."
       - "{failure} can't reach {failure.peer}."
-    last: "{node} gets another refusal: {last} has a newer log."
+    last: "{last} has a newer log, so it refuses to vote for {node}."
     new_leader: *leads
 votes-refused:
   symptom: true

@@ -14,7 +14,7 @@ advice:
   one-way-network: &region
     - text: "Ask PD (TiKV's cluster manager) which node leads region {group}."
       command: "pd-ctl region {group}"
-      reason: "{node} is a peer ID: a peer is one copy of the region, on one TiKV store. In the output, `leader` is the last leader that PD has heard of, so this field can be out of date. Check that the store of each peer is running. If `down_peers` or `pending_peers` lists {node}, check this peer's store (`store_id`) and the network to this store. If `peers` doesn't list {node}, this peer no longer belongs to the region."
+      reason: "Peer {node} is one copy of this region. Each copy is on another TiKV node, called a store. In the output, `leader` is the last leader that PD has heard of, so this field can be out of date. Check that the store of each peer is running. If `down_peers` or `pending_peers` lists {node}, check this peer's store (`store_id`) and the network to this store. If `peers` doesn't list {node}, this peer no longer belongs to the region."
     - {text: "{?no_group}Ask PD (TiKV's cluster manager) which node leads this region.", command: pd-ctl region GROUP}
   leader-missing: *region
   empty-disk: &replace
