@@ -113,7 +113,7 @@ async def test_a_learner_plays_a_board_with_its_own_keys(size: tuple[int, int]) 
         assert "▸ row 60" in words_in(app, "#board")
         assert "p add" in words_in(app, "#keys")
 
-        await pilot.press("t", "p", "2", "n", "2", "enter", "n")
+        await pilot.press("t", "p", "2", "n", "n", "2", "enter", "n", "n")
         await pilot.pause()
 
         assert "About table." in words_in(app, "#board")

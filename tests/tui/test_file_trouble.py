@@ -233,8 +233,13 @@ async def test_a_file_error_in_a_thread_ends_the_app_with_a_message() -> None:
         assert str(app.failure) == "f: Permission denied"
 
 
-def test_the_site_shows_a_file_error_as_a_message() -> None:
-    assert "gone.log: No such file" in Host().hear('{"dropped": true, "with": [["gone.log"]]}')
+def test_the_site_shows_a_file_error_as_a_message(monkeypatch: pytest.MonkeyPatch) -> None:
+    drop = '{"dropped": true, "with": [["gone.log"]]}'
+    assert "raftlab can't read gone.log." in Host().hear(drop)
+
+    monkeypatch.setattr("raftlab.importers.registry.can_open", lambda _: True)  # The file vanishes after this check.
+
+    assert "gone.log: No such file" in Host().hear(drop)
 
 
 def test_recent_files_that_are_no_paths_are_forgotten() -> None:

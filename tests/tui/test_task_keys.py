@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from raftlab.core.commands import Propose
+from raftlab.core.commands import Crash, Propose
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.tui.keys import bindings_of
 from raftlab.tui.learn import LearnScreen
@@ -63,7 +63,8 @@ async def test_a_typed_command_is_chosen_before_a_longer_one() -> None:
 
 
 async def test_m_says_why_its_only_command_is_impossible() -> None:
-    screen = screen_at("etcd-from-zero", 7)
+    screen = screen_at("single-server-changes", 3)
+    screen.play.do(Crash("leader"))
     async with showing(lambda: screen) as (app, pilot):
         await pilot.press("m")
 

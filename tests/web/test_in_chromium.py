@@ -436,7 +436,7 @@ def test_a_dropped_folder_keeps_its_names_and_a_low_window_has_room_for_events(v
 
 def test_a_new_hint_is_not_hidden_behind_the_buttons(visit):
     page = visit("#/learn/quorum-math", 1024, 620, reduced_motion="reduce")
-    for number, keys in enumerate(["Enter n", "2 Enter n", "ArrowDown Enter n", "h h h"], 1):
+    for number, keys in enumerate(["Enter n n", "2 Enter n n", "ArrowDown Enter n n", "h h h"], 1):
         page.get_by_text(f"step {number} of 8").wait_for()
         for key in keys.split():
             page.keyboard.press(key)
@@ -559,7 +559,7 @@ def test_enter_confirms_a_dialog_after_a_click_but_presses_a_button_that_has_the
             page.keyboard.press(key)
             page.wait_for_selector("body:not([data-state=busy])")
 
-    press("n n 1 Enter n")
+    press("n n 1 Enter n n")
     page.get_by_text("step 3 of").wait_for()
     press("/ Enter")
     assert dialog.locator("[aria-pressed=true]").all_inner_texts() == ["n1"]
@@ -592,7 +592,7 @@ def test_files_that_are_dropped_one_by_one_before_python_open_together(chromium,
 @pytest.mark.parametrize("how", ["mouse", "keyboard"])
 def test_the_focus_does_not_move_to_another_node_after_a_crash(visit, how):
     page = visit("#/learn/why-logs", reduced_motion="reduce")
-    for number, keys in enumerate(["n n", "n n", "2 Enter n"], 1):
+    for number, keys in enumerate(["n n", "n n", "2 Enter n n"], 1):
         for key in keys.split():
             if f"step {number} of" in page.inner_text("h1"):
                 page.keyboard.press(key)
