@@ -434,7 +434,7 @@ class Painting:
                 found.append(Path(f"{row.name} cut head", 1, head, self.theme.bad, 5))
         if row.name in self.picture.refused and not is_asked:
             found += self._refusal(row, y)
-        found += self._deleted(row, y) + self._commit_index(row, y) + self._group(row, y)
+        found += self._deleted(row, y) + self._commit_index(row, y) + self._group(row, y) + self._role(row, y)
         found += self._node(row, self.x(row), y, self.size(row))
         found = found if opacity == 1 else self._faded(found, opacity)
         return found + self._time_left(row, y)
@@ -481,12 +481,22 @@ class Painting:
         return _arrow_shapes(key, _bend(left, one, right, other), (x, y), back, colour)
 
     def _way(self, row: Row, y: float) -> Shape:
-        """Draw dots from a node to its log. If no bar is beside a candidate, write "candidate" there instead."""
+        """Draw dots from a node to its log. Beside a timer, a candidate gets its label there instead."""
         start, end = self.places.forward_x + self.size(row) + 26, self.places.line_x + self.radius
-        if row.is_real_candidate and (self.places.bars_on_top or all(it.node != row.name for it in self.picture.bars)):
+        if row.is_real_candidate and row.time_left and self.places.bars_on_top:
             size = size_to_fit(CANDIDATE_LABEL, 36, end - start)
             return Text(f"{row.name} label", 1, start, y + size * 0.35, CANDIDATE_LABEL, size, self.theme.muted)
         return Path(f"{row.name} way", 1, (start, y, end, y), self.theme.faint, 4, DOTTED)
+
+    def _role(self, row: Row, y: float) -> list[Shape]:
+        """Write "candidate" at the left of a candidate, unless a bar, a client or a frame needs this room."""
+        picture, x = self.picture, self.places.forward_x - self._reach(row) - 30
+        if not row.is_real_candidate or picture.frames or x - width_of(CANDIDATE_LABEL, 36) < self.places.margin:
+            return []
+        clients = (self.y[it.node] for it in (picture.client, *picture.waiting) if it and it.node in self.y)
+        if any(abs(it - y) < 170 for it in (*clients, *map(self._bar_y, picture.bars))):
+            return []
+        return [Text(f"{row.name} label", 1, x, y + 13, CANDIDATE_LABEL, 36, self.theme.muted, "end")]
 
     def _rival_requests(self) -> list[Shape]:
         """Draw the vote requests to candidates and leaders. Two opposite arrows form one line with two heads."""

@@ -350,7 +350,7 @@ class Show:
         if self.beats[number].has_timers:
             return with_details(picture, cluster, cluster.nodes, next_to_time_out(self.timeline, picture.position))
         timed = racing_followers(picture, self.timeline) if self._follows_action else []
-        return with_details(picture, cluster, timed, ())
+        return with_details(picture, cluster, timed, next_to_time_out(self.timeline, picture.position) if timed else ())
 
     def _start_us(self, number: int) -> int:
         """Return the time of the first thing that a beat shows."""

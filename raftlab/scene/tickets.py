@@ -97,10 +97,15 @@ def _late_sales(timeline: Timeline) -> list[Sale]:
     return found
 
 
+def ticket_labels(picture: Picture) -> dict[str, str]:
+    """Return a label for the command of each sold ticket, also if nobody has told its buyer."""
+    labels = {it: tr("{ticket} (not told)", ticket=_label(it)) for it in picture.uncollected}
+    return labels | {it: _label(it) for it in picture.tickets}
+
+
 def draw_tickets(picture: Picture, theme: Theme) -> list[Shape]:
     """Draw the sold tickets in a line below the logs. If they don't all fit, leave out the oldest ones."""
-    labels = {it: tr("{ticket} (not told)", ticket=_label(it)) for it in picture.uncollected}
-    labels |= {it: _label(it) for it in picture.tickets}
+    labels = ticket_labels(picture)
     if not labels:
         return []
     title, tickets = tr("Sold tickets:"), sorted(labels, key=lambda it: it not in picture.tickets)

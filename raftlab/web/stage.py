@@ -16,6 +16,7 @@ from raftlab.scene.places import Places, fitted, narrow, wide
 from raftlab.scene.reach import share_of
 from raftlab.scene.scene import STAYS_AT, Scene
 from raftlab.scene.sheet import Sheet
+from raftlab.scene.tickets import ticket_labels
 from raftlab.web.elements import Child, Element, marked, tag
 from raftlab.web.page import Browser
 
@@ -189,8 +190,8 @@ def description(shown: Picture) -> Element:
         lines.append(tr("Client at {node}: {words}", node=client.node, words=client.words))
     elif client:
         lines.append(tr("Client {name}, at {node}: {words}", name=client.name, node=client.node, words=client.words))
-    if shown.tickets:
-        lines.append(f"{tr('Sold tickets:')} {', '.join(shown.tickets)}")
+    if tickets := ticket_labels(shown):
+        lines.append(f"{tr('Sold tickets:')} {'; '.join(tickets.values())}")
     return tag("ul.unseen", (tag("li", line) for line in lines))
 
 

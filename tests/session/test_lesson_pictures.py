@@ -414,8 +414,8 @@ def test_the_table_shows_a_request_as_soon_as_the_leader_stores_it() -> None:
     show = at("why-logs", 3)
     show.solve()
 
-    assert "tea=5" in show.players[0].show.beats[0].sentence
-    assert "Alice tea=5 → n1 waits" in " ".join(box.text for row in show.tables() for box in row)
+    assert "tea=4" in show.players[0].show.beats[0].sentence
+    assert "Bob tea=4 → n1 waits" in " ".join(box.text for row in show.tables() for box in row)
 
 
 def test_a_candidate_of_an_older_term_gets_no_bar_beside_the_winner() -> None:

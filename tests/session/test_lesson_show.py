@@ -626,9 +626,9 @@ def test_before_lesson_4_the_picture_doesnt_change_for_elections_that_nobody_win
     assert show.players[0].scene().sentence == "n4 has only 2 of 4 votes."
 
 
-def test_the_first_lesson_shows_the_message_that_changes_the_prices_of_the_followers() -> None:
+def test_the_first_lesson_says_what_changes_the_prices_of_the_followers() -> None:
     show = course_step("why-logs", "two-people")
     show.answer("same-number")
 
-    assert told(show)[-1] == "n1 tells n2 and n3 about the commits."
+    assert told(show)[-1] == "n1 commits both entries, and tells n2 and n3."
     assert show.tables()[0][1].text.split() == ["n1:", "4", "n2:", "4", "n3:", "4"]

@@ -207,7 +207,7 @@ def test_after_three_quick_crashes_the_third_one_has_its_picture_and_the_questio
     )
     assert [row.name for row in scene_of(it).after.rows if row.status == "crashed"] == ["n2", "n3", "n4"]
     assert it.player.show.beats[1].question
-    assert it.player.show.beats[-1].reason == "No committed entry is missing."
+    assert it.player.show.beats[-1].reason == "The cluster has lost no committed entry."
 
     press(it, *"5c")
     assert [name for name, node in it.player.state().nodes.items() if node.status.value != "crashed"] == ["n1"]
@@ -402,7 +402,7 @@ def test_the_end_of_the_bet_names_the_entries_that_have_left_the_picture() -> No
         press(it, *keys)
         it.player.go(99)
 
-    assert scene_of(it).reason == "No committed entry is missing. Entry 1 is off screen."
+    assert scene_of(it).reason == "The cluster has lost no committed entry. Entry 1 is off screen."
 
 
 def after_a_lost_entry() -> Scene:

@@ -417,3 +417,7 @@ def test_the_first_click_in_a_presented_scenario_goes_to_the_second_step():
 def test_the_label_of_a_modified_run_moves_below_the_frame_of_a_rule():
     before, rule = (str(Reader(f"#/present/lecture?scene=11&step={step}").now) for step in (11, 12))
     assert ("below-rule" in before, "below-rule" in rule) == (False, True)
+
+
+def test_a_screen_reader_hears_of_a_ticket_whose_buyer_nobody_has_told():
+    assert "Ann, seat x (not told)" in Reader("#/present/lecture?scene=9&step=3").view.text

@@ -87,8 +87,8 @@ def safe_ending(timeline: Timeline, beats: list[Beat], action: int) -> list[Beat
 
 
 def nothing_missing(hidden: int) -> str:
-    """Say that no committed entry is missing. `hidden` is the number of old entries that don't fit into the picture."""
-    safe = tr("No committed entry is missing.")
+    """Say that no committed entry is lost. `hidden` is the number of old entries that don't fit into the picture."""
+    safe = tr("The cluster has lost no committed entry.")
     return sentences(safe, off_screen(hidden)) if hidden > 0 else safe
 
 
