@@ -370,12 +370,19 @@ class LessonShow:
             shows.append(Show(ahead.timeline, start=first + 1, has_short_commits=self.play.lesson.has_short_commits))
             aheads.append(ahead)
         can_prevent = self.play.verdict is None and not to_the_end and not self.play.allowed <= _REQUESTS
-        self._begin(shows, self._lost_us(aheads) if can_prevent else None)
+        is_solved, lost_us = self._outcome(aheads) if can_prevent else (False, None)
+        if is_solved and any(it.kind == "disks" for it in self.play.step.tables):
+            self.watch()  # The picture must stop while the disks still write. The next beat would come too late.
+        else:
+            self._begin(shows, lost_us)
 
-    def _lost_us(self, aheads: Sequence[Lane]) -> int | None:
-        """Return the time at which this try fails if the learner does nothing more, or None if it doesn't fail."""
+    def _outcome(self, aheads: Sequence[Lane]) -> tuple[bool, int | None]:
+        """Return whether this try succeeds if the learner does nothing more, and the time of its failure or None."""
         step, lanes = self.play.step, self.play.session.lanes
         clusters = {name: lane.state() for name, lane in zip(step.show, lanes, strict=True)}
+        if step.goal is None:
+            return False, None
+        goal = WatchedGoal(step.goal, clusters, self.play.session.now_us)
         fails = [WatchedGoal(fail.goal, clusters, self.play.session.now_us) for fail in step.fails]
         news = {
             name: ahead.timeline.events(lane.position + 1)
@@ -385,8 +392,11 @@ class LessonShow:
             for fail in fails:
                 fail.see(name, event, clusters[name])
                 if fail.met:
-                    return event.at_us
-        return None
+                    return False, event.at_us
+            goal.see(name, event, clusters[name])
+            if goal.met:
+                return True, None
+        return False, None
 
     def _begin(self, shows: Sequence[Show | None], lost_us: int | None = None) -> None:
         """Start to play the beats. Stop before the try fails at `lost_us`, so that the learner has time to act."""

@@ -29,7 +29,7 @@ A node has name, status, role, up, leads, term, vote, leader, commit, applied an
 - A leader also has match_index(peer), next_index(peer), progress(peer) ("probe", "replicate", "snapshot" or None),
   transfer_to and catch_up (the new nodes that it brings up to date).
 
-The functions are any, all, count, len, max, min, sum, sorted and abs.
+The functions are any, all, count, len, max, min, sum, sorted, abs and int.
 
 A query can use only a small part of Python's syntax. So a query in a lesson or a trace can't run other code.
 """

@@ -21,6 +21,15 @@ from raftlab.trace.terms import event_terms, message_type
 
 Describe = Callable[[e.Event], str]
 
+
+def _whole_number(value: Any) -> int | None:
+    """Return the value as a whole number, or None if it isn't one. A key can have any text, so this is no error."""
+    try:
+        return int(value)
+    except (TypeError, ValueError):
+        return None
+
+
 FUNCTIONS: dict[str, Any] = {
     "any": any,
     "all": all,
@@ -30,6 +39,7 @@ FUNCTIONS: dict[str, Any] = {
     "sum": lambda values: sum(values),  # Without `start`, so that `sum(a, b)` gets an error.
     "sorted": sorted,
     "abs": abs,
+    "int": _whole_number,
     "count": lambda answers: sum(1 for answer in answers if answer),
 }
 METHODS = frozenset({"after", "value", "log_has", "log_term", "entry", "match_index", "next_index", "progress"})

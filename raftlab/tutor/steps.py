@@ -59,6 +59,7 @@ class Step(Struct, frozen=True, kw_only=True):
     board: str = ""
     setup: tuple[Action, ...] = ()
     answer: str = ""
+    unit: str = ""  # The learner can type this unit after a number, such as "ms".
     options: tuple[str, ...] = ()
     script: tuple[Action, ...] = ()
     goal: Goal | None = None
@@ -183,7 +184,7 @@ class AskStep(Step, frozen=True, kw_only=True):
     wanted = tr("First answer the question.")
     verdicts = (tr("Right."), tr("Not yet."))
     required: ClassVar[tuple[str, ...]] = ("answer",)
-    optional: ClassVar[tuple[str, ...]] = ("options", "wrong", "hints", "taught-in")
+    optional: ClassVar[tuple[str, ...]] = ("options", "wrong", "unit", "hints", "taught-in")
 
     @staticmethod
     def read(fields: StepFields) -> dict[str, Any]:
@@ -208,7 +209,8 @@ class AskStep(Step, frozen=True, kw_only=True):
                         answer=answer,
                     )
                 )
-        return {"options": options, **_question(fields, answer, {text: text for text in wrong})}
+        unit = fields["unit"].text() if "unit" in fields else ""
+        return {"options": options, "unit": unit, **_question(fields, answer, {text: text for text in wrong})}
 
     @property
     def sections(self) -> tuple[str, ...]:
@@ -225,7 +227,7 @@ class AskStep(Step, frozen=True, kw_only=True):
     def read_answer(self, text: str) -> str:
         if not self.options:
             try:
-                return str(int(text))
+                return str(int(text.removesuffix(self.unit)))
             except ValueError:
                 raise CommandError(tr("the answer must be a whole number, not {text!r}", text=text)) from None
         if text in self.options:

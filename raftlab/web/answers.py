@@ -91,9 +91,10 @@ class Numbers(Answers):
         values = play.step.answer.split() if play.passed else self._values
         # If each of several answers is one digit, a field is full after one digit. app.js then goes to the next field.
         has_only_digits = len(values) > 1 and all(len(it) == 1 for it in play.step.answer.split())
+        longest = len(f"999999 {play.step.unit}".strip())
         for place, (label, value) in enumerate(zip(self._labels, values, strict=True)):
             field = tag(
-                "input", value=value, inputmode="numeric", maxlength=1 if has_only_digits else 6,
+                "input", value=value, inputmode="numeric", maxlength=1 if has_only_digits else longest,
                 autocomplete="off", disabled=play.passed,
                 id=f"number-{play.index}-{place}-{play.passed}", aria_label=label, data_keys=" ".join("0123456789"),
                 on_input=partial(self._values.__setitem__, place), on_enter=lambda text: self.check(),

@@ -15,6 +15,7 @@ from raftlab.core.commands import (
     Propose,
     Read,
     Restart,
+    SetDisk,
     SetTimer,
     TakeSnapshot,
 )
@@ -221,7 +222,7 @@ def test_every_beat_of_the_lessons_is_found(name: str) -> None:
             show.watch()
         elif step.answer:
             show.answer(step.answer)
-        elif step.experiment:
+        elif step.experiment or step.beats:
             show.solve()
         else:
             play.follow(step.solution)
@@ -632,3 +633,52 @@ def test_the_first_lesson_says_what_changes_the_prices_of_the_followers() -> Non
 
     assert told(show)[-1] == "n1 commits both entries, and tells n2 and n3."
     assert show.tables()[0][1].text.split() == ["n1:", "4", "n2:", "4", "n3:", "4"]
+
+
+@pytest.mark.parametrize("slow", [("n1", "n2", "n3"), ("n2", "n3", "n4")])
+def test_three_slow_disks_solve_the_task_at_once_and_the_caption_says_why(slow: tuple[str, ...]) -> None:
+    show = LessonShow(LessonPlay(*open_lesson("cost"), Progress(), "slow-disks"))
+    for node in slow:
+        show.do(SetDisk(node, fsync_us=20_000))
+        show.finish()
+
+    show.do(Propose("x=2"))
+    show.finish()
+
+    assert show.play.passed
+    assert show.players[0].scene().reason == "n1 can't commit the new entry yet: it must wait for a slow disk."
+
+
+def test_the_picture_does_not_pause_for_a_failure_that_would_come_after_the_goal() -> None:
+    lesson, words = open_lesson("cost")
+    lesson = replace(lesson, steps=tuple(replace(it, tables=()) for it in lesson.steps))
+    show = LessonShow(LessonPlay(lesson, words, Progress(), "slow-disks"))
+    for node in ("n1", "n2", "n3"):
+        show.play.do(SetDisk(node, fsync_us=20_000))
+
+    show.do(Propose("x=2"))
+    show.finish()
+
+    assert (show.stands_still, show.play.passed) == (False, True)
+
+
+@pytest.mark.parametrize("text", ["300", "300 ms", "300ms"])
+def test_a_number_can_have_the_unit_of_its_question_but_no_other_unit(text: str) -> None:
+    lesson = LessonPlay(*open_lesson("tuning"), Progress(), "exam-round-trip")
+    with pytest.raises(CommandError, match="whole number"):
+        lesson.answer("300 s")
+
+    lesson.answer(text)
+
+    assert lesson.passed
+
+
+def test_the_replay_of_a_commit_without_the_slow_disk_does_not_say_that_the_leader_waits() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("cost"), Progress(), "slow-disks"))
+    show.play.do(SetDisk("n2", fsync_us=20_000))
+    show.play.do(Propose("x=2"))
+    show.play.conclude()
+
+    show.replay()
+
+    assert not any("must wait" in beat.reason for beat in show.players[0].show.beats)

@@ -235,7 +235,10 @@ def test_a_query_about_an_event_alone_knows_its_time() -> None:
         ("2 * 3", "you can't use Python's `*` here"),
         ("n1._node", "you can't use '_node' here"),
         ("_x", "you can't use '_x' here"),
-        ("sorted(nodes, key=1)", "you can call only the functions abs, all, any, count, len, max, min, sorted, sum"),
+        (
+            "sorted(nodes, key=1)",
+            "you can call only the functions abs, all, any, count, int, len, max, min, sorted, sum",
+        ),
     ],
 )
 def test_what_is_no_query_is_refused_with_a_reason(text: str, problem: str) -> None:
