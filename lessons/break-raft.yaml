@@ -308,6 +308,7 @@ experiments:
     is_yes: true
     answer: n1 sees the higher term 2, and becomes a follower. So n2 is the only leader.
     finds: lead-on-in-higher-term
+    symptom: A term has only one candidate, but it gets two leaders.
     damage: [cut n2, write n1]
     hint: n1 has won only term 1. Should n1 be a leader in term 2?
   - title: An entry from an old leader

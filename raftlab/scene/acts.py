@@ -155,9 +155,7 @@ class Director:
             if row.role == "candidate" and votes is not UNKNOWN:
                 yes = tuple(name for name, granted in votes.items() if granted)
                 bars += _bars(cluster, row.name, yes, row.term or 0, "votes")
-        picture = replace(picture, bars=tuple(bars))
-        if "client_words" in beat.facts and not picture.bars:  # A bar leaves no room for the client.
-            picture = replace(picture, client=_client(beat, beat.facts["client_words"]))
+        picture = _with_client(replace(picture, bars=tuple(bars)), beat)
         if beat.facts.get("is_compared") and (leader := cluster.leader()):
             name, term = leader.name, leader.current_term
             if leader.log.last_index:
@@ -225,9 +223,9 @@ class Director:
         """Show one step of a run that a search has found. Animate only the messages that arrive."""
         acts = [self.message(replace(beat, position=position)) for position in beat.facts["arrivals"]]
         if not acts:
-            return Act(self.show(self.before(beat.facts["start"])), self.show(beat.position))
+            acts = [Act(self.show(self.before(beat.facts["start"])), self.show(beat.position))]
         flights = {flight.name: flight for act in acts for flight in act.flights}
-        return Act(acts[0].start, acts[-1].end, tuple(flights.values()))
+        return Act(_with_client(acts[0].start, beat), _with_client(acts[-1].end, beat), tuple(flights.values()))
 
     def mistake(self, beat: Beat) -> Act:
         """Dim all nodes except the node that breaks a rule."""
@@ -731,6 +729,12 @@ def look_of(message: m.Message, sender: str, node: str) -> MessageLook:
         case m.ReadIndexReply():
             text = tr("entry {read_index}", read_index=message.read_index)
     return MessageLook(Flight(kind, sender, node, text, term), candidate, lit, near)
+
+
+def _with_client(picture: Picture, beat: Beat) -> Picture:
+    """Return the picture with the beat's client, if the beat has one. A bar leaves no room for the client."""
+    has_client = "client_words" in beat.facts and not picture.bars
+    return replace(picture, client=_client(beat, beat.facts["client_words"])) if has_client else picture
 
 
 def _client(beat: Beat, words: str) -> Client:

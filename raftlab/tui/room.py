@@ -220,7 +220,7 @@ class RoomScreen(Acting):
         if panel.options:
             self._cursors[panel.id] = 0 if way < 0 else len(panel.options) - 1
             self.update_views()
-        elif panel.player is not None and not panel.news:
+        elif panel.player is not None and not (panel.news or panel.hint):
             panel.player.go(0 if way < 0 else len(panel.player.show.beats) - 1)
             self.update_views()
         else:
@@ -315,7 +315,7 @@ def _words(panel: Panel, width: int, *, enter_works: bool = True, has_legend: bo
         sentence, is_on = panel.switch
         state = Said(f" {_ON if is_on else _OFF} ", "ink" if is_on else "bad_text", BOLD | REVERSE)
         lines += [(Said(""), state, Said(f" {sentence}")), ()]
-    for text in filter(None, (panel.text, panel.note, panel.news, panel.harm if is_wide else "")):
+    for text in filter(None, (panel.text, panel.note, panel.news, panel.hint, panel.harm if is_wide else "")):
         lines += [*prose(text), ()]
     others: list[Line] = []
     for it in panel.buttons:

@@ -466,7 +466,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         (
             "--off stand-without-raising-term --property state-machine-safety --limit commands=2",
             1,
-            "believes that it already has",
+            "confuses `x=2` with `x=1`, so it keeps `x=1`",
         ),
         ("--off no-check-quorum --off no-pre-vote", 1, "`no-pre-vote` means: "),
         ("--off learner-refuses-vote", 1, "it isn't a voter. The list of voters is: n1, n2.\n  n1 becomes"),
@@ -577,7 +577,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         ("--limit terms=1 --reach n1.snapshot_index>0", 0, "`--limit snapshots=1`"),
         ("--limit terms=1 --reach n1.progress(n2)=='snapshot'", 0, "`--limit snapshots=1`"),
         ("--limit terms=1 --reach n1.disk_index<n1.last_index", 0, "`--limit disk=slow`"),
-        ("--off stand-without-raising-term --limit terms=0", 1, "have both been the leader of term 0"),
+        ("--off stand-without-raising-term --limit terms=0", 1, "both lead term 0"),
         ("--limit disk=slow --limit elections=won --limit terms=1", 2, "Use `elections=any`"),
         ("--model tla --limit depth=2", 0, "the depth includes the first state"),
         ("--property speed", 2, "election-safety"),

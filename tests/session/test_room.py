@@ -17,7 +17,7 @@ from raftlab.scene.picture import Picture
 from raftlab.scene.scene import Scene
 from raftlab.session.experiment import VARIANTS
 from raftlab.session.room import Room, trial
-from raftlab.session.room.content import content
+from raftlab.session.room.content import Experiment, content
 from raftlab.session.room.game import MOVES, Game, moves_of, suspects
 from raftlab.session.room.secret_run import SecretRun
 from raftlab.tui.home import HomeScreen
@@ -171,7 +171,7 @@ def after_experiment(secret: str, key: str) -> Room:
 def test_a_hint_skips_what_the_player_has_found(key: str, hint: str) -> None:
     room = after_experiment("vote-twice", key)
     press(room, "h")
-    assert hint in room.panel().news
+    assert hint in room.panel().hint
 
 
 @pytest.mark.parametrize(
@@ -921,8 +921,9 @@ def test_the_last_hint_offers_no_rule_that_the_player_has_excluded(
 ) -> None:
     room = after_experiment(secret, key)
     press(room, *keys.split())
-    assert re.findall(r"rule \*\*(.+?)\*\*", room.panel().news) == offered
-    assert room.panel().news.endswith("This is the last hint.")
+    hint = room.panel().hint or room.panel().news
+    assert re.findall(r"rule \*\*(.+?)\*\*", hint) == offered
+    assert hint.endswith("This is the last hint.")
 
 
 def test_the_last_hint_offers_no_rule_that_an_own_experiment_has_excluded() -> None:
@@ -931,7 +932,7 @@ def test_the_last_hint_offers_no_rule_that_an_own_experiment_has_excluded() -> N
     for it in (Partition((("n1",), ("n2", "n3"))), SetTimer("n3", 0), Heal(), SetTimer("n1", 0)):
         room.game.give(it)
     press(room, "h", "h", "h")
-    assert "Only the rule **Vote only once**" in room.panel().news
+    assert "Only the rule **Vote only once**" in room.panel().hint
 
 
 def test_no_timer_runs_out_in_the_game() -> None:
@@ -1194,7 +1195,7 @@ def test_a_hint_says_why_two_elections_do_not_show_the_missing_check() -> None:
 
     assert not room.game.run.broken
     assert len({tuple(it.log.between(1, 2)) for it in room.game.cluster().nodes.values()}) == 1
-    assert "Then elect one of them" in room.panel().news
+    assert "Then elect one of them" in room.panel().hint
 
 
 def test_experiment_6_says_how_the_data_differs() -> None:
@@ -1317,7 +1318,7 @@ def test_a_winner_can_watch_how_two_leaders_commit_different_commands(secret: st
     assert room.game.run.broken == "State Machine Safety"
     assert "has already applied" in story_of(room)[-1]
     assert story_of(room)[-1].startswith(content().symptoms["State Machine Safety"])
-    assert "believes that it already has `x=2`, but it has `x=1`" in room.game.run.player.show.beats[-3].sentence
+    assert "confuses `x=2` with `x=1`, so it keeps `x=1`" in room.game.run.player.show.beats[-3].sentence
     assert last_picture(room).marked == ("x=1", "x=2")
 
 
@@ -1572,3 +1573,78 @@ def test_the_room_says_that_a_variant_also_changes_the_leader() -> None:
         press(room, "left")
 
     assert "also lets the leader send a heartbeat" in room.panel().note
+
+
+def test_the_story_says_why_a_leader_that_does_not_step_down_lacks_the_entry() -> None:
+    story = story_of(after_experiment("lead-on-in-higher-term", "5"))
+
+    assert story[-2].endswith("stays the leader. A leader accepts no entries from other nodes, so n1 ignores `x=1`.")
+
+
+@pytest.mark.parametrize(
+    ("moves", "reason"),
+    [
+        ("cut n3, elect n1, cut n1, elect n3", "n1 and n3 both lead term 1."),
+        ("cut n3, elect n1, crash n1, heal all, elect n3", "n1 and n3 have both been the leader of term 1."),
+    ],
+)
+def test_two_nodes_both_lead_only_while_both_have_a_crown(moves: str, reason: str) -> None:
+    run = SecretRun("vote-twice", [MOVES[word][1](node, "") for word, node in map(str.split, moves.split(", "))])
+
+    assert run.player.show.beats[-1].reason == reason
+
+
+def test_a_second_leader_that_ignores_an_entry_does_not_confuse_it_with_its_own() -> None:
+    moves = "cut n3, elect n1, cut n1, elect n3, write n1 x=1, heal all, write n3 x=2"
+    commands = [command for _, command in moves_of(Experiment("", "", tuple(moves.split(", "))))]
+
+    run = SecretRun("vote-twice", commands, only="Linearizable Read")
+
+    assert not [it.sentence for it in run.player.show.beats if "Both entries have" in it.reason]
+
+
+def test_the_picture_of_a_read_has_a_client_and_names_the_lost_heartbeats() -> None:
+    show = after_experiment("vote-twice", "4").game.run.player.show
+
+    assert show.beats[-2].reason.endswith("n1 first sends heartbeats, but they are lost.")
+    assert show.act(len(show.beats) - 2).end.client
+
+
+def test_the_first_hint_for_step_down_does_not_point_at_two_candidates() -> None:
+    room = game_with("lead-on-in-higher-term")
+
+    press(room, "h")
+
+    assert "only one candidate" in room.panel().news
+
+
+def site_after_a_good_experiment() -> Reader:
+    reader = Reader("#/break/game", storage={"game": "vote-twice 1"})
+    reader.use("A second election")
+    for label in ("Cut off", "Start an election on", "Repair all", "Yes", "x=1"):
+        reader.use(label)
+        reader.wait()
+        while "Next" in [it.label for it in reader.view.walk()]:
+            reader.use("Next")
+            reader.wait()
+    return reader
+
+
+def test_on_the_site_a_hint_is_not_in_the_box_of_the_result() -> None:
+    reader = site_after_a_good_experiment()
+
+    reader.use("Hint")
+
+    result, hint = (it.text for it in reader.view.walk() if it.attributes.get("class") == "news")
+    assert "Nothing went wrong" in result
+    assert "Hint:" not in result
+    assert "Hint:" in hint
+
+
+def test_on_the_site_the_focus_goes_to_the_first_untried_experiment() -> None:
+    reader = site_after_a_good_experiment()
+
+    reader.use("Try another experiment")
+
+    (focused,) = (it for it in reader.view.walk() if "data-focus" in it.attributes)
+    assert "Two candidates" in focused.text

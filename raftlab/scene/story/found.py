@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
     from raftlab.core.log import Entry, Log
-    from raftlab.core.model import Node
+    from raftlab.core.model import Cluster, Node
     from raftlab.trace import Timeline
 
 LONGEST_REASON: Final = 85
@@ -101,6 +101,8 @@ def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) ->
         reason = _old_answer(timeline, position)
         for read in [it for it in timeline.events(0, position + 1) if isinstance(it, e.ReadAnswered)][-1:]:
             facts = {"node": read.node, "client_words": _client_words(read)}
+    elif broken.invariant == "Election Safety":
+        reason = _two_leaders(timeline.state(position), broken.node) or reason
     elif broken.invariant == "At Most Once":  # The checker's text names the client, but the story doesn't.
         reason = tr("The client has repeated one request, and {name} applies it twice.", name=broken.node)
     elif broken.invariant == "Leader Completeness":  # A lost command is easier to understand than other entries.
@@ -112,6 +114,13 @@ def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) ->
     lit, reason = next(((entry.index, sentence) for entry, sentence in found), (0, reason))
     facts["lit"] = lit
     return Beat("broken", position, timeline.time_of(position), facts, 99, broken_sentence(broken), reason)
+
+
+def _two_leaders(cluster: Cluster, name: str | None) -> str:
+    """Return a sentence if the node `name` and one other node lead the same term now. Otherwise return ""."""
+    term = next((it.current_term for it in cluster.leaders() if it.name == name), None)
+    names = sorted(it.name for it in cluster.leaders() if it.current_term == term)
+    return tr("{nodes} both lead term {term}.", nodes=list_or_count(names), term=term) if len(names) == 2 else ""
 
 
 def _old_answer(timeline: Timeline, position: int) -> str:
@@ -286,6 +295,8 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
                 words = (words[0], *_old_leader(step.before, leaders), *words[1:])
             misses_leader = any(it.name in step.loses_messages_to() for it in leaders)
             beats.append(step.beat(*words, missing=list(_missing(step)), sends=sends, misses_leader=misses_leader))
+            if any(it.reads for it in step.all(e.ClientAsked)):
+                beats[-1].facts["client_words"] = tr_as("client", "asks")
     else:
         effects, cause = _effects(step, tells_applying=style.tells_applying), first.cause or 0
         notes = [*effects, *(_details(step, first.sender) if style.has_details else ())]
@@ -338,13 +349,14 @@ def _conflict(step: NodeStep, event: e.MessageReceived) -> tuple[str, str] | Non
 
 
 def _unnoticed_conflict(step: NodeStep, message: m.Message | None) -> tuple[str, str] | None:
-    """Return a sentence and its reason if a node confirms an entry, but keeps another entry of the same term."""
+    """Return a sentence and its reason if a follower confirms an entry, but keeps another entry of the same term."""
     if not (isinstance(message, m.AppendEntries) and message.entries) or step.all(e.AppendRefused):
         return None
     sent = message.entries[-1]
-    if (own := step.after.log.entry(sent.index)) is None or own == sent or own.term != sent.term:
+    own = step.after.log.entry(sent.index)
+    if step.after.role is LEADER or own is None or own == sent or own.term != sent.term:
         return None
-    sentence = tr("{name} believes that it already has {what}, but it has {own}.")
+    sentence = tr("{name} confuses {what} with {own}, so it keeps {own}.")
     why = tr("Both entries have index {index} and term {term}. Raft compares only these two numbers.")
     values = {"name": step.name, "what": _content(sent), "own": _content(own), "index": sent.index, "term": sent.term}
     return sentence.format(**values), why.format(**values)
@@ -497,7 +509,10 @@ def _voter_changes(old: Config, new: Config, index: int) -> Iterator[str]:
 def _missing(step: NodeStep) -> Iterator[str]:
     """Yield sentences about the messages of a step that are lost, are slow, or wait for the disk."""
     sent = [] if step.all(e.BecameLeader) else step.all(e.MessageSent)
-    if lost := step.loses_messages_to():
+    lost = step.loses_messages_to()
+    if step.all(e.ReadStarted) and len(lost) == len(sent) > 1 and all(is_heartbeat(it.message) for it in sent):
+        yield tr("{name} first sends heartbeats, but they are lost.", name=step.name)
+    elif lost:
         yield (
             tr("{sender}'s message to {name} is lost.", sender=sent[0].node, name=lost[0])
             if len(lost) == 1
@@ -720,8 +735,11 @@ def _results(step: NodeStep) -> Iterator[Beat]:
     """Yield a beat if the node becomes the leader, commits entries, finishes a change, leaves, or answers a read."""
     name, old, new = step.name, step.before, step.after
     if step.all(e.BecameLeader) and old.role is LEADER:
+        entries = getattr(getattr(step.events[0], "message", None), "entries", ())
+        ignores = tr("A leader accepts no entries from other nodes, so {name} ignores {entries}.")
         yield step.beat(
             tr("{name} moves to term {current_term}, but stays the leader.", name=name, current_term=new.current_term),
+            *([ignores.format(name=name, entries=_named(entries))] if entries else []),
             kind="found.still",
         )
     elif step.all(e.BecameLeader):

@@ -308,8 +308,8 @@ class Game:
         if left is None and self.run.commands:
             buttons.append(Button(tr("Undo my action"), self._undo, "u"))
         buttons += [self._hint_button(), self._back_button()]
-        news = paragraphs(panel.news, self._news)
-        return replace(panel, buttons=buttons, news=news, note="" if news else panel.note, player=player)
+        note = "" if panel.news or self._news else panel.note
+        return replace(panel, buttons=buttons, hint=self._news, note=note, player=player)
 
     def _with_next_move(self, panel: Panel, left: list[tuple[str, AnyCommand]]) -> Panel:
         """Add the button for the next move. Before the last move, first ask for a prediction."""

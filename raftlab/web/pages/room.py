@@ -75,7 +75,7 @@ class RoomPage(Page):
         if (saved := self.room.game.saved()) != self._browser.storage.get("game", ""):
             self._browser.storage["game"] = saved
         panel = self.room.panel()
-        has_main = any("enter" in it.key for it in panel.buttons)
+        has_main = any("enter" in it.key for it in panel.buttons) or _next_experiment(panel)
         title = tag("h1", panel.title, tabindex=-1, data_focus=not has_main and panel.id)
         intro = (title, panel.switch and _rule(*panel.switch), prose(panel.text))
         buttons = tag("div.row", (self._button(it, panel) for it in panel.buttons if it.look != "previous"))
@@ -83,8 +83,9 @@ class RoomPage(Page):
             note, verdict = (panel.note, "") if panel.look == "plain" else ("", panel.note)
             result = paragraphs(self._reminder if self.keys() else "", verdict, panel.news, panel.harm)
             news = tag("div.news", prose(result), role="status", data_reveal=result or None, data_look=panel.look)
+            hint = tag("div.news", prose(panel.hint), role="status", data_reveal=panel.hint or None, data_look="plain")
             own = panel.can_act and (tag("h2", tr("Try it yourself")), self._acting.view())
-            onward = tag("div.onward", buttons, tag("div.note", prose(note)), news, own)
+            onward = tag("div.onward", buttons, tag("div.note", prose(note)), news, hint, own)
             body = tag("main.trial", tag("div.intro", intro), self._card(panel), onward)
         else:
             groups = groupby(panel.options, lambda it: it.group)
@@ -104,12 +105,12 @@ class RoomPage(Page):
         keys = f"{button.key} right" if panel.goes_on else button.key  # not for people
         return self._element("button.main", button, marked(button.label), data_focus=button.label, data_keys=keys)
 
-    def _options(self, *offers: Button) -> Element:
+    def _options(self, *offers: Button, focused: Button | None = None) -> Element:
         tiles = (
             self._element(
                 "tile", it, tag("i", it.key.isdigit() and it.key, aria_hidden="true"), tag("b", it.label), " ",
                 tag("span", marked(it.note)), " ", tag("small", it.badge),
-                data_look=it.look, style=f"--term:{term_colour(number)}",
+                data_look=it.look, data_focus=it is focused, style=f"--term:{term_colour(number)}",
             )
             for number, it in enumerate(offers, 1)
         )  # fmt: skip
@@ -121,7 +122,8 @@ class RoomPage(Page):
         if panel.page:
             return tag("div.card.words", prose(panel.page), id=f"card-{panel.id}")
         if panel.options:
-            return tag("div.card", tag("h2", panel.heading), self._options(*panel.options), id=f"card-{panel.id}")
+            tiles = self._options(*panel.options, focused=_next_experiment(panel))
+            return tag("div.card", tag("h2", panel.heading), tiles, id=f"card-{panel.id}")
         return None
 
     def _story(self, player: Player, panel: Panel) -> Element:
@@ -139,6 +141,12 @@ class RoomPage(Page):
         previous = (self._button(it, panel) for it in panel.buttons if it.look == "previous")
         bar = tag("div.beat-bar", previous, tag("div.beat-marks", marks))
         return tag("div.card.playing", caption(scene), tag("div.floor", picture), bar)
+
+
+def _next_experiment(panel: Panel) -> Button | None:
+    """Return the first untried experiment in the game's list, if the player has finished another one."""
+    has_begun = panel.id == "experiments" and any(it.badge for it in panel.options)
+    return next((it for it in panel.options if has_begun and not it.badge), None)
 
 
 def _rule(sentence: str, is_on: bool) -> Element:
