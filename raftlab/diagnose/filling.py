@@ -18,6 +18,9 @@ _NO_PERIODS: Final = {
     tr_as("no period", "from {time} to {time}"): tr_as("no period", "at {time}"),
 }
 _SPACE_IN_CHINESE: Final = re.compile(r"(?<=[\u4e00-\u9fff]) (?=[\u4e00-\u9fff])")
+_WITH_FIELDS: Final = re.compile(r"(?P<message>.+?) \((?P<fields>[a-z-]+: .+)\)")
+_FIELD: Final = re.compile(r"([a-z-]+): ((?<=error: ).+|.+?(?=, [a-z-]+: |$))")
+"""The field `error` is free text, and comes last."""
 _CHOICE: Final = re.compile(r"<(\w+):([\w' ]+)\|([\w' ]+)>")
 
 
@@ -54,12 +57,22 @@ def _tidy(text: str) -> str:
 
     Also add a missing capital letter, and remove spaces between Chinese words and a doubled end of a quoted sentence.
     """
+    text = re.sub(r"`([^`]*)`", _quote_each_field, text)
     text = re.sub(r"( \w+|\))\.(`[.。])", r"\1\2", text)
     text = re.sub(r"(?<=\w\?`)\.", "", text)
     for time in re.findall(r"\d\d:\d\d:\d\d", text):
         for period, moment in _NO_PERIODS.items():
             text = text.replace(period.format(time=time), moment.format(time=time))
     return _SPACE_IN_CHINESE.sub("", re.sub(rf"(^|\. ){UNNAMED}", rf"\1{UNNAMED.capitalize()}", text))
+
+
+def _quote_each_field(quotation: re.Match[str]) -> str:
+    """Quote a message and its fields separately. The importer has joined them, so the log file has no such text."""
+    found = _WITH_FIELDS.fullmatch(quotation[1])
+    if not found:
+        return quotation[0]
+    fields = (f"{name}: `{value}`" for name, value in _FIELD.findall(found["fields"]))
+    return f"`{found['message']}` ({', '.join(fields)})"
 
 
 def _words(value: object) -> str:

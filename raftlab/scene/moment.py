@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from raftlab.core import events as e
 from raftlab.core import messages as m
 from raftlab.core.log import UNKNOWN
-from raftlab.core.model import CANDIDATE, LEADER, PRE_CANDIDATE, REMOVED, UP
+from raftlab.core.model import CANDIDATE, LEADER, PRE_CANDIDATE, REMOVED, UP, original_name
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr
 from raftlab.scene.acts import Flight
@@ -96,9 +96,9 @@ class Moments:
             return Scene(sentence, reason, picture, picture, 1.0, (), (), 0, 0)
         is_recording = self._stage.is_recording
         is_from_log_files = self.timeline.header.unit == "clock" and not is_recording
-        removed = _removed_parties(cluster, event) if is_from_log_files else []
+        removed = _removed_to_draw(cluster, event) if is_from_log_files else []
         for name in removed:
-            cluster = cluster.copy()  # A removed node normally has no row, but this event is about it.
+            cluster = cluster.copy()  # A removed node normally has no row.
             cluster.nodes[name].status = UP
             e.NodeCrashed(event.at_us, name, None, None).evolve(cluster)
         votes = _votes(cluster, event, given=is_recording)
@@ -224,10 +224,12 @@ def _parties(event: Event) -> set[str]:
     return {event.node, *(name for name in others if isinstance(name, str))}
 
 
-def _removed_parties(cluster: Cluster, event: Event) -> list[str]:
-    """Return the removed nodes that an event is about, or that its text names."""
+def _removed_to_draw(cluster: Cluster, event: Event) -> list[str]:
+    """Return the removed nodes that have run and that no node has replaced, and those that the event names."""
     text = event.text if isinstance(event, e.SourceNoted) else ""
     names = _parties(event) | set(re.findall(r"[\w@+-]+(?:[.:][\w@+-]+)*", text))
+    newest = {original_name(name): cluster.nodes[name] for name in sorted(cluster.nodes)}
+    names |= {node.name for node in newest.values() if node.current_term is not UNKNOWN}
     return [name for name, node in cluster.nodes.items() if node.status is REMOVED and name in names]
 
 

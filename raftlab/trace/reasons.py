@@ -26,6 +26,8 @@ if TYPE_CHECKING:
 
 _ROUND_AND_ROUND = ("heartbeat", "quorum", "batch", "lease")
 """A leader sets each of these timers again whenever the timer runs out."""
+FORCED_START = "forcing restart member"  # not for people
+"""etcd logs this message at a start with `--force-new-cluster`."""
 _STEPS = 8
 """`_tried_again` follows at most this many causes, from the start of a timer back to the previous timeout."""
 
@@ -142,7 +144,17 @@ def _leader(past: Past, event: e.BecameLeader) -> list[Reason]:
         Reason(position, tr("one of the votes for {node}", node=event.node))
         for position, vote in votes
         if vote.granted and not vote.pre and position != event.cause
-    ]
+    ] + _forced_start(past, str(event.node))
+
+
+def _forced_start(past: Past, name: str) -> list[Reason]:
+    """Find the start with `--force-new-cluster`, if the node now wins its first election as the only voter."""
+    configs = (it.config for _, it in past.back(e.ConfigChanged, node=name))
+    if not (config := next(configs, None)) or config.voters != (name,):
+        return []
+    led = past.last(e.BecameLeader, node=name) or 0
+    forced = past.last(e.SourceNoted, node=name, since=led, where=lambda it: it.text == FORCED_START)
+    return _reason(forced, tr("after this start, {name} was the only voter", name=name))
 
 
 def _counted(past: Past, event: e.VoteCounted) -> list[Reason]:

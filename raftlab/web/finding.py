@@ -120,7 +120,7 @@ def _advice(*actions: Action, to_main: Child = None) -> Element:
     (first, number), *later = numbered(actions)
     above = to_main or tag("p.muted", number + tr("Do this first"))
     title = tag("h2", number if to_main else "", _words(first.text))
-    return tag("aside", above, title, how(first), (then(*it) for it in later))
+    return tag("aside", tag("div.first-advice", above, title, how(first)), (then(*it) for it in later))
 
 
 def _words(text: str) -> Child:

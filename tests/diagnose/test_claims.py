@@ -10,6 +10,7 @@ import pytest
 from raftlab.core.model import Role, original_name
 from raftlab.diagnose import as_text, diagnose
 from raftlab.diagnose.answer import history_of
+from raftlab.diagnose.filling import fill
 from raftlab.diagnose.periods import periods
 from raftlab.diagnose.playbook import system_of
 from raftlab.diagnose.signs import SECOND
@@ -422,3 +423,22 @@ def test_the_headline_names_a_known_stop_and_no_other_finding_repeats_it() -> No
     (finding,) = diagnosed(OUTAGES / "addstop-35").findings
 
     assert "was stopped with a signal, so leader" in finding.headline
+
+
+def test_a_quotation_has_no_brackets_that_raftlab_has_added() -> None:
+    text = "failed to save (path: /a, error: open /a: no such file, code: 2)"
+
+    assert fill("It logs `{text}`.", {"text": text}) == (
+        "It logs `failed to save` (path: `/a`, error: `open /a: no such file, code: 2`)."
+    )
+
+
+def test_a_lost_majority_shows_the_last_stop_and_does_not_ask_about_a_logged_error(tmp_path: Path) -> None:
+    outage = "healthy; 5 a fails no space left on device; 20 c reads-eof b; 21 c is-refused b; 60 c starts 2"
+    write_logs(outage + "; 61 ab starts 2; 62 c leads 3; 62 ab follows c 3", tmp_path / "logs")
+
+    (lost,) = (it for it in diagnosed(tmp_path / "logs").findings if it.kind == "majority-lost")
+
+    assert lost.headline.startswith("a, b and c were down")
+    assert "c stopped at this time or earlier." in [it.text for it in lost.steps]
+    assert [it.text for it in lost.do_first] == ["Find out why b and c stopped."]

@@ -1722,3 +1722,20 @@ def test_a_link_has_both_times_even_if_the_later_time_comes_first_in_the_alphabe
     view = Findings(Diagnosis(False, "", (replace(finding, last_when=""), finding)), lambda _: "", None).view()
 
     assert "900 ms to 1.2 s Two nodes stopped." in view.text
+
+
+def test_the_election_after_a_forced_start_names_the_flag_and_shows_the_removed_nodes():
+    reader = outage("force-34")
+
+    reader.use(texts(reader, "proof")[-1])
+
+    assert "n1 starts with --force-new-cluster" in texts(reader, "event")[0]
+    assert "n1 was the only voter" in texts(reader, "event")[0]
+    assert "n2 was removed from the cluster." in "".join(texts(reader, "unseen"))
+
+
+def test_the_box_for_the_first_advice_has_only_one_step():
+    (box,) = texts(outage("force-34"), "first-advice")
+
+    assert box.startswith("1. Do this first")
+    assert "2." not in box

@@ -235,7 +235,7 @@ def too_few_run(case: Case) -> bool:
     unexplained = [it for it in downs + later if it.position not in history.commanded]
     case.values["commanded"] = sorted({it.node for it in downs + later if it not in unexplained})
     case.values["signalled"] = sorted({it.node for it in unexplained if it.values["how"] == "signal"})
-    ended = {it.node for it in unexplained if it.values["how"] != "signal"}
+    ended = {it.node for it in unexplained if it.values["how"] not in ("signal", "fatal")}
     case.values["ended"] = sorted(ended.difference(case.values["failed"]))
     still_down = {it.node for it in downs + later if "back" not in it.marks}
     case.values["still_down"] = sorted(still_down.difference(history.gone(), case.values["failed"]))

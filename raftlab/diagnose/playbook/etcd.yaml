@@ -281,7 +281,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "Find out why the data was missing. Common causes are a new machine, a wrong volume, or an old backup."
   old-data: *lost-data
   wiped:
-    - text: "Look for {node}'s old data. If you find it, correct `--data-dir` or the mount, and skip the next steps."
+    - text: "Look for {node}'s old data. If you find it, correct `--data-dir` or the mount, restart {node}, and skip the next steps."
     - *repair
   damaged-files:
     - &copy {text: "Copy the data directory of {node} to a safe place.", command: "cp -a {directory} BACKUP_DIR"}
@@ -290,7 +290,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - *repair
     - text: "Run `journalctl -k` on {node}'s machine, and look for disk errors."
   files-gone:
-    - {text: "Look for {node}'s data. If somebody only moved or unmounted the data, put it back and skip the next steps.", command: "ls -lR {directory}; findmnt"}
+    - {text: "Look for {node}'s data. If somebody only moved or unmounted the data, put it back, start {node}, and skip the next steps.", command: "ls -lR {directory}; findmnt"}
     - *repair
   inconsistent-data:
     - *copy
@@ -340,7 +340,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   unknown-peer-removal: [*copy, *repair]
   already-bootstrapped:
     - text: *undo-directory
-    - text: "Look for {node}'s data. If you find it, correct `--data-dir` or the mount, and skip the next steps."
+    - text: "Look for {node}'s data. If you find it, correct `--data-dir` or the mount, start {node}, and skip the next steps."
       command: "ls -la {directory}/member/wal; findmnt -T {directory}"
       reason: "The flag `--initial-cluster-state=existing` is not enough: without its data, the node crashes."
     - *repair

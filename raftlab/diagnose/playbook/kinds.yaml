@@ -715,6 +715,7 @@ majority-lost:
     removed: "Somebody removes {removed} from the cluster."
     alone: "{alone} finds no majority."
     back: "{back} restarts."
+    last_node: ["{?last_node.unseen}{last_node} stopped at this time or earlier.", "{?last_node.is_signal}{last_node} starts to shut down.", "{last_node} stops."]
 needed-voter-removed:
   sign: removed
   when: [removal_costs_the_majority]

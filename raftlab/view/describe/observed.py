@@ -5,6 +5,7 @@ from __future__ import annotations
 from raftlab.core import events as e
 from raftlab.core.log import UNKNOWN
 from raftlab.language import listed, shown, tr, tr_as
+from raftlab.trace.reasons import FORCED_START
 from raftlab.view.clauses import (
     followed_by,
     with_commas,
@@ -60,6 +61,8 @@ def _noted(event: e.SourceNoted) -> str:
         )
     if event.text == f"lost leader {event.node}":  # not for people
         return tr("{node} notes that it is no longer the leader", node=event.node)
+    if event.text == FORCED_START:
+        return tr("{node} starts with `--force-new-cluster`", node=event.node)
     if event.text.startswith("ignored a late vote answer from "):  # not for people
         voter = event.text.rpartition(" ")[2]
         return tr("{node} ignores {voter}'s answer: {node} is already in a later term", node=event.node, voter=voter)

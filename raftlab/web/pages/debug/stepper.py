@@ -148,7 +148,8 @@ class Stepper:
             ended = {it.node for it, where in self.down if isinstance(it, NodeCrashed) and where.start == position}
             # This log line is only evidence that another node has stopped. The step's text says so.
             # A step also explains a quoted line, unless the step only repeats this line.
-            is_unclear = ended - {event.node} or (self._quote and f"`{self._quote[:30]}" not in step.text)
+            message = self._quote.partition(" (")[0]
+            is_unclear = ended - {event.node} or (message and f"`{message[:30]}" not in step.text)
             if isinstance(event, NodeObserved) or (isinstance(event, SourceNoted) and is_unclear):
                 self._scene = replace(self._scene, sentence=screen_text(step.text))
             if isinstance(event, VoteCounted):  # The picture includes the node's own vote, which follows the step.
