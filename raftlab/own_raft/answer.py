@@ -41,12 +41,12 @@ _UNCHECKED: Final = {
     Claim.VOTERS: tr(
         "The recording doesn't show which nodes are voters. So raftlab can't check the rules about majorities."
     ),
-    Claim.VOTES: tr(
-        "The field `vote` never contains the name of a node. So raftlab can't check the rules about votes."
-    ),
     Claim.MAJORITIES: tr(
         "In the recording, a node becomes the leader or commits an entry without a majority. But perhaps some lines "
         "are missing. To be sure, give each line a number in the field `n`: 1, 2, 3 and so on."
+    ),
+    Claim.VOTES: tr(
+        "The field `vote` never contains the name of a node. So raftlab can't check the rules about votes."
     ),
     Claim.ORDER: tr(
         "With several files, raftlab can't be sure about the order of the lines. So it can miss a node that becomes "
@@ -173,9 +173,9 @@ def _timer_hints(unrest: timers.Unrest, trace: Imported) -> tuple[str, ...]:
 
 
 def _notes(recording: Recording, timer_hints: tuple[str, ...]) -> tuple[str, ...]:
-    notes = [text for claim, text in _UNCHECKED.items() if claim not in recording.claims][:1]
-    if recording.violations and notes in ([_UNCHECKED[Claim.MAJORITIES]], [_UNCHECKED[Claim.ORDER]]):
-        notes = []
+    # A doubt about a majority would distract from a rule that is certainly broken.
+    left_out = {*recording.claims, *((Claim.MAJORITIES, Claim.ORDER) if recording.violations else ())}
+    notes = [text for claim, text in _UNCHECKED.items() if claim not in left_out][:1]
     if len(recording.nodes) == 1:
         notes = [
             tr(

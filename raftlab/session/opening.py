@@ -206,6 +206,9 @@ def _standard_input(kind: str | None) -> Iterator[str]:
         try:
             _copy_input(copy, kind)
         except OSError as error:
+            if error.errno in (errno.EBADF, errno.EISDIR):
+                text = tr("raftlab can't read standard input: {reason}. Give the name of a file instead of `-`")
+                raise TraceError(text.format(reason=error.strerror)) from None
             raise TraceError(
                 tr(
                     "raftlab can't copy standard input to {folder}: {reason}. Free some space there, or "

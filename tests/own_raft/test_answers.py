@@ -436,3 +436,10 @@ def test_in_several_files_a_wrong_vote_can_have_a_later_time_than_the_win(tmp_pa
     changes = f"{ELECTED}; a log=1; b term=2 role=candidate vote=b; b role=leader; a term=2 role=follower vote=b"
 
     assert check(*files_of_nodes(tmp_path, changes)).first.invariant == "Vote Up To Date"
+
+
+@pytest.mark.parametrize(("last", "is_undecided"), [("a commit=1", True), ("b log=1; a commit=1", False)])
+def test_missing_votes_neither_hide_nor_cause_a_doubt_about_a_majority(path, last, is_undecided):
+    text = said(path, f"a n=0; a term=1 role=candidate; b term=1; a role=leader; a log=1; {last}")
+
+    assert ("perhaps a rule is broken" in text) == is_undecided

@@ -21,6 +21,7 @@ from raftlab.session.time_of_day import parse_position, parse_time
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.writer import TraceWriter
+from tests.cli.test_contract import raftlab
 from tests.session.test_session import DATA
 
 LOGS = [str(path) for path in sorted(DATA.glob("n?.log"))]
@@ -132,6 +133,22 @@ def test_endless_input_does_not_fill_the_disk(piece: bytes, kind: str | None, sa
 
     with pytest.raises(TraceError, match=says):
         open_traces(["-"], kind)
+
+
+def test_unreadable_standard_input_is_not_blamed_on_the_disk(monkeypatch) -> None:
+    monkeypatch.setattr(sys, "stdin", Mock(buffer=Mock(read=Mock(side_effect=OSError(9, "Bad file descriptor")))))
+
+    with pytest.raises(TraceError, match="can't read standard input: Bad file descriptor"):
+        open_traces(["-"])
+
+
+def test_a_long_trace_on_standard_input_is_read_to_its_end(tmp_path: Path, monkeypatch) -> None:
+    file = tmp_path / "long.trace"
+    raftlab("run", "healthy-cluster", "--until", "100s", "-o", str(file))
+    monkeypatch.setattr(opening, "_PIECE", file.stat().st_size // 4)
+    monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(file.read_bytes())))
+
+    assert len(open_traces(["-"]).timeline) == len(open_traces([str(file)]).timeline)
 
 
 @pytest.mark.parametrize("form", ["plain", "gzip", "zip"])

@@ -679,7 +679,7 @@ def test_each_typed_digit_goes_into_the_next_field_of_the_lock(visit):
     page.goto(f"{page.url}?again#/learn/final-exam")
     page.get_by_label("Votes that n4 needs").wait_for()
 
-    page.keyboard.type("3, 5\t23")
+    page.keyboard.type("3, 5\t239")
     page.get_by_label("Votes that n4 can get").click()
     page.keyboard.type("4\n")
 

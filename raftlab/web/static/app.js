@@ -326,7 +326,8 @@ addEventListener("keydown", (event) => {
   if (target.matches("input, textarea, select") && !isShortcut) {
     if (key === "enter") act(target, "on-enter", target.value);
     // The next digit after a full field belongs to the next field.
-    if (target.maxLength === 1 && target.selectionStart === 1 && /^\d$/.test(key)) focusNext(all("input[maxlength='1']")), document.activeElement.select();
+    const digits = [...all("input[maxlength='1']")].slice(0, -1); // After the last field, a digit must not replace the first one.
+    if (digits.includes(target) && target.selectionStart === 1 && /^\d$/.test(key)) focusNext(all("input[maxlength='1']")), document.activeElement.select();
     return;
   }
   if (target.matches("button, a, summary") && (key === "enter" || key === "space")) return;

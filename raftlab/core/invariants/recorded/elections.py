@@ -192,7 +192,8 @@ class Elections:
     def _leads(self, state: State) -> None:
         node, term, old = state.node, state.term, state.previous
         voters = self._found.nodes_until(state, self.voters[term, node])
-        has_minority = 2 * len(voters | {node}) <= self.size and self._found.proves_minority(self._against(state))
+        lacks_votes = Claim.VOTES in self._found.claims and 2 * len(voters | {node}) <= self.size
+        has_minority = lacks_votes and self._found.proves_minority(self._against(state))
         needs = (Claim.EVERY_CHANGE, Claim.VOTERS, Claim.VOTES)
         if has_minority and old.role is LEADER and term > old.term and not state.restarted:
             self._found.add(
