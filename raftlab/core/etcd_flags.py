@@ -4,6 +4,8 @@ from typing import Final
 
 DEFAULT_PEER_URL: Final = "http://localhost:2380"
 """etcd logs this value if `--initial-advertise-peer-urls` isn't set. The cluster can know another URL."""
+FORCED_START: Final = "forcing restart member"  # not for people
+"""etcd logs this message at a start with `--force-new-cluster`."""
 
 LIMITS: Final = ("max-request-bytes", "max-txn-ops", "cipher-suites", "tls-min-version", "tls-max-version")
 SHARED: Final = ("etcd-version", "heartbeat-interval", "election-timeout", "quota-backend-bytes", "pre-vote", *LIMITS)

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from raftlab.core import events as e
 from raftlab.core import messages as m
+from raftlab.core.etcd_flags import FORCED_START
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import LEADER
 from raftlab.language import tr
@@ -26,8 +27,6 @@ if TYPE_CHECKING:
 
 _ROUND_AND_ROUND = ("heartbeat", "quorum", "batch", "lease")
 """A leader sets each of these timers again whenever the timer runs out."""
-FORCED_START = "forcing restart member"  # not for people
-"""etcd logs this message at a start with `--force-new-cluster`."""
 _STEPS = 8
 """`_tried_again` follows at most this many causes, from the start of a timer back to the previous timeout."""
 

@@ -35,8 +35,13 @@ if TYPE_CHECKING:
 
 NAME = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
 _COMMON = ("show", "focus", "do", "tables", "beats", "on-the-way", "real-etcd")
-# `Lesson` has the same order.
-_SWITCHES = ("skip-lost-elections", "simple-commits", "log-checks", "hide-terms", "short-commits")
+_SWITCHES = {
+    "skip-lost-elections": "skips_lost_elections",
+    "simple-commits": "has_simple_commits",
+    "log-checks": "shows_checks",
+    "hide-terms": "hides_terms",
+    "short-commits": "has_short_commits",
+}
 _DEFAULT_WITHIN_US = 30_000_000
 _NOTHING = Query("False")  # This replaces a wrong query, so that the check of the file can continue.
 
@@ -53,9 +58,9 @@ def read_lesson(text: str, name: str, file: str, folder: Path | None = None) -> 
     clusters = _clusters(fields["clusters"]) if "clusters" in fields else {}
     boards = _boards(fields["boards"], clusters, folder or Path()) if "boards" in fields else {}
     steps = _steps(fields["steps"], clusters, boards) if "steps" in fields and clusters else ()
-    switches = [name in fields and fields[name].boolean() for name in _SWITCHES]
+    switches = {field: fields[key].boolean() for key, field in _SWITCHES.items() if key in fields}
     document.finish()
-    return Lesson(name, minutes, clusters, steps, file, boards, folder, *switches)
+    return Lesson(name, minutes, clusters, steps, file, boards, folder, **switches)
 
 
 def _check_name(reader: Reader, name: str, problem: str) -> None:

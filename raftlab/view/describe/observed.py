@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from raftlab.core import events as e
+from raftlab.core.etcd_flags import FORCED_START
 from raftlab.core.log import UNKNOWN
 from raftlab.language import listed, shown, tr, tr_as
-from raftlab.trace.reasons import FORCED_START
 from raftlab.view.clauses import (
     followed_by,
     with_commas,
