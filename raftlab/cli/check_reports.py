@@ -59,7 +59,9 @@ def _rule_words(runs: list[Run]) -> str:
         return tr("all nodes restarted with no saved state")
     if any(it.answer and it.answer.is_undecided for it in runs):
         return tr("perhaps a rule is broken")
-    return tr("no rule broken") if any(it.answer for it in runs) else tr("no recording")
+    if (checked := sum(it.answer is not None for it in runs)) > 1:
+        return tr("no rule broken in {count} runs", count=checked)
+    return tr("no rule broken") if checked else tr("no recording")
 
 
 def print_groups(groups: dict[str, list[Run]]) -> None:

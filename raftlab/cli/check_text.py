@@ -41,6 +41,9 @@ def print_answer(answer: Answer, with_facts: bool) -> None:
     for note in filter(None, (answer.facts if with_facts else "", *answer.notes)):
         _paragraph(note)
         say()
+    if with_facts and not first:
+        _paragraph(tr("A recording doesn't show messages or applied entries. So raftlab can miss bugs there."))
+        say()
     if first:
         command = styled(shlex.join(["raftlab", "debug", *answer.files]), bold=True)
         say_styled(tr("To see it: {command}", command=command))

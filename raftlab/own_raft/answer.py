@@ -138,7 +138,7 @@ def check(*paths: Path | str) -> Answer:
         broken,
         _notes(recording, _timer_hints(unrest, trace) if unrest else ()),
         recording.clusters,
-        "" if broken else facts(trace.events, {it.node: it.log for it in recording.states}),
+        "" if broken else facts(trace.events, {it.node: it.log for it in recording.states}, recording.has_clock),
         unrest is not None,
     )
 
@@ -283,11 +283,12 @@ def _election_problems(recording: Recording) -> Iterator[str]:
         )
     elif Claim.NUMBERED in recording.claims and (state := next(kept, None)):
         yield tr(
-            "{node} moves to term {term}, but still has its vote for {vote}. The recording doesn't show {vote} as a "
-            "candidate in this term. Check that a node resets its vote when it sees a higher term.",
+            "{node} moves to term {term}, but still has its vote for {vote} from term {old_term}. Check that a node "
+            "resets its vote when it sees a higher term.",
             node=state.node,
             term=state.term,
             vote=state.vote,
+            old_term=state.previous.term,
         )
     elif not recording.violations and not any(it.role is LEADER for it in states):
         yield tr(

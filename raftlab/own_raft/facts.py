@@ -2,20 +2,25 @@
 
 from __future__ import annotations
 
+from itertools import groupby, pairwise
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
 from raftlab.language import listed, sentences, tr, tr_count
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Iterable, Mapping, Sequence
 
     from raftlab.core.log import Log
 
 _COMMITS: Final = (e.CommitAdvanced, e.SnapshotInstalled)
+_ALMOST_TOGETHER: Final = 0.05
+"""Candidates start almost together if their times differ by less than this part of the time since the last term."""
+_IN_A_ROW: Final = 8
+"""With random timeouts, candidates can start together in a few terms in a row, but hardly in this many."""
 
 
-def facts(events: Sequence[e.Event], logs: Mapping[str, Log]) -> str:
+def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -> str:
     """Return sentences about the leaders, the commits and each node's last log. Return "" if there is no leader."""
     wins = [it for it in events if type(it) is e.BecameLeader]
     if not wins:
@@ -30,6 +35,37 @@ def facts(events: Sequence[e.Event], logs: Mapping[str, Log]) -> str:
             node=wins[-1].node,
             term=wins[-1].term,
         ),
+        _last_terms(events, max(it.term for it in wins) + 1, len(logs), has_clock),
         tr("The highest commit index is {index}.", index=commit) if commit else tr("raftlab sees no committed entry."),
         tr("At the end, the logs have these last indexes: {indexes}.", indexes=listed(ends)),
     )
+
+
+def _last_terms(events: Sequence[e.Event], first: int, nodes: int, has_clock: bool) -> str:
+    """Return sentences about the terms from `first` on, which have no winner. Return "" if there is no such term."""
+    last = max((it.term for it in events if type(it) is e.TermAdvanced), default=0)
+    if last <= first:
+        return tr("raftlab sees no winner in term {term}.", term=last) if last == first else ""
+    text = tr("raftlab sees no winner in terms {first} to {last}.", first=first, last=last)
+    starts = (it for it in events if type(it) is e.BecameCandidate and it.term >= first)
+    if has_clock and (count := _close_elections(starts, nodes)) >= _IN_A_ROW:
+        advice = tr(
+            "In {count} terms in a row, a majority of the nodes become candidates at almost the same time. Check that "
+            "each node chooses a new random timeout for each election, from a wide range.",
+            count=count,
+        )
+        return sentences(text, advice)
+    return text
+
+
+def _close_elections(starts: Iterable[e.BecameCandidate], nodes: int) -> int:
+    """Return the length of the longest series of terms in which a majority become candidates almost together."""
+    terms: dict[int, list[int]] = {}
+    for start in starts:
+        terms.setdefault(start.term, []).append(start.at_us)
+    majority = max(2, nodes // 2 + 1)
+    are_close = []
+    for earlier, times in pairwise(terms.values()):
+        gaps_us = (last - first for first, last in zip(times, times[majority - 1 :], strict=False))
+        are_close.append(any(it < _ALMOST_TOGETHER * (times[0] - earlier[0]) for it in gaps_us))
+    return max((len(list(row)) for is_close, row in groupby(are_close) if is_close), default=0)

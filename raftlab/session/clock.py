@@ -68,23 +68,19 @@ def position_at(text: str, timeline: Timeline) -> int | None:
 
 
 def row_time(time_us: int, unit: str) -> str:
-    """Format a time for a narrow column: "12.430" (seconds), "50:36.070" (minutes and seconds) or "412" (a step)."""
-    if unit == "step":
-        return f"{time_us}"
-    text = short_time(time_us, unit)
-    return text[3:] if unit == "clock" else text.removesuffix(" s")
+    """Format a time for a narrow column: "12.430" (seconds), "19:50:36.070" (a time of day) or "412" (a step)."""
+    return f"{time_us}" if unit == "step" else short_time(time_us, unit).removesuffix(" s")
 
 
 def scale_time(time_us: int, unit: str, step_us: int) -> str:
-    """Format a label for a time axis, such as "35 s" or "19:50". The labels are `step_us` apart."""
+    """Format a label for a time axis, such as "35 s" or "19:50:35". The labels are `step_us` apart."""
     if unit == "step":
         return tr("step {number}", number=time_us)
-    if unit == "clock" and step_us >= 60_000_000:
-        return short_time(time_us, unit)[:5]
-    seconds = time_us % 60_000_000 if unit == "clock" else time_us
+    if unit == "clock":
+        return format_clock(time_us)[: 8 if step_us >= 1_000_000 else None]
     if step_us < 1_000_000:
-        return f"{seconds / 1e6:.3f} s" if unit == "clock" else f"{seconds // 1000} ms"
-    return f"{seconds // 1_000_000} s" if step_us < 60_000_000 else tr("{minutes} min", minutes=seconds // 60_000_000)
+        return f"{time_us // 1000} ms"
+    return f"{time_us // 1_000_000} s" if step_us < 60_000_000 else tr("{minutes} min", minutes=time_us // 60_000_000)
 
 
 def round_times(start_us: int, end_us: int, least_us: int, unit: str) -> range:

@@ -195,7 +195,10 @@ def test_a_class_shows_whose_tests_passed_also_after_its_folder_has_moved() -> N
 
     words = " ".join(raftlab("check class -j 1").stdout.split())
 
-    assert "ada passed no rule broken bob passed Vote Once broken in 1 of 2 runs eve failed no recording bob:" in words
+    assert (
+        "ada passed no rule broken in 2 runs bob passed Vote Once broken in 1 of 2 runs eve failed no recording bob:"
+        in words
+    )
     assert raftlab("check class/ada").exit_code == 0
     Path("class/ada/raftlab-results.json").write_text("[1")
     assert raftlab("check class/ada").exit_code == 2
@@ -294,6 +297,15 @@ def test_only_a_failed_test_gets_facts(code: int) -> None:
     ran = raftlab("check --html page.html -- sh -c", f'cp run "$RAFTLAB"; exit {code}')
 
     assert ["with a winner" in it for it in (ran.stdout, Path("page.html").read_text())] == [bool(code)] * 2
+    assert ("doesn't show messages" in ran.stdout) == bool(code)
+
+
+def test_a_clean_result_counts_the_runs_that_have_a_recording() -> None:
+    Path("run").write_text(recording(STORED))
+
+    ran = raftlab("check -n 4 -j 1 -- sh -c", 'echo >> runs; [ $(wc -l < runs) = 2 ] || cp run "$RAFTLAB"')
+
+    assert "passed   no rule broken in 3 runs" in ran.stdout
 
 
 @pytest.mark.parametrize("result", ["crashed", ""])

@@ -234,7 +234,10 @@ def test_a_step_has_the_role_of_its_line(path):
             f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; c term=3; a term=3 role=follower",
             "still has its vote for a",
         ),
-        (f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; b term=2", "still has its vote for a"),
+        (
+            f"{ELECTED}; c term=1; c term=2 role=candidate vote=c; b term=2",
+            "still has its vote for a from term 1. Check",
+        ),
         ("a term=1 role=candidate vote=a; b term=1 role=candidate vote=b", "no node that becomes the leader"),
         (f"{STORED}; a commit=1; a role=follower commit=0", "raftlab has missed the restart"),
         (f"{ELECTED}; a term=2 role=candidate; b term=2", ""),
@@ -443,3 +446,40 @@ def test_missing_votes_neither_hide_nor_cause_a_doubt_about_a_majority(path, las
     text = said(path, f"a n=0; a term=1 role=candidate; b term=1; a role=leader; a log=1; {last}")
 
     assert ("perhaps a rule is broken" in text) == is_undecided
+
+
+def lost_elections(terms, nodes="bc", apart_ms=1):
+    """Return changes in which these nodes start an election in each of the terms after term 1."""
+    return ";".join(
+        f"{node} term={term} role=candidate vote={node} ms={200 if node == nodes[0] else apart_ms}"
+        for term in range(2, 2 + terms)
+        for node in nodes
+    )
+
+
+@pytest.mark.parametrize(
+    ("changes", "terms", "blames_timeout"),
+    [
+        (lost_elections(1), "term 2.", False),
+        (lost_elections(4), "terms 2 to 5.", False),
+        (lost_elections(12), "terms 2 to 13.", True),
+        (lost_elections(12, apart_ms=60), "terms 2 to 13.", False),
+        (lost_elections(12, nodes="c"), "terms 2 to 13.", False),
+        (f"{lost_elections(12)}; a term=13 role=follower vote=b; b role=leader", "", False),
+    ],
+    ids=["one term", "by chance", "together", "apart", "no majority", "a winner at the end"],
+)
+def test_the_facts_name_the_last_terms_without_a_winner(path, changes, terms, blames_timeout):
+    for text in (said(path, f"{ELECTED}; {changes}"), " ".join(run("diagnose", path).stdout.split())):
+        assert "no broken rule" in text or "no rule broken" in text
+        assert (f"no winner in {terms}" in text) == bool(terms)
+        assert ("random timeout" in text) == blames_timeout
+
+
+@pytest.mark.parametrize(
+    ("log", "part"), [("", "doesn't have the committed entry 1"), ("2", "has a different entry 1")]
+)
+def test_a_leader_without_a_committed_entry_has_no_entry_or_a_different_one(path, log, part):
+    path.write_text(recording(f"{STORED}; a commit=1; c term=2 role=leader vote=c log={log}"))
+
+    assert [part in it.text for it in check(path).broken if it.invariant == "Leader Completeness"] == [True]

@@ -7,7 +7,7 @@ import pytest
 from raftlab.core.errors import RaftlabError
 from raftlab.core.events import BecameCandidate, CommitAdvanced
 from raftlab.scene.cells import BOLD
-from raftlab.session.clock import parse_place, round_times, scale_time, short_time
+from raftlab.session.clock import parse_place, round_times, row_time, scale_time, short_time
 from raftlab.session.hunt import Hunt
 from raftlab.session.scan import LEVELS, Scan
 from raftlab.trace import Timeline, TraceHeader
@@ -176,7 +176,12 @@ def test_a_paragraph_that_begins_with_a_number_is_no_item() -> None:
 def test_the_scale_of_a_very_short_run_shows_each_time_once():
     times = round_times(100, 2900, 400, "clock")
 
-    assert [scale_time(it, "clock", times.step) for it in times] == ["0.001 s", "0.002 s"]
+    assert [scale_time(it, "clock", times.step) for it in times] == ["00:00:00.001", "00:00:00.002"]
+
+
+def test_a_time_of_day_keeps_its_hour_in_a_row_and_on_an_axis() -> None:
+    assert row_time(1_795_463_436_070_000, "clock") == "19:50:36.070"
+    assert scale_time(1_795_463_436_000_000, "clock", 1_000_000) == "19:50:36"
 
 
 def test_an_axis_of_less_than_a_minute_has_labels():

@@ -270,14 +270,16 @@ class Logs:
         if first is None or entry is None or entry.index <= state.log.snapshot_index:
             return
         if _lacks(state.log, entry):
+            values = {"node": state.node, "term": state.term, "index": entry.index}
+            if entry.index > state.log.last_index:
+                text = stored("{node} leads term {term}, but doesn't have the committed entry {index}.", **values)
+            else:
+                text = stored(
+                    "{node} leads term {term}, but has a different entry {index} than the committed one.", **values
+                )
             self._found.add(
                 "Leader Completeness",
-                stored(
-                    "{node} leads term {term}, but doesn't have the committed entry {index}.",
-                    node=state.node,
-                    term=state.term,
-                    index=entry.index,
-                ),
+                text,
                 _commits(first, entry),
                 Proof(state, "role", stored("{node} is the leader, but it doesn't have this entry.", node=state.node)),
                 index=entry.index,

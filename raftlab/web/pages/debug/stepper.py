@@ -461,7 +461,7 @@ class Stepper:
             words = screen_text(quoted[0]), " ", tag("samp", screen_text(quoted[1]))
         timeline, is_here = self.lane.timeline, position == self._marked
         event, unit = timeline.event(position), timeline.header.unit
-        time = (short_time if unit == "clock" else row_time)((step or event).at_us, unit)
+        time = row_time((step or event).at_us, unit)
         looks = {
             "cause": position in self._explained.causes, "routine": event.importance() < TURN,
             "alarm": event.importance() >= ALARM, "hit": self._workbench.breakpoints.at(position),

@@ -12,7 +12,7 @@ from raftlab.diagnose.finding import Step
 from raftlab.diagnose.periods import Period
 from raftlab.language import tr, tr_count
 from raftlab.scene.colours import term_colour, term_line, text_on_term
-from raftlab.session.clock import round_times, scale_time, short_time
+from raftlab.session.clock import round_times, scale_time
 from raftlab.trace import Timeline
 from raftlab.view.clock_words import span
 from raftlab.web.elements import Child, Element, button, tag
@@ -206,8 +206,6 @@ class TimeScale:
         times = round_times(self._start_us, self._start_us + self._length_us, least_us, unit)
         for time_us in times:
             words = scale_time(time_us, unit, times.step)
-            if unit == "clock":
-                words = short_time(time_us, unit)[: 8 if times.step >= 1_000_000 else None]
             if self._x(time_us) + cells(words) * _LETTER / 2 < self._width + 14:
                 yield tag("text.tick", words, x=self._x(time_us), y=self._bottom + 14)
 
