@@ -53,6 +53,13 @@ def recent_words(paths: tuple[str, ...]) -> str:
     return f"{names}   {Path(paths[0]).parent}"
 
 
+class LessonList(Pane):
+    """Says how many lessons are hidden. Headings and empty rows don't count."""
+
+    def count(self, hidden: list[Line]) -> int:
+        return sum(len(row) > 1 for row in hidden)  # Only a lesson's row has two pieces: its number and its title.
+
+
 class HomeScreen(Screen[None]):
     """Lists the lessons. The cursor starts on the first unfinished lesson."""
 
@@ -87,7 +94,7 @@ class HomeScreen(Screen[None]):
     def compose(self) -> ComposeResult:
         yield TitleLine(id="title")
         with Container(id="home", classes="row"):
-            yield Pane(id="lessons")
+            yield LessonList(id="lessons")
             with Vertical(id="chosen"):
                 yield ProsePane(id="about", margin=2)
                 yield self._cluster

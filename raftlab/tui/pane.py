@@ -74,12 +74,15 @@ class Pane(Cells):
                 x += cell_len(text)
                 if text != said.text:
                     break  # The rest of the row has no room.
-        below = len(rows) - self.top - height
-        if below > 0:
+        if below := self.count(rows[self.top + height :]):
             self._mark(canvas, height - 1, rows[self.top + height - 1], "↓", below)
-        if 0 < self.top < len(rows):
-            self._mark(canvas, 0, rows[self.top], "↑", self.top)
+        if self.top < len(rows) and (above := self.count(rows[: self.top])):
+            self._mark(canvas, 0, rows[self.top], "↑", above)
         return canvas
+
+    def count(self, hidden: list[Line]) -> int:
+        """Return the number that a label such as "↓ 3 more" shows for these hidden rows."""
+        return len(hidden)
 
     def rows(self, line: Line, room: int) -> list[Line]:
         """Return the rows that a line needs at a width of `room` cells."""

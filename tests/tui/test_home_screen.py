@@ -162,3 +162,14 @@ def test_a_broken_memory_is_as_good_as_none() -> None:
 
     assert remembered().recent == ()
     assert remembered().theme == "dark"
+
+
+@pytest.mark.parametrize(("key", "arrow"), [("home", "↓"), ("end", "↑")])
+async def test_the_list_counts_hidden_lessons_and_not_lines(key: str, arrow: str) -> None:
+    async with showing(HomeScreen, SMALL) as (app, pilot):
+        await pilot.press(key)
+        await pilot.pause()
+        shown = words_in(app, "#lessons")
+
+    hidden = sum(lesson.title not in shown for group in course() for lesson in group.lessons)
+    assert f"{arrow} {hidden} more" in shown
