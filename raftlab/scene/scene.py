@@ -32,7 +32,7 @@ from raftlab.scene.picture import Picture, Stage
 from raftlab.scene.reach import reached
 from raftlab.scene.story import recite, tell
 from raftlab.scene.story.beat import LETTERS, Beat, Question
-from raftlab.scene.story.words import RING, WITHOUT_TERM, entry_name
+from raftlab.scene.story.words import RING, WITHOUT_TERM, as_sentence, entry_name
 from raftlab.scene.tickets import buyer_without_ticket, sales_in, uncollected
 
 if TYPE_CHECKING:
@@ -156,7 +156,7 @@ class Show:
             if beat.kind == "entry.old":
                 text = tr("{node} can't commit entry {index} yet.")
                 reason = tr("A new leader commits older entries only together with a new entry. Lesson 11 shows why.")
-                beat.sentence, beat.reason = text.format(**beat.facts), reason
+                beat.sentence, beat.reason = as_sentence(text.format(**beat.facts)), reason
                 entry = self.timeline.state(beat.position).nodes[beat.facts["node"]].log.entry(beat.facts["index"])
                 if self.is_lecture and entry:
                     beat.sentence = tr(

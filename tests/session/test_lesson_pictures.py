@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from raftlab.content import data_path
 from raftlab.core import messages as m
-from raftlab.core.commands import ChangeMembers, Crash, Partition, Propose, Restart
+from raftlab.core.commands import ChangeMembers, Crash, Partition, Propose, Restart, SetTimer
 from raftlab.core.log import Log
 from raftlab.scene.acts import look_of
 from raftlab.scene.cells import CellDrawing
@@ -789,7 +789,7 @@ def test_raft_without_sessions_is_not_called_modified_or_broken(step: int) -> No
     show.solve()
 
     assert not show.play.label
-    assert not re.search("breaks|request 1", captions(show))
+    assert not re.search("breaks|request 1|sessions", captions(show))
 
 
 def test_the_task_about_a_safe_command_shows_only_the_old_value_and_the_learners_entries() -> None:
@@ -813,3 +813,37 @@ def test_a_later_lesson_tells_a_commit_in_one_beat(name: str, step: int) -> None
 
 def test_the_learner_can_start_an_election_in_the_task_about_a_short_log() -> None:
     assert "timer" in at("vote-rule", 3).play.allowed
+
+
+@pytest.mark.parametrize(
+    ("name", "step", "words"), [("figure-8", 2, "still not committed"), ("exactly-once", 4, "runs only once")]
+)
+def test_a_step_ends_with_the_picture_that_answers_its_question(name: str, step: int, words: str) -> None:
+    show = at(name, step)
+    show.solve()
+    show.finish()
+
+    assert words in show.players[0].scene().sentence
+
+
+@pytest.mark.parametrize(("step", "before", "after"), [(1, "2", "0"), (2, "0", "3")])
+def test_the_steps_about_a_power_failure_show_each_commit_index(step: int, before: str, after: str) -> None:
+    show = at("disks", step)
+    assert re.findall(r": (\d)", str(show.tables())) == [before] * 3
+    show.solve()
+    show.finish()
+
+    assert re.findall(r": (\d)", str(show.tables())) == [after] * 3
+
+
+def test_the_task_about_figure_7_has_no_bar_for_an_entry_of_an_older_term() -> None:
+    show = at("figure-7", 4)
+    show.do(Restart("f"))
+    show.do(SetTimer("f", 0))
+    while "becomes the leader" not in show.players[0].scene().sentence:
+        show.tick(200)
+    show.do(Partition((("f",), ("g", "a"))))
+    show.finish()
+
+    scene = show.players[0].scene()
+    assert (scene.sentence, scene.after.bars) == ("Node g can't commit entry 1 yet.", ())

@@ -12,7 +12,7 @@ from raftlab.core import events as e
 from raftlab.core.commands import SetTimer
 from raftlab.core.log import UNKNOWN
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT, RANDOM_RUN
-from raftlab.language import LANGUAGE, sentences, shown, tr, tr_count
+from raftlab.language import sentences, shown, tr, tr_count
 from raftlab.scene.evidence import first_proven
 from raftlab.scene.reach import config_of, is_voter, longer_logs, loses_all, members, reached, runs, sides, weakest
 from raftlab.scene.story.beat import Beat
@@ -24,7 +24,7 @@ from raftlab.scene.story.lines import WRITTEN, add_lines, follow
 from raftlab.scene.story.mistakes import add_timing_mistake
 from raftlab.scene.story.others import Clients, Members, Others
 from raftlab.scene.story.walk import Commits, Walk
-from raftlab.scene.story.words import ABOUT, ONE_ENTRY, SEVERAL, TEXTS, list_or_count, tight
+from raftlab.scene.story.words import ABOUT, ONE_ENTRY, SEVERAL, TEXTS, as_sentence, list_or_count, tight
 from raftlab.view.quorum import configuration, is_quorum, majority, voters_of
 
 if TYPE_CHECKING:
@@ -602,13 +602,7 @@ def _write(beat: Beat, cluster: Cluster) -> None:
     if facts.get("is_alone"):
         sentence = TEXTS["entry.commit"][1] if beat.kind == "entry.can" else sentence
         reason = tr("It is the only voter.")
-    beat.sentence = tight(sentence.format(**facts))
-    if beat.sentence.startswith("entry"):
-        beat.sentence = beat.sentence[0].upper() + beat.sentence[1:]
-    elif LANGUAGE == "en" and beat.sentence[0].islower() and beat.sentence[1:2] in (" ", ","):
-        several = beat.sentence[1] == "," or beat.sentence[2:].startswith("and ")
-        # In a sentence, a node with the name "a" would look like the English article.
-        beat.sentence = f"Node{'s' * several} {beat.sentence}"
+    beat.sentence = as_sentence(tight(sentence.format(**facts)))
     # A reason that relies on a rule can be false when a rule is off.
     unsure = bool(cluster.off) and beat.is_about(*_BY_RULES)
     if beat.reason or unsure or facts.get("yes") is UNKNOWN:

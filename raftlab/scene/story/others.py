@@ -521,7 +521,7 @@ class Others:
         if set(cluster.off) == {"no-pre-vote"}:
             because = tr("PreVote, an extension of Raft, is off in this run.")
         elif set(cluster.off) == {"no-sessions"}:
-            because = tr("Without sessions, no node checks whether a request has already run.")
+            because = tr("In this cluster, no node checks whether a request has already run.")
         elif set(cluster.off) == {"lease-without-drift"} and event.invariant == "Linearizable Read":
             text, because = self._lease_read(event.node, text)
         elif len(wrong) == 1 and event.invariant == "Liveness":

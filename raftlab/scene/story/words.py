@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Final
 
-from raftlab.language import listed, tr
+from raftlab.language import LANGUAGE, listed, tr
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -251,6 +251,17 @@ def list_or_count(names: Sequence[str], most: int = 3) -> str:
 def tight(text: str) -> str:
     """Remove spaces between Chinese characters. They appear when a Chinese value fills a placeholder."""
     return re.sub(r"(?<=[\u3000-\u9fff\uff00-\uffef]) (?=[\u4e00-\u9fff])", "", text)
+
+
+def as_sentence(text: str) -> str:
+    """Return the text with a capital letter for "entry", or with "Node" before a name that is only one letter."""
+    if text.startswith("entry"):
+        return text[0].upper() + text[1:]
+    if LANGUAGE == "en" and text[0].islower() and text[1:2] in (" ", ","):
+        several = text[1] == "," or text[2:].startswith("and ")
+        # In a sentence, a node with the name "a" would look like the English article.
+        return f"Node{'s' * several} {text}"
+    return text
 
 
 def subject(names: list[str]) -> dict[str, Any]:
