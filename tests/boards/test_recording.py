@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
 from raftlab.boards.recording import Files, Recording
 from raftlab.core.errors import CommandError
@@ -12,6 +13,7 @@ from raftlab.session.lesson_play import LessonPlay
 from raftlab.tui.learn import LearnScreen
 from raftlab.tutor import open_lesson
 from raftlab.tutor.progress import Progress
+from tests.test_house import ROOT
 from tests.tui.screens import SMALL, WIDE, showing, words_in
 
 
@@ -55,7 +57,12 @@ async def test_after_a_wrong_line_the_learner_goes_on_from_there(size: tuple[int
 
 
 async def test_the_longest_line_is_whole_on_a_small_screen() -> None:
-    async with showing(lambda: LearnScreen(at_step("exam-other-log")), SMALL) as (app, pilot):
+    lesson, words = open_lesson("a-real-outage")
+    logs = sorted((ROOT / "tests" / "data" / "etcd" / "paused_leader-zap351").glob("n?.log.gz"))
+    paused = Recording(Files(tuple(logs), "20:00:28.000", "20:00:31.340", {}, {}), is_open=True)
+    task = next(replace(it, setup=()) for it in lesson.steps if it.id == "the-line")
+    play = LessonPlay(replace(lesson, boards={"real": paused}, steps=(task,)), words, Progress())
+    async with showing(lambda: LearnScreen(play), SMALL) as (app, pilot):
         await pilot.press("3", "down", "enter")
 
         assert "exceeded-duration=2.866390742s" in words_in(app, "#board")

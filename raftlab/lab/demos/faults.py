@@ -89,13 +89,10 @@ def outage(cluster: EtcdCluster) -> Generator[str]:
             follower=follower.name,
         )
     else:
-        yield (
-            tr(
-                "Yes. **{leader} saw a higher term and stepped down.** After an election, {new} leads term {term}.",
-                leader=leader.name,
-                new=new.name,
-                term=_term(new),
-            )
+        yield tr(
+            "Yes. **{leader} saw a higher term and stepped down.** Then {new} won an election.",
+            leader=leader.name,
+            new=new.name,
         )
 
 
