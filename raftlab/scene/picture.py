@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from bisect import bisect_right
-from itertools import pairwise, permutations
+from itertools import groupby, pairwise, permutations
 from math import inf
 from typing import TYPE_CHECKING, Final, Protocol
 
@@ -17,7 +17,7 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, CRASHED, LEADER, PAUSED, PRE_CANDIDATE, UP, Config, original_name
 from raftlab.core.origin import OWN_RAFT
 from raftlab.language import tr, tr_as
-from raftlab.scene.reach import is_voter, members, runs, sides, unlisted_by
+from raftlab.scene.reach import is_voter, runs, sides, unlisted_by
 from raftlab.scene.short_commands import ShortCommands
 
 if TYPE_CHECKING:
@@ -375,7 +375,9 @@ class Stage:
         asking = (node for node in cluster.nodes.values() if node.role is CANDIDATE and node.status is UP)
         newest = max((node.current_term for node in asking if node.current_term is not UNKNOWN), default=0)
         is_repaired = position > self._rows_return_after and len(sides(cluster)) == 1
-        present = [name for name in (self.end.nodes if is_repaired else self.order) if name in members(cluster)]
+        present = self._order_in(cluster)
+        if is_repaired:
+            present = [name for name in self.end.nodes if name in present]
         rows = tuple(self._row(cluster, cluster.nodes[name], top, newest, position, columns) for name in present)
         forward = [row.name for role in ("leader", "candidate") for row in rows if row.role == role]
         cut = {
@@ -386,6 +388,16 @@ class Stage:
         cut &= set(next(side for side in sides(cluster) if forward[0] in side))
         cut &= {row.name for row in rows if row.role == "follower"}
         return tuple(_cut(row, forward[0], cluster) if row.name in cut else row for row in rows)
+
+    def _order_in(self, cluster: Cluster) -> Sequence[str]:
+        """Return the order of the rows. Change the usual order if a partition line would separate connected nodes."""
+        side_of = {name: number for number, side in enumerate(sides(cluster)) for name in side}
+        present = [name for name in self.order if name in side_of]
+        blocks = [side for side, _ in groupby(side_of[name] for name in present if runs(cluster, name))]
+        if len(blocks) == len(set(blocks)):
+            return present
+        usual = [side_of[name] for name in present]
+        return sorted(present, key=lambda name: usual.index(side_of[name]))
 
     def _last_won_term(self, position: int) -> int:
         """Return the term of the last election that a node has won up to an event, or 0."""
@@ -437,7 +449,7 @@ class Stage:
     def cuts(self, cluster: Cluster) -> tuple[int, ...]:
         """Return the numbers of the rows that get a partition line above them. Ignore a single crashed node."""
         side_of = {name: number for number, side in enumerate(sides(cluster)) for name in side}
-        present = [name for name in self.order if name in side_of]
+        present = self._order_in(cluster)
         side = [side_of[name] for name in present]
         down = {it for it in side if side.count(it) > 1} - {side_of[name] for name in present if runs(cluster, name)}
         pairs = pairwise(place for place, name in enumerate(present) if runs(cluster, name) or side[place] in down)

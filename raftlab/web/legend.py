@@ -57,6 +57,9 @@ def legend(browser: Browser, lesson: Lesson) -> Element:
     }
     if not lesson.hides_terms:
         signs |= _signs_of_elections()
+    if any(it.parameters.pre_vote for it in lesson.clusters.values()):
+        asking = tr("A node with a **dashed ring** asks the others whether they would vote for it (PreVote).")
+        signs[asking] = (Row("n2", "candidate", term=1, is_pre_candidate=True),)
     if not lesson.has_simple_commits:
         signs |= _rare_signs()
     title = tag("h2", tr("How to read the picture of a Raft cluster"))
@@ -92,7 +95,9 @@ def _signs_of_elections() -> _Signs:
 
 def _rare_signs() -> _Signs:
     return {
-        tr("A **dashed circle** without a crown is a node that doesn't vote."): (Row("n2", term=1, is_learner=True),),
+        tr("An empty **dashed circle** without a crown is a node that doesn't vote."): (
+            Row("n2", term=1, is_learner=True),
+        ),
         tr("In some clusters, a new leader first adds an **empty entry** without a command. It has the sign **–**."): (
             replace(_FIRST, text="–"),
         ),

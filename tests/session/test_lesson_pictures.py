@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from itertools import combinations
 from typing import TYPE_CHECKING
 
 import pytest
@@ -10,7 +11,7 @@ from msgspec.structs import replace
 
 from raftlab.content import data_path
 from raftlab.core import messages as m
-from raftlab.core.commands import ChangeMembers, Crash, Partition, Propose, Restart, SetTimer
+from raftlab.core.commands import ChangeMembers, Crash, Partition, Propose, Restart, SetLink, SetTimer
 from raftlab.core.log import Log
 from raftlab.scene.acts import look_of
 from raftlab.scene.cells import CellDrawing
@@ -18,6 +19,7 @@ from raftlab.scene.colours import DARK
 from raftlab.scene.drawing import Drawing, Painting
 from raftlab.scene.log_details import with_check
 from raftlab.scene.places import WIDE, fitted
+from raftlab.scene.reach import sides
 from raftlab.scene.shapes import SOLID, Box, Circle, Text
 from raftlab.scene.story import status, tell
 from raftlab.session.actions import next_value
@@ -76,6 +78,51 @@ def test_the_line_of_a_broken_link_begins_at_the_leader() -> None:
     line = next(it for it in drawing.shapes() if it.key == "n4 cut")
 
     assert (line.points[1], line.points[-1]) == (drawing.y["n1"], drawing.y["n4"])
+
+
+@pytest.mark.parametrize(("one", "other"), list(combinations(["n1", "n2", "n3", "n4", "n5"], 2)))
+def test_after_the_repair_of_a_link_partition_lines_separate_only_the_real_sides(one: str, other: str) -> None:
+    show = at("partial-partitions", 9)
+    show.do(SetLink(one, other, both=True, cut=False))
+    show.finish()
+    last = show.players[0].scene().after
+    show.rest()
+
+    real = {frozenset(it) for it in sides(show.play.session.state())}
+    for drawn in (last.sides(), show.players[0].scene().after.sides()):
+        assert {frozenset(name for name in drawn if drawn[name] == side) for side in drawn.values()} == real
+
+
+def test_the_broken_links_between_followers_are_drawn_beside_a_leader() -> None:
+    picture = at("partial-partitions", 6).players[0].scene().after
+
+    assert picture.broken == (("n2", "n3"), ("n2", "n4"), ("n3", "n4"))
+
+
+def test_no_curve_crosses_the_broken_link_of_a_leader_in_a_middle_row() -> None:
+    show = at("partial-partitions", 9)
+    show.do(SetLink("n1", "n3", both=True, cut=False))
+    show.finish()
+
+    assert show.players[0].scene().after.broken == ()
+
+
+def test_a_small_terminal_says_where_a_log_ends_if_none_of_its_entries_fit() -> None:
+    lines = CellDrawing(78, 13, DARK).draw(at("snapshots", 10).players[0].scene()).lines()
+
+    assert "ends at 5" in next(it for it in lines[2:] if "n4" in it)
+
+
+@pytest.mark.parametrize(
+    ("name", "step", "sentence"),
+    [("joint-consensus", 2, "n1 has a vote from only 1 of 3 new voters."), ("reads", 1, "Bob has an old value")],
+)
+def test_a_step_ends_with_the_picture_that_its_explanation_is_about(name: str, step: int, sentence: str) -> None:
+    show = at(name, step)
+    show.solve()
+    show.finish()
+
+    assert show.players[0].scene().sentence.startswith(sentence)
 
 
 def test_the_lesson_about_the_bug_of_2015_says_which_nodes_disagree() -> None:

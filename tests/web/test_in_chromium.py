@@ -576,6 +576,19 @@ def test_enter_confirms_a_dialog_after_a_click_but_presses_a_button_that_has_the
     assert "n3 refuses" in page.inner_text(".reply")
 
 
+def test_after_the_key_that_adds_a_node_enter_sends_the_membership_change(visit):
+    page = visit("", reduced_motion="reduce")
+    progress = write_records({"joint-consensus": LessonRecord(at="empty-node")}).decode()
+    page.evaluate("(it) => (localStorage['raftlab progress joint-consensus'] = it)", progress)
+    page.goto(f"{page.url}?again#/learn/joint-consensus")
+    page.get_by_text("step 5 of").wait_for()
+
+    for key, dialogs in (("m", 1), ("a", 1), ("Enter", 0)):
+        page.keyboard.press(key)
+        page.wait_for_selector("body:not([data-state=busy])")
+        assert page.get_by_role("dialog").count() == dialogs
+
+
 def test_files_that_are_dropped_one_by_one_before_python_open_together(chromium, site):
     logs = sorted((Path(__file__).parent.parent / "data" / "etcd" / "part_leader3-zap").glob("*.log"))
     with chromium.new_page() as page:

@@ -115,7 +115,9 @@ class Painting:
         if columns and row.snapshot >= columns[0]:
             self._snapshot(row, y, palette)
         elif columns and columns[0] > 1 and row.log and row.log[-1].index < columns[0]:
-            self.canvas.text(places.log_x, y, "…", palette.lines[hue(row.log[0].term)])
+            end = tr("ends at {index}", index=row.log[-1].index)
+            fits = places.log_x + cells(end) <= places.width
+            self.canvas.text(places.log_x, y, end if fits else "…", self.palette.muted)
 
     def _check(self, check: Check) -> None:
         """Write the leader's question at the entry that the follower compares: above it if that line is free."""

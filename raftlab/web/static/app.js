@@ -341,7 +341,7 @@ addEventListener("keydown", (event) => {
   const owner = all(dialog ? "[role=dialog] [data-keys]" : "[data-keys]").find((node) => !node.disabled && node.dataset.keys.split(" ").includes(key));
   if (key === "f5" && owner && document.fullscreenElement) return event.preventDefault(); // F5 never ends the full screen.
   if (owner?.inputMode === "numeric") return owner.focus(), owner.select(); // the digit goes into the field
-  if (owner?.ariaPressed) dialog?.focus(); // Otherwise, Enter would press this switch again instead of sending the choice.
+  if (owner) dialog?.focus(); // Otherwise, Enter would press the button with the focus instead of sending the choice.
   if (owner?.matches("input")) owner.focus();
   else if (owner) owner.click();
   else if (options.length && (key === "down" || key === "up")) focusNext(key === "down" ? options : options.reverse());
