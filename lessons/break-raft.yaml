@@ -289,7 +289,7 @@ experiments:
       elect n2: n2 and n3 are a majority, so they can elect a new leader without n1.
       write n2: The next step changes `x`. n1 won't notice this, and still believes that it leads.
       read n1: With all rules on, n1 doesn't answer, because no majority confirms that it still leads.
-    predict: A client will now ask n1 for `x`. With all rules on, does n1 answer?
+    predict: A client will now ask n1 for `x`. With all rules on, does n1 answer? If reads are new to you, just guess.
     answer: n1 sends heartbeats (messages without entries) to check that it still leads. No node replies, so the client gets no answer. That is better than the old value of `x`.
     finds: read-at-once
     hint: n1 reaches no other node. Should n1 answer the client?
@@ -323,13 +323,13 @@ experiments:
         sentence: n3 was the leader of term 1, and stored `x=1` as entry 1.
         why: Then n3 crashed. No other node got this entry.
       - moves: [restart n3, elect n2]
-        sentence: n3 restarts, and n2 wins term 2.
-        why: n3 still has `x=1`.
+        sentence: n3 restarts. n2 wins term 2 with its own vote and n1's vote.
+        why: Only n3 has `x=1`. n1's log is empty, so n1 can vote for n2.
     moves: [cut n3, write n2 y=2, heal all, write n2 z=3]
     purposes:
       cut n3: The next step cuts off n3, so that n3 misses the next command.
       write n2 y=2: n2's log is empty, so `y=2` will be its entry 1.
-      heal all: n2 doesn't notice that its message to n3 was lost. The next step lets n2 reach n3.
+      heal all: n2 can send its next entry without waiting for n3 to confirm `y=2`. The next step lets n2 reach n3.
       write n2 z=3: With all rules on, n3 refuses, because its entry 1 is from term 1.
     predict: "A client will send `z=3` to n2. Then n2 tells n3: “Store `z=3` as entry 2, after entry 1 from term 2.” With all rules on, does n3 accept this message?"
     answer: n2's message says that entry 1 is from term 2. n3's entry 1 is from term 1, so n3 refuses entry 2. Then n2 sends both entries. n3 can delete `x=1`, because it was never committed.

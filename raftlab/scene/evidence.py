@@ -76,7 +76,7 @@ def double_vote_bars(timeline: Timeline, position: int, term: int) -> tuple[Bar,
     """Return a bar for each candidate that shares a voter with another candidate of `term`. Mark this voter."""
     votes, voters = _votes(timeline, position, term), timeline.header.nodes
     return tuple(
-        Bar(candidate, voters, tuple(yes), term, share_of(len(yes), len(voters), "votes"), twice=twice)
+        Bar(candidate, voters, tuple(yes), term, tr("{node} has voted twice", node=twice), twice=twice)
         for candidate, yes in votes.items()
         for twice in [it for it in yes if sum(it in others for others in votes.values()) > 1][:1]
     )

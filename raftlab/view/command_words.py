@@ -253,7 +253,7 @@ _WORDS: dict[type[c.Command], Callable[[Any], str]] = {
     c.Pause: lambda command: tr("pause {node}", node=command.node),
     c.Resume: lambda command: tr("let {node} run again", node=command.node),
     c.Partition: lambda command: tr("cut the network into groups: {groups}", groups=groups_text(command.groups)),
-    c.Heal: lambda command: tr("repair all links"),
+    c.Heal: lambda command: tr("repair the network"),
     c.SetLink: _set_link,
     c.DropMessage: lambda command: tr("drop the message of event {flight}", flight=command.flight),
     c.DuplicateMessage: lambda command: tr("repeat the message of event {flight}", flight=command.flight),

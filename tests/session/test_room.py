@@ -211,7 +211,7 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
             "vote-twice",
             "its restart. This rule is on. To see how it works, try experiment 2",
         ),
-        ("vote-twice", "3", "forget-vote-at-restart", "Experiment 3 went wrong because of another rule"),
+        ("vote-twice", "3", "forget-vote-at-restart", "without a restart? To find out, try experiment 2"),
         ("vote-twice", "1", "read-at-once", "try experiment 4"),
     ],
 )
@@ -223,6 +223,13 @@ def test_a_wrong_guess_cites_a_finished_experiment_or_the_one_that_tests_the_rul
     assert answer in room.panel().news
     assert room.panel().options[suspects().index(guess)].look == "bad"
     assert set(re.findall(r"\d", room.panel().news)) <= {key, *re.findall(r"try experiment (\d)", answer)}
+
+
+def test_a_wrong_guess_cites_the_experiment_without_a_restart_if_the_player_has_finished_it() -> None:
+    room = Room("game")
+    room.game.restore("vote-twice 2 3")
+    press(room, "n", str(suspects().index("forget-vote-at-restart") + 1))
+    assert "can't explain why experiment 2 went wrong" in room.panel().news
 
 
 @pytest.mark.parametrize("secret", suspects())
@@ -1306,6 +1313,7 @@ def test_the_picture_of_two_leaders_shows_who_has_voted_for_them(secret: str, ke
     bars = last_picture(after_experiment(secret, key)).bars
 
     assert [(it.node, it.counted, it.twice) for it in bars] == [("n1", ("n1", "n2"), "n2"), ("n3", ("n3", "n2"), "n2")]
+    assert {it.label for it in bars} == {"n2 has voted twice"}
 
 
 @pytest.mark.parametrize("secret", [it for it in suspects() if content().rules[it].protects == "Election Safety"])
@@ -1621,7 +1629,7 @@ def test_the_first_hint_for_step_down_does_not_point_at_two_candidates() -> None
 def site_after_a_good_experiment() -> Reader:
     reader = Reader("#/break/game", storage={"game": "vote-twice 1"})
     reader.use("A second election")
-    for label in ("Cut off", "Start an election on", "Repair all", "Yes", "x=1"):
+    for label in ("Cut off", "Start an election on", "Repair the network", "Yes", "x=1"):
         reader.use(label)
         reader.wait()
         while "Next" in [it.label for it in reader.view.walk()]:

@@ -23,7 +23,7 @@ ALLOWED: Final = ("timer", "propose", "read", "partition", "heal", "crash", "res
 MOVES: Final[dict[str, tuple[str, Callable[[str, str], AnyCommand]]]] = {
     "elect": (tr("Start an election on {node}"), lambda node, _: SetTimer(node, 0)),
     "cut": (tr("Cut off only {node}"), lambda node, _: Partition(((node,), tuple(it for it in NODES if it != node)))),
-    "heal": (tr("Repair all links"), lambda _, __: Heal()),
+    "heal": (tr("Repair the network"), lambda _, __: Heal()),
     "write": (tr("Send `{text}` to {node}"), lambda node, text: Propose(text, node)),
     "read": (tr("Ask {node} for `x`"), lambda node, _: Read("x", node)),
     "crash": (tr("Crash {node}"), lambda node, _: Crash(node)),
@@ -243,12 +243,15 @@ class Game:
         own_number, own = _experiment_for(variant)
         if self._results.get(own) == "":
             return tr("Experiment {number} tests this rule, and it went well. So this rule is on.", number=own_number)
-        if own in self._results:
-            return tr("This rule is on. Experiment {number} went wrong because of another rule.", number=own_number)
         for number, experiment in enumerate(content().experiments, 1):
             if self._results.get(experiment) and not _whole_run(variant, experiment).broken:
                 answer = tr("This rule can't explain why experiment {number} went wrong.", number=number)
                 return sentences(answer, _HARMLESS[variant])
+        if own in self._results and own.compare_with:
+            return tr(
+                "This rule is on. Does the problem appear without a restart? To find out, try experiment {number}.",
+                number=own.compare_with,
+            )
         return tr("This rule is on. To see how it works, try experiment {number}.", number=own_number)
 
     # -- what the player sees -----------------------------------------------------------------------------------------
