@@ -34,7 +34,7 @@ from raftlab.diagnose.filling import fill, shown_keys
 from raftlab.diagnose.finding import Finding, Step
 from raftlab.diagnose.history import MOMENT, OLD_NEWS, UNNAMED, History, is_majority
 from raftlab.diagnose.outcome import Outcome, State, later_start, outcome_of
-from raftlab.diagnose.periods import periods
+from raftlab.diagnose.periods import has_known_start, periods
 from raftlab.diagnose.playbook import Action, System, kinds, system_of
 from raftlab.diagnose.signs import SECOND, Sign, read_signs
 from raftlab.language import sentences, tr, tr_count
@@ -171,7 +171,7 @@ def diagnose(
     if timeline.header.has_unreliable_times:
         return _with_time_warning(findings, writer)
     findings = _with_name_notes(findings, writer)
-    group = fill(tr("raftlab treats one Raft group as the cluster: {group}."), {"group": timeline.header.group})
+    group = _group_note(timeline.header.group, findings)
     if findings:
         findings = writer.adviser.completed(findings, writer.missing, writer.surely_missing())
         facts = writer.time_without_leader(findings), writer.side_facts(findings)
@@ -187,6 +187,13 @@ def diagnose(
         )  # fmt: skip
     found = writer.without_findings()
     return replace(found, headline=sentences(found.headline, group))
+
+
+def _group_note(group: str, findings: Sequence[Finding]) -> str:
+    """Return a sentence that names the Raft group, unless the main finding names this group or is about many groups."""
+    if findings and (findings[0].kind == "many-groups" or group in re.findall(r"(?a)[\w.:-]*\w", findings[0].headline)):
+        return ""
+    return fill(tr('In this answer, "the cluster" means only one Raft group: {group}.'), {"group": group})
 
 
 def _with_time_warning(findings: tuple[Finding, ...], writer: _Writer) -> Diagnosis:
@@ -435,6 +442,10 @@ class _Writer:
             changes = []
         if finding.kind in ("overloaded", "heartbeat-late", "killed", "stopped"):  # Only the node's own changes matter.
             changes = [it for it in changes if it.values.get("node") in finding.nodes]
+        if finding.kind == "killed" and finding.can_be_earlier:
+            # After the node's last line, a membership change can be the repair. But a step looks like a cause.
+            alive = self.history.last("line", finding.nodes[0], end_us=finding.from_us - MOMENT)
+            changes = [it for it in changes if it.sign.name != "voters" or (alive and it.sign.at_us <= alive.at_us)]
         if "ends" in last.marks and finding.kind not in ("wrong-flags", "no-memory", "disk-error"):
             changes = [it for it in changes if it.values.get("flag") not in _CLEANUP_FLAGS]
         if finding.kind == "wrong-flags" or last.first.name == "down":
@@ -604,11 +615,13 @@ class _Writer:
         length = self._span(sum(it.to_us - it.from_us for it in gaps))
         time, last, end = map(self._time, (gaps[0].from_us, gaps[-1].from_us, gaps[-1].to_us))
         one = tr("The files show no leader for {length}, from {time} to {end}.")
+        if not has_known_start(self.history, times, gaps[0]):
+            one = tr("The files show no leader for at least {length}, from {time} or earlier to {end}.")
         if gaps[-1].to_us >= self.history.end_us:
             one = tr("From {time} on, the files show no leader for at least {length}.")
         several = tr(
             "The files show {count} periods without a leader. Together they last at least {length}. "
-            "The first begins at {time}, and the last at {last}."
+            "The files show the first period at {time}, and the last at {last}."
         )
         main = findings[0]
         # The ending says that nobody can write, and the effect says since when.

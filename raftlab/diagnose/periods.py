@@ -176,6 +176,12 @@ def _silences(history: History, pauses: list[Period], lead: Period) -> Iterator[
             yield Period("unsure", lead.node, search.at_us, to_us, lead.term), is_alone
 
 
+def has_known_start(history: History, times: Sequence[Period], gap: Period) -> bool:
+    """Return whether the files show the moment at which the leader before this gap stops or steps down."""
+    ended = [it for it in times if it.kind == "leads" and it.to_us == gap.from_us and it.node in history.files]
+    return bool(ended) and not any(it.kind == "unsure" and it.from_us <= gap.from_us <= it.to_us for it in times)
+
+
 def hidden_losses(times: Sequence[Period], timeline: Timeline) -> set[int]:
     """Return the trace positions at which a time without a leader begins, although no leader steps down there."""
     places = ((_first_at(timeline, it.from_us), timeline.index_at(it.from_us)) for it in times if it.kind == "gap")

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from raftlab.diagnose import Diagnosis, diagnose
+from raftlab.diagnose import Diagnosis, as_text, diagnose
 from raftlab.session import open_traces
 from tests.diagnose.test_short_outages import write_logs
 
@@ -55,3 +55,40 @@ def test_a_shared_finding_names_no_restart_if_the_files_show_none(tmp_path: Path
 
     assert found.findings[0].nodes == ("b", "c")
     assert "start" not in found.findings[0].effect
+
+
+NEW_LEADER = "31 b asks 3; 32 b leads 3; 32 c follows b 3; 40 a starts 2; 41 a follows b 3"
+
+
+@pytest.mark.parametrize(
+    ("outage", "said"),
+    [
+        (f"healthy; 30 a stops; {NEW_LEADER}", "no leader for 2 s, from 02:00:30 to 02:00:32"),
+        (
+            "healthy; 30 bc starts 2; 31 b asks 3; 32 b leads 3; 32 c follows b 3; 40 a starts 2; 41 a follows b 3",
+            "no leader for at least 2 s, from 02:00:30 or earlier to 02:00:32",
+        ),
+        (
+            "0 bc voters 10 11 12; 1 bc follows a 2; 30 bc loses a 2; 31 b asks 3; 32 b leads 3; 33 c follows b 3",
+            "no leader for at least 2 s, from 02:00:30 or earlier to 02:00:32",
+        ),
+        (
+            "0 a voters 10 11 12; 1 a asks 3; 3 a asks 4; 5 a asks 5; 7 a asks 6; 9 a follows b 7",
+            "no leader for at least 8 s, from 02:00:01 or earlier to 02:00:09",
+        ),
+    ],
+)
+def test_a_time_without_a_leader_is_exact_only_if_its_start_is_known(outage: str, said: str, tmp_path: Path) -> None:
+    assert said in as_text(diagnosed(outage, tmp_path), 1000)
+
+
+@pytest.mark.parametrize(("last_line", "is_step"), [(5, False), (25, True)])
+def test_a_membership_change_after_the_last_line_of_a_killed_node_is_no_step(
+    last_line: int, is_step: bool, tmp_path: Path
+) -> None:
+    change = "20 a voters 10 11; 21 a voters 10 11 12"
+
+    found = diagnosed(f"healthy; {change}; {last_line} c connects a; 30 c starts 2; 31 c follows a 2", tmp_path)
+
+    assert found.findings[0].kind == "killed"
+    assert any("Somebody" in it.text for it in found.findings[0].steps) is is_step

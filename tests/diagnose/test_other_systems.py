@@ -85,6 +85,12 @@ def test_a_few_lines_show_the_kind_of_trouble(lines: list[str], kinds: str, tmp_
             "vault operator",
             "consul operator",
         ),
+        (
+            ["2026/03/09 02:14:SS [WARN] raft: Failed to contact quorum of nodes, stepping down"],
+            "In Consul, Nomad and Vault, `operator raft list-peers`",
+            "consul operator",
+        ),
+        ([RABBIT + "detected a new leader {q,rabbit@b} in term 4"] * 3, "Raft groups", "one Raft group"),
         ([TIKV + '["something new"] [backtrace="x"]'], "in UTC", "backtrace"),
         ([VAULT + "failed to do something new"], "something new", "UTC"),
         ([fails("b", "remote error: tls: bad certificate")], "certificates", "or the network"),
@@ -121,6 +127,7 @@ def test_an_ignored_peer_of_tikv_does_not_prove_that_its_region_is_down(tmp_path
     assert "raftlab can't tell whether the region really had a leader" in finding.effect
     assert "cluster" not in finding.steps[0].text
     assert "whether region 393 has a leader" in of_lines(tmp_path, [line] * 4).ending
+    assert "one Raft group" not in of_lines(tmp_path, [line] * 4).remarks
 
 
 def test_the_advice_for_a_refused_candidate_names_the_node_that_nobody_reaches(tmp_path: Path) -> None:
@@ -163,7 +170,7 @@ def test_a_leader_that_steps_down_in_the_same_second_is_not_the_last_known_leade
 def test_the_answer_says_which_group_it_calls_the_cluster(line: str, group: str, tmp_path: Path) -> None:
     text = as_text(of_lines(tmp_path, [line]), 500)
 
-    assert (f"treats one Raft group as the cluster: {group}" in text) is bool(group)
+    assert (f'"the cluster" means only one Raft group: {group}' in text) is bool(group)
 
 
 STEP_DOWN = [

@@ -257,7 +257,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         wipes: true
         command: &add-one etcdctl member add NAME --peer-urls=PEER_URL
         reason: &start-one "Start the added node with an empty directory and `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that the command printed. If etcd answers `unhealthy cluster`, wait 10 s and repeat the command. Wait until the node runs before you add the next one."
-        risk: &start-one-risk "Risk: if the cluster has only one node, nobody can write until the added node runs. So check the URL first."
+        risk: &start-one-risk "Risk: if the cluster has only one node, nobody can write until the added node runs. So check the command for typing mistakes before you run it."
       - &from-backup
         text: "{?no_survivor}{?no_other_way}If too few nodes have good data, restore the cluster from a backup."
         wipes: true

@@ -95,6 +95,7 @@ advice:
     - text: "Read {node}'s log file, and find out why {node} raised its term."
     - text: "Turn on PreVote, if your system has it."
       reason: With PreVote, a node raises its term only if a majority would vote for it. So a node that is cut off doesn't raise its term.
+      risk: &restarts "Risk: a restart can stop the cluster if another node is down. So begin only when all nodes are running. Restart one node at a time, and wait until it is healthy. Restart the leader last: this causes one short election."
   cut-off:
     - &network {text: "Test the connections between {node} and the other nodes, in both directions.", command: *connect, reason: "This command tests the connection to {node}. Run it on the other nodes. Then run it on {node}, with the address of each other node."}
     - text: "Look for changes of the firewall or the network at {time} or shortly before."
@@ -135,7 +136,7 @@ advice:
     - text: "Check that {unreached} <unreached:is|are> running, and that {callers} can reach <unreached:it|them>. If a node is down, start it with its old data."
       reason: &keep-data "Don't delete the data of {others}. Perhaps this data contains the only copy of some entries."
     - {text: "{?all_reached}If there is no leader, check that all nodes are running. If a node is down, start it.", reason: *keep-data}
-    - {text: "{?moved}Turn on PreVote, if your system has it.", reason: "With PreVote, a node raises the term only if a majority would vote for it. In etcd 3.4 and newer, the flag is `--pre-vote=true`."}
+    - {text: "{?moved}Turn on PreVote, if your system has it.", reason: "With PreVote, a node raises the term only if a majority would vote for it. In etcd 3.4 and newer, the flag is `--pre-vote=true`.", risk: *restarts}
     - text: "Find out why {node}'s log was behind."
       reason: A node misses entries while it is down or cut off. So check the node's log file and its network.
   votes-refused: [{text: "Read the log files of {others} at {refusal.time}. These files can show why the candidate didn't get the votes.", reason: "A node refuses if the candidate's log is behind, if the candidate's term is too low, or if it has already voted."}]

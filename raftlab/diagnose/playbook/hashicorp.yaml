@@ -25,25 +25,22 @@ programs: {nomad: '\bnomad\b|:4647\b', vault: '\bvault\b|storage\.raft|:8201\b',
 advice:
   leader-unknown:
     - text: Check whether the cluster has a leader now.
-      command: &list consul operator raft list-peers -stale=true
-      commands: &lists {nomad: nomad operator raft list-peers -stale=true, vault: vault operator raft list-peers}
-      reason: If the node that answers knows a leader, this leader's row has `leader` in the column `State`. Consul, Nomad and Vault all have `operator raft list-peers`.
+      commands: &lists {consul: consul operator raft list-peers -stale=true, nomad: nomad operator raft list-peers -stale=true, vault: vault operator raft list-peers}
+      reason: In Consul, Nomad and Vault, `operator raft list-peers` lists the nodes. If the node that answers knows a leader, this leader's row has `leader` in the column `State`.
   one-way-network:
     - text: "Check that {node} belongs to the cluster. If it doesn't, stop its process."
-      command: *list
       commands: *lists
-      reason: This command lists the nodes of the cluster. Consul, Nomad and Vault all have `operator raft list-peers`.
+      reason: In Consul, Nomad and Vault, `operator raft list-peers` lists the nodes of the cluster.
     - text: "If {node} belongs to the cluster, test the connection from the leader to {node}. Also read {node}'s log file."
   no-majority:
-    - {text: "List the nodes, and check on each machine that the node is running. If a node has stopped, start it with its old data.", command: *list, commands: *lists, reason: "This command shows the ID and the address of each node, but not whether the node is running. Consul, Nomad and Vault all have `operator raft list-peers`."}
+    - {text: "List the nodes, and check on each machine that the node is running. If a node has stopped, start it with its old data.", commands: *lists, reason: "In Consul, Nomad and Vault, `operator raft list-peers` shows the ID and the address of each node. It doesn't show whether the node is running."}
     - text: "If all nodes are running, check {node}'s network, CPU and disk at {time} and shortly before."
     - text: Do this only if a majority is lost for ever. Stop all nodes. On each remaining node, write the same `raft/peers.json`, which lists only these nodes. For the file's format, search your system's manual for `peers.json`.
       risk: "Risk: you can lose committed entries. Copy the data directories first."
   never-joined:
     - text: "Let {node} join the cluster."
-      command: consul join ADDRESS
-      commands: {nomad: nomad server join ADDRESS, vault: vault operator raft join ADDRESS}
-      reason: "ADDRESS is the address of a node in the cluster. Nomad has `server join`, and Vault has `operator raft join`."
+      commands: {consul: consul join ADDRESS, nomad: nomad server join ADDRESS, vault: vault operator raft join ADDRESS}
+      reason: "Consul has `join ADDRESS`, Nomad has `server join ADDRESS`, and Vault has `operator raft join ADDRESS`. ADDRESS is the address of a node in the cluster."
       risk: "Risk: if the new node has `bootstrap_expect`, it can start a second cluster instead."
   snapshot-fails:
     - text: Read the log file of the node that should get the snapshot.

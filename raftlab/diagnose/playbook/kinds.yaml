@@ -931,7 +931,7 @@ late-answers:
   effect: &no-leader
     - "The cluster had no leader for {nobody_leads}, from {last_step_down.time} to {back.time}."
     - "{node} stepped down at {gave_up.time}. Then it had no leader for {length}, until {back.time}."
-    - "{node} had no leader for {length}, from {time} to {back.time}."
+    - "{node} had no leader for at least {length}, from {time} or earlier to {back.time}."
     - "{?one_moment}{node} stepped down at {gave_up.time}."
     - "{?one_moment}At {time}, {node} finds no leader."
     - "{node} stepped down at {gave_up.time}. Until at least {end}, it found no new leader."
