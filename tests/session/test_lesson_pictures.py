@@ -403,7 +403,7 @@ def test_the_explanations_of_the_first_lessons_leave_room_for_the_task(name: str
 
 
 def test_a_caption_that_two_clusters_share_gives_the_time_of_each() -> None:
-    assert all("20 ms" in it.reason and "160 ms" in it.reason for it in last_scenes("odd-node-sizing", 5))
+    assert all("20 ms" in it.sentence and "160 ms" in it.reason for it in last_scenes("odd-node-sizing", 5))
 
 
 def test_the_last_picture_of_the_race_shows_the_winner() -> None:
