@@ -94,7 +94,7 @@ advice:
       reason: "Run this command on {first}. Also check the routes and the firewall."
     - text: "Read {node}'s log file, and find out why {node} raised its term."
     - text: "Turn on PreVote, if your system has it."
-      reason: With PreVote, a node raises its term only if a majority would vote for it. So a node that is cut off doesn't raise its term.
+      reason: With PreVote, a node raises its term only if a majority would vote for it. So a node that is cut off doesn't raise its term. This change usually needs a restart of each node.
       risk: &restarts "Risk: a restart can stop the cluster if another node is down. So begin only when all nodes are running. Restart one node at a time, and wait until it is healthy. Restart the leader last: this causes one short election."
   cut-off:
     - &network {text: "Test the connections between {node} and the other nodes, in both directions.", command: *connect, reason: "This command tests the connection to {node}. Run it on the other nodes. Then run it on {node}, with the address of each other node."}

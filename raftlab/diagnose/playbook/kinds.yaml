@@ -959,7 +959,7 @@ returning-node:
     first: ["{first} sees {node}'s higher term ({term}) and steps down.", "{first} sees {node}'s higher term and steps down."]
     asks: "{node} asks for votes."
     heard: "{heard} ignores {node}'s request, because the cluster has a leader. But {node} keeps its higher term."
-    slow_begins: "{node} begins a request that takes {request}. The log file shows this request when it ends, at {slow.time}. The delay is a symptom. Perhaps {node} was too busy, or messages between {node} and the leader were late or lost. Each of these problems can start an election."
+    slow_begins: "{node} begins a request that takes {request}. The log file shows this request when it ends, at {slow.time}. Something has delayed this request. Perhaps {node} was too busy, or messages between {node} and the leader were late or lost. Each of these problems can start an election."
     gave_up: *gives-up
     new_leader: *leads
     restarted: "{restarted} restarts."
