@@ -576,11 +576,16 @@ def test_enter_confirms_a_dialog_after_a_click_but_presses_a_button_that_has_the
     assert "n3 refuses" in page.inner_text(".reply")
 
 
-def test_after_the_key_that_adds_a_node_enter_sends_the_membership_change(visit):
+def at_step(visit, lesson, step):
     page = visit("", reduced_motion="reduce")
-    progress = write_records({"joint-consensus": LessonRecord(at="empty-node")}).decode()
-    page.evaluate("(it) => (localStorage['raftlab progress joint-consensus'] = it)", progress)
-    page.goto(f"{page.url}?again#/learn/joint-consensus")
+    progress = write_records({lesson: LessonRecord(at=step)}).decode()
+    page.evaluate(f"(it) => (localStorage['raftlab progress {lesson}'] = it)", progress)
+    page.goto(f"{page.url}?again#/learn/{lesson}")
+    return page
+
+
+def test_after_the_key_that_adds_a_node_enter_sends_the_membership_change(visit):
+    page = at_step(visit, "joint-consensus", "empty-node")
     page.get_by_text("step 5 of").wait_for()
 
     for key, dialogs in (("m", 1), ("a", 1), ("Enter", 0)):
@@ -686,10 +691,7 @@ def test_enter_goes_forwards_after_a_click_on_previous_picture(visit):
 
 
 def test_each_typed_digit_goes_into_the_next_field_of_the_lock(visit):
-    page = visit("", reduced_motion="reduce")
-    progress = write_records({"final-exam": LessonRecord(at="lock")}).decode()
-    page.evaluate("(it) => (localStorage['raftlab progress final-exam'] = it)", progress)
-    page.goto(f"{page.url}?again#/learn/final-exam")
+    page = at_step(visit, "final-exam", "lock")
     page.get_by_label("Votes that n4 needs").wait_for()
 
     page.keyboard.type("3, 5\t239")
