@@ -152,7 +152,7 @@ class Recording(Board, frozen=True):
         rows = [*map(_row, played), *_whole(line)][-PLAYED:]
         return Sheet(
             self.files.beats.get(line.name, ""),
-            f"{line.time}  {line.text if line.node else tr('This note is not from a log file.')}",
+            f"{line.time}  {line.text}" if line.node else line.time,
             (*rows, *[()] * (PLAYED - len(rows))),
             act=Act(self.files.picture(self.at - 1), end, line.flights),
         )

@@ -515,7 +515,7 @@ def _change(cluster: Cluster, node: Node, entry: Entry) -> str:
     if not (earlier and earlier[-1] and earlier[-1].voters and new.voters):
         return MEMBERS
     old = earlier[-1]
-    if not old.outgoing and {*old.voters} == {*new.voters} and {*old.learners} != {*new.learners}:
+    if not old.outgoing and {*old.voters} - {*new.learners} == {*new.voters} and {*old.learners} != {*new.learners}:
         return LEARNER
     changes = [f"{'+' if it in new.voters else '-'}{short_name(it)}" for it in {*old.voters} ^ {*new.voters}]
     return tr_as("entry", "new") if old.outgoing or len(changes) > 2 else " ".join(sorted(changes)) or MEMBERS

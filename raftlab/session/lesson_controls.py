@@ -23,6 +23,13 @@ if TYPE_CHECKING:
     from raftlab.boards.board import Key
     from raftlab.core.commands import AnyCommand
 
+_REFUSALS = {
+    "refused": tr("{node} refuses `{text}`. Send it to the leader, or wait until there is a leader."),
+    "transferring": tr("{node} refuses `{text}`, because {node} is transferring its leadership. Send it again later."),
+    "nobody": tr("{node} isn't running, so the client gets no answer."),
+}
+_NO_LEADER = tr("There is no leader, so no node gets `{text}`. Send it again later.")
+
 
 def preview(name: str, at: str | None) -> LessonShow:
     """Return the picture of a step, to show in the list of lessons. The learner's progress doesn't change."""
@@ -326,16 +333,12 @@ class LessonControls:
 
     def _refusal(self, command: AnyCommand, before: int) -> str:
         """Return why no node has stored a client's command, or "". The command came after the position `before`."""
-        if not isinstance(command, Propose) or command.node is None:
+        if not isinstance(command, Propose):
             return ""
-        events = self.play.session.timeline.events(before + 1)
-        answers = (it for it in events if isinstance(it, ClientAnswered) and it.node == command.node)
-        outcome = next((it.outcome for it in answers if it.client == command.client), "")
-        if outcome == "refused":
-            text = tr("{node} refuses `{text}`. Send it to the leader, or wait until there is a leader.")
-            return text.format(node=command.node, text=command.text)
-        if outcome == "nobody":
-            return tr("{node} isn't running, so the client gets no answer.", node=command.node)
+        for event in self.play.session.timeline.events(before + 1):
+            if isinstance(event, ClientAnswered) and event.client == command.client and event.outcome in _REFUSALS:
+                words = _REFUSALS[event.outcome] if event.node else _NO_LEADER
+                return words.format(node=event.node, text=command.text)
         return ""
 
     @contextmanager

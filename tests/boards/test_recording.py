@@ -21,6 +21,10 @@ def at_step(step: str) -> LessonPlay:
     return LessonPlay(*open_lesson("a-real-outage"), Progress(), step)
 
 
+def test_the_first_picture_does_not_speak_of_a_note() -> None:
+    assert "note" not in repr(at_step("cut").boards[-1].sheet())
+
+
 def test_playing_shows_only_the_beats_so_far() -> None:
     sheets = [it.sheet() for it in at_step("repair").boards[-1].move("play", "n3:184")]
 

@@ -11,7 +11,16 @@ from msgspec.structs import replace
 
 from raftlab.content import data_path
 from raftlab.core import messages as m
-from raftlab.core.commands import ChangeMembers, Crash, Partition, Propose, Restart, SetLink, SetTimer
+from raftlab.core.commands import (
+    ChangeMembers,
+    Crash,
+    Partition,
+    Propose,
+    Restart,
+    SetLink,
+    SetTimer,
+    TransferLeadership,
+)
 from raftlab.core.log import Log
 from raftlab.scene.acts import look_of
 from raftlab.scene.cells import CellDrawing
@@ -794,6 +803,40 @@ def test_the_learner_sees_the_commit_of_a_membership_change_before_the_next_turn
     rows = show.players[0].scene().after.rows
     assert show.learners_turn
     assert [row.name for row in rows for it in row.log if (it.text, it.state) == ("-n3", "committed")] == ["n1", "n2"]
+
+
+@pytest.mark.parametrize(("learners", "text"), [(("n1",), "learner"), ((), "-n1")])
+def test_a_voter_that_becomes_a_learner_does_not_look_removed(learners: tuple[str, ...], text: str) -> None:
+    show = at("a-real-outage", 8)
+    show.do(ChangeMembers(voters=("n2", "n3"), learners=learners))
+    show.finish()
+
+    assert show.players[0].scene().after.rows[2].log[-1].text == text
+
+
+def test_a_command_during_a_leadership_transfer_is_stored_or_gets_a_reply() -> None:
+    replies = set()
+    for beats in range(6):
+        controls = LessonControls(at("cost", 10).play, lambda: None)
+        controls.give(TransferLeadership("n3"))
+        for _ in range(beats):
+            controls.show.skip()
+        controls.give(Propose("x=2"))
+        if not any(it.text == "x=2" for node in controls.play.session.state().nodes.values() for it in node.log):
+            replies.add(controls.remark)
+
+    assert "n1 refuses `x=2`, because n1 is transferring its leadership. Send it again later." in replies
+    assert all("`x=2`" in it for it in replies)
+
+
+def test_a_command_for_the_leader_gets_a_reply_if_there_is_no_leader() -> None:
+    controls = LessonControls(at("odd-node-sizing", 3).play, lambda: None)
+    leader = controls.play.session.state().leader()
+    assert leader is not None
+    controls.play.session.do(Crash(leader.name))
+    controls.give(Propose("x=2"))
+
+    assert controls.remark == "There is no leader, so no node gets `x=2`. Send it again later."
 
 
 def test_an_entry_that_changes_only_the_learners_says_so() -> None:
