@@ -424,6 +424,7 @@ class LearnScreen(Acting):
 
     def hold(self) -> None:
         self.show.hold()
+        self._show_clusters()  # The picture has jumped to the beat's result, and no tick will draw it.
         self._clock.follow()
 
     def cluster(self) -> Cluster:

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import pytest
 
+from raftlab.core.commands import Partition
 from raftlab.core.errors import LessonError
 from raftlab.scene.sheet import Box
 from raftlab.scene.tables import Table
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.session.lesson_show import LessonShow
 from raftlab.tui.learn import LearnScreen
+from raftlab.tutor.library import open_lesson
 from raftlab.tutor.progress import Progress
 from tests.tui.screens import SMALL, showing, words_in
 from tests.tutor.small import small
@@ -115,3 +117,13 @@ def test_a_time_of_0_ms_has_an_empty_bar() -> None:
     *_, (_, bar) = Table("disks", ("n1",)).rows(timeline, len(timeline) - 1, heading=True)
 
     assert bar == Box("0 ms", "bar", 1, 0)
+
+
+async def test_the_table_behind_a_window_shows_the_state_that_the_command_will_act_on() -> None:
+    screen = LearnScreen(LessonPlay(*open_lesson("single-server-changes"), Progress(), "two-majorities"))
+    async with showing(lambda: screen) as (app, _):
+        screen.show.do(Partition((("n2", "n3"), ("n1", "n4", "n5"))))
+
+        screen.hold()
+
+        assert "reaches 1 of 3 voters" in words_in(app, "#tables")
