@@ -162,7 +162,7 @@ class _Trace:
             )
         if new_role and role is LEADER:
             for voter, position in self._votes.get((term, state.node), {}).items():
-                cause = self.emit(e.VoteCounted, position, voter, True, term)
+                cause = self.emit(e.VoteCounted, position, voter, True, term, is_assumed=True)
             self.emit(e.BecameLeader, cause, term)
 
     def _log(self, state: State, commit: int) -> int:

@@ -16,6 +16,7 @@ from raftlab.scene.colours import DARK
 from raftlab.scene.moment import Moments
 from raftlab.scene.scene import Show
 from raftlab.session import open_traces
+from raftlab.view.describe import describe
 from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, ELECTED, SECOND, STORED, UNREST, recording
 from tests.own_raft.recordings import by_timer, from_engine, write
 
@@ -483,3 +484,12 @@ def test_a_leader_without_a_committed_entry_has_no_entry_or_a_different_one(path
     path.write_text(recording(f"{STORED}; a commit=1; c term=2 role=leader vote=c log={log}"))
 
     assert [part in it.text for it in check(path).broken if it.invariant == "Leader Completeness"] == [True]
+
+
+def test_the_debugger_says_that_it_only_assumes_the_arrival_of_a_vote(path):
+    said(path, ELECTED)
+
+    texts = [describe(it) for it in open_traces([str(path)]).timeline.events()]
+
+    assert "raftlab assumes that the vote of b reaches a." in texts
+    assert not any("counts the vote of" in it for it in texts)

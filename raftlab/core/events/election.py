@@ -160,7 +160,7 @@ class VoteRefused(Event, frozen=True, gc=False):
 
 
 class VoteCounted(Event, frozen=True, gc=False):
-    """A candidate counts the answer of a voter (5.2)."""
+    """A candidate counts the answer of a voter (5.2). With `is_assumed`, the source shows only the voter's vote."""
 
     section = "5.2"
 
@@ -168,6 +168,7 @@ class VoteCounted(Event, frozen=True, gc=False):
     granted: bool
     term: int = UNKNOWN
     pre: bool = False
+    is_assumed: bool = False
 
     def rule_id(self) -> str:
         return self.rule or ("count_pre_vote" if self.pre else "count_vote")

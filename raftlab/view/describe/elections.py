@@ -208,6 +208,8 @@ def _counted(event: e.VoteCounted) -> str:
             tr("{node} counts its own vote"),
             node=event.node,
         )
+    if event.is_assumed:
+        return tr("raftlab assumes that the vote of {voter} reaches {node}", node=event.node, voter=event.voter)
     return by_term(
         event.term,
         tr("{node} counts the vote of {voter} in term {term}"),
