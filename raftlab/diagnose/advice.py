@@ -318,29 +318,29 @@ def place_of(case: Case) -> dict[str, Any]:
     return values | {"url": "PEER_URL", "peer_url": known}
 
 
-def nodes_with_data(case: Case, running: list[str]) -> dict[str, Any]:
+def nodes_with_data(case: Case, voters: list[str], running: list[str]) -> dict[str, Any]:
     """Return the values that name the nodes with good data, and the nodes whose data is perhaps in another place."""
     history = case.history
     lost = _still_without_data(history, _DATA_IS_GONE)
     damaged = _still_without_data(history, _DATA_IS_DAMAGED)
     bad = {case.node, *lost, *damaged, *history.gone()}
-    to_start = [it for it in case.voters if it not in bad and (it not in running or it not in history.files)]
+    to_start = [it for it in voters if it not in bad and (it not in running or it not in history.files)]
     good = [it for it in running if it not in lost | damaged and (it != case.node or "back" in case.marks)]
     if good or any(it in history.files for it in to_start):
         good = sorted({*good, *to_start})  # A node that is down can have the newest data.
-    misplaced = sorted(lost.intersection(case.voters) - {case.node})
+    misplaced = sorted(lost.intersection(voters) - {case.node})
     # If somebody only moved a node's data or its database file, this node can run again without a majority.
     moved = lost.union(it.node for it in history.all("damaged-files") if it.values.get("behind"))
-    can_recover = len(case.voters) != 1 and (not case.voters or is_majority((*good, *to_start, *moved), case.voters))
+    can_recover = len(voters) != 1 and (not voters or is_majority((*good, *to_start, *moved), voters))
     return {
         "can_recover": can_recover,
         "cannot_recover": not can_recover,
-        "to_start": to_start if is_majority((*good, *to_start, *misplaced), case.voters) else [],
-        "voters_unknown": not case.voters,
+        "to_start": to_start if is_majority((*good, *to_start, *misplaced), voters) else [],
+        "voters_unknown": not voters,
         "survivor": good if len(good) == 1 else [],
         "survivors": good if len(good) > 1 else [],
         "has_survivor": bool(good),
-        "no_survivor": bool(case.voters) and not good,
+        "no_survivor": bool(voters) and not good,
         "misplaced": misplaced,
     }
 

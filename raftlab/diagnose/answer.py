@@ -365,7 +365,7 @@ class _Writer:
         return Finding(
             case.kind, fill(kind.headline, values), effect, tuple(case.nodes), case.start_us, case.end_us,
             tuple(ranked), next((it.event for it in ranked), case.first.position),
-            self.adviser.actions(case, values), can_be_earlier="unseen" in case.values,
+            self.adviser.actions(case, values), can_be_earlier="unseen" in case.values or case.kind == "paused-voter",
             named_times=named_times, leaderless_us=leaderless_us, last_when=self._last_when(case, values, ranked),
         )  # fmt: skip
 
@@ -714,8 +714,10 @@ class _Writer:
         node = self.timeline.state(case.first.position).nodes.get(case.node)
         known_id = start.values.get("id") if start else node.id if node and node.id is not UNKNOWN else ""
         known_id = known_id or (case.node if history.is_etcd and is_etcd_id(case.node) else "")
-        running = [name for name in case.voters if not history.period("down", name, history.end_us)]
-        too_few = self.ending["too_few"] or (bool(case.voters) and not is_majority(running, case.voters))
+        # A node that stops while it reads its old entries knows only some voters. A working leader knows all of them.
+        voters = sorted(self.voters) if self.ending["has_majority"] else case.voters
+        running = [name for name in voters if not history.period("down", name, history.end_us)]
+        too_few = self.ending["too_few"] or (bool(voters) and not is_majority(running, voters))
         has_name = case.node not in ("", known_id) and not case.node.startswith(UNNAMED)
         values = {
             **place_of(case), **case.values,
@@ -724,16 +726,17 @@ class _Writer:
             "how_many": len(case.nodes), "count": len(case.signs), "times": _times(len(case.signs)),
             "tries": _times(case.values.get("tries", 0)), "length_us": case.end_us - case.start_us,
             "time": self._time(case.start_us), "end": self._time(case.end_us),
-            "not_back": "back" not in case.marks, **nodes_with_data(case, running),
+            "not_back": "back" not in case.marks, **nodes_with_data(case, voters, running),
             "belongs": case.node not in history.gone() and not has_left(history, case.node),
             "has_log_files": not self.is_live, "cause_unknown": not self._is_explained(case),
-            "too_few": too_few, "enough": not too_few, "several": len(case.voters) != 1,
+            "too_few": too_few, "enough": not too_few, "several": len(voters) != 1,
+            "can_be_down": bool(self.ending["down"] or self.missing or not voters),
             "still_searches": any("back" not in it.marks for it in history.all("search", case.node)[-1:]),
             "no_leader_yet": not history.first("new-leader") and bool(start and start.values.get("term") == 0),
             "no_reserve": self._has_no_reserve(case.node) and case.node in self.ending["down"],
         }  # fmt: skip
         values |= raft_address(case, values["peer_url"], self.timeline.header.peer_urls)
-        rest = {*case.voters} - {case.node}
+        rest = {*voters} - {case.node}
         values["is_needed"] = bool(rest) and not too_few and not is_majority(running, rest)
         is_left_out = self._has_no_reserve(case.node) and case.node in self.ending["searching"]
         goes_on = self.outcomes[case].state is State.NO_SIGN_OF_AN_END

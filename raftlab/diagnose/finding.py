@@ -31,7 +31,7 @@ class Finding(Struct, frozen=True):
     main: int
     do_first: tuple[Action, ...]
     can_be_earlier: bool = False
-    """A node ended or lost its role at an unknown time before the most important step."""
+    """A node ended, paused or lost its role at an unknown time before the most important step."""
     leaderless_us: tuple[int, ...] = ()
     """The effect names these lengths of time without a leader."""
     last_when: str = ""

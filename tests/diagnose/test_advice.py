@@ -485,3 +485,41 @@ def test_a_moved_database_file_is_put_back_before_any_data_is_deleted(tmp_path: 
     assert "`member/snap/db` is missing or too old" in main.steps[0].text
     assert "put the file back" in main.do_first[1].text
     assert "--force-new-cluster" in main.do_first[3].command
+
+
+@pytest.mark.parametrize("read_so_far", ["11", "11 12"])
+def test_a_stop_while_reading_the_old_voters_needs_no_new_cluster(read_so_far: str, tmp_path: Path) -> None:
+    restart = f"10 b stops; 20 b reloads; 20.1 b voters {read_so_far}; 20.2 b lacks-entries 5"
+    write_logs(f"healthy; {restart}; 30 a leads 3; 30 c follows a 3", tmp_path / "x")
+
+    text = as_text(diagnosed(tmp_path / "x"), 500)
+
+    assert "a seems to be the leader and to have a majority" in text
+    assert "Remove b from the cluster, and add it again." in text
+    assert not re.search("--force-new-cluster|snapshot restore", text)
+
+
+def test_the_end_of_a_pause_is_not_given_as_its_start(tmp_path: Path) -> None:
+    requests = "30 b ignores a; 30.01 b ignores a; 30.02 b ignores a"
+    write_logs(f"healthy; {requests}", tmp_path / "x")
+
+    (finding,) = diagnosed(tmp_path / "x").findings
+
+    assert (finding.kind, finding.can_be_earlier) == ("paused-voter", True)
+
+
+@pytest.mark.parametrize(("name", "is_down"), [("exp-35", False), ("expstop-35", True)])
+def test_the_advice_starts_nodes_only_if_one_can_be_down(name: str, is_down: bool) -> None:
+    text = as_text(diagnosed(OUTAGES / name), 500)
+
+    assert "Replace each certificate" in text
+    assert ("Start each node that is still down." in text) == is_down
+
+
+def test_a_node_moves_to_a_wrong_address_only_if_nothing_else_gives_a_majority() -> None:
+    values = {"not_corrected": True, "too_few": True, "can_be_down": True, "node": "b", "tried": "x:1"}
+
+    start, move = filter(None, (fill(it.text, values) for it in system_of("etcd").advice["other-address"]))
+
+    assert start == "The cluster needs a majority. Start each node that is down."
+    assert move.startswith("If the cluster has no majority, restart b at the stored address x:1")

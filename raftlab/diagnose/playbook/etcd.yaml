@@ -485,7 +485,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       forbids_restart: true
       command: openssl x509 -noout -dates -in PEER.crt
       reason: A restart closes the connections that still work. With kubeadm, `kubeadm certs renew all` replaces the certificates. If no certificate has expired, check the dates of the CA file and the clock of every node.
-    - text: Start each node that is still down. If the errors continue, restart the other nodes one by one. Wait until each node is healthy before you restart the next node.
+    - text: "{?can_be_down}Start each node that is still down."
+    - text: If the errors continue, restart the nodes one by one. Wait until each node is healthy before you restart the next node.
   trusts-nobody: &certificates
     - text: Check the certificate, the CA file and the clock of every node.
       command: openssl x509 -noout -dates -issuer -ext subjectAltName,extendedKeyUsage -in PEER.crt
@@ -567,7 +568,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   other-address:
     - text: "{?corrected}Check that all nodes are healthy. The cluster already has the address {address} for {node}."
       command: etcdctl endpoint health --cluster
-    - text: "{?not_corrected}{?too_few}The cluster needs a majority. Start {node} at the address {tried}, and start the nodes that are down."
+    - text: "{?not_corrected}{?too_few}{?can_be_down}The cluster needs a majority. Start each node that is down."
+    - text: "{?not_corrected}{?too_few}If the cluster has no majority, restart {node} at the stored address {tried} for now. Do this even if that address is a mistake."
     - text: "{?not_corrected}If {address} is right, store this address in the cluster with the command below. Otherwise start {node} at {tried}."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: This command needs a majority. Don't delete any data.
