@@ -57,7 +57,7 @@ def _rule_words(runs: list[Run]) -> str:
         return tr("can't read the recording")
     if any(it.restarts_empty for it in runs):
         return tr("all nodes restarted with no saved state")
-    if any(it.answer and it.answer.is_undecided for it in runs):
+    if any(it.is_undecided for it in runs):
         return tr("perhaps a rule is broken")
     if (checked := sum(it.answer is not None for it in runs)) > 1:
         return tr("no rule broken in {count} runs", count=checked)
@@ -117,6 +117,8 @@ def write_gradescope(path: Path, runs: list[Run], strict: bool, error: str = "")
     for name, each in by_test(runs).items():
         lost = not all(_earns_point(it, strict) for it in each)
         texts = [_test_words(each), _rule_words(each), *(text for _, text in _explanation(each[0]))]
+        if any(it.is_undecided for it in each):
+            texts.append(tr("A recording lacks a majority, but raftlab can't prove a bug. This doubt costs no point."))
         status, output = "failed" if lost else "passed", "\n\n".join(filter(None, texts))
         tests.append({"name": name, "score": int(not lost), "max_score": 1, "status": status, "output": output})
     results = {"score": sum(it["score"] for it in tests), "output": error, "tests": tests}

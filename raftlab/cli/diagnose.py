@@ -89,10 +89,19 @@ def _mention_unread(opened: Opened) -> None:
 
 
 def _used_lines(opened: Opened) -> str:
-    """Return a sentence with the number of used lines, or "" if raftlab used all lines of a recording."""
+    """Say how many lines raftlab used, and what the others are. Return "" if raftlab used all lines of a recording."""
+    from raftlab.importers.imported import skipped_lines
+
     lines = sum(it.lines for it in opened.files)
     used = lines - sum(sum(it.skipped.values()) for it in opened.files)
-    return tr("raftlab used only {used:,} of the {lines:,} lines.", used=used, lines=lines) if used < lines else ""
+    if used == lines:
+        return ""
+    return tr(
+        "raftlab used only {used:,} of the {lines:,} lines. These lines give no event: {reasons}.",
+        used=used,
+        lines=lines,
+        reasons=listed([skipped_lines(*it) for it in opened.timeline.header.skipped.items()]),
+    )
 
 
 def _finding(finding: Finding, opened: Opened) -> dict[str, Any]:

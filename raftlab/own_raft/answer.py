@@ -11,6 +11,7 @@ from msgspec import Struct
 
 from raftlab.core.events import InvariantBroken
 from raftlab.core.invariants.recorded import Claim, Proof, State, Violation
+from raftlab.core.invariants.recorded.disks import KILL_US
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.core.widths import cut
 from raftlab.importers.imported import without_collector
@@ -88,6 +89,7 @@ class Answer(Struct, frozen=True):
     """The result for one cluster. `broken` lists each broken rule once, earliest first. `notes` has extra hints.
 
     If no rule is broken, `facts` says how far the cluster got. `has_unrest` means that elections disturb the leaders.
+    `is_undecided` means that the lines lack a majority, but can't prove that a rule is broken.
     """
 
     files: tuple[str, ...]
@@ -99,6 +101,7 @@ class Answer(Struct, frozen=True):
     clusters: int = 1
     facts: str = ""
     has_unrest: bool = False
+    is_undecided: bool = False
 
     @property
     def file(self) -> str:
@@ -110,15 +113,16 @@ class Answer(Struct, frozen=True):
         """Return the first broken rule, or None. The later broken rules are often only its effects."""
         return self.broken[0] if self.broken else None
 
-    @property
-    def is_undecided(self) -> bool:
-        """Return whether the lines lack a majority, but can't prove that a rule is broken."""
-        return _UNCHECKED[Claim.MAJORITIES] in self.notes
-
     def as_json(self) -> dict[str, Any]:
         """Return what `--format json` prints."""
         broken = [{key: getattr(it, key) for key in ("invariant", "event", "line", "text")} for it in self.broken]
-        return {"file": self.file, "lines": self.lines, "events": self.events, "broken": broken}
+        return {
+            "file": self.file,
+            "lines": self.lines,
+            "events": self.events,
+            "broken": broken,
+            "undecided": self.is_undecided,
+        }
 
 
 @without_collector()
@@ -140,6 +144,7 @@ def check(*paths: Path | str) -> Answer:
         recording.clusters,
         "" if broken else facts(trace.events, {it.node: it.log for it in recording.states}, recording.has_clock),
         unrest is not None,
+        _false_claim(recording) is Claim.MAJORITIES,
     )
 
 
@@ -172,10 +177,15 @@ def _timer_hints(unrest: timers.Unrest, trace: Imported) -> tuple[str, ...]:
     return sentences(timers.HEADLINE, unrest.effect), example, sentences(timers.LOOK_AT, timers.ADVICE)
 
 
-def _notes(recording: Recording, timer_hints: tuple[str, ...]) -> tuple[str, ...]:
+def _false_claim(recording: Recording) -> Claim | None:
+    """Return the most important assumption that is false for a recording, or None."""
     # A doubt about a majority would distract from a rule that is certainly broken.
     left_out = {*recording.claims, *((Claim.MAJORITIES, Claim.ORDER) if recording.violations else ())}
-    notes = [text for claim, text in _UNCHECKED.items() if claim not in left_out][:1]
+    return next((it for it in _UNCHECKED if it not in left_out), None)
+
+
+def _notes(recording: Recording, timer_hints: tuple[str, ...]) -> tuple[str, ...]:
+    notes = [_UNCHECKED[claim]] if (claim := _false_claim(recording)) else []
     if len(recording.nodes) == 1:
         notes = [
             tr(
@@ -206,6 +216,16 @@ def _notes(recording: Recording, timer_hints: tuple[str, ...]) -> tuple[str, ...
             )
         )
     notes += timer_hints
+    if not recording.violations and (state := next((it for it in recording.states if it.is_forgiven), None)):
+        notes.append(
+            tr(
+                "{node} changes its term, vote or log, and crashes less than {ms} ms later. After the restart, this "
+                "change is lost. raftlab allows this loss, because a test can disconnect the disk just before a "
+                "crash. But check that your nodes save each change before they answer.",
+                node=state.node,
+                ms=KILL_US // 1000,
+            )
+        )
     if Claim.SAVES not in recording.claims and not recording.violations:
         notes.append(
             tr(

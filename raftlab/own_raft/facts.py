@@ -6,6 +6,7 @@ from itertools import groupby, pairwise
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core import events as e
+from raftlab.core.log import UNKNOWN
 from raftlab.language import listed, sentences, tr, tr_count
 
 if TYPE_CHECKING:
@@ -38,6 +39,25 @@ def facts(events: Sequence[e.Event], logs: Mapping[str, Log], has_clock: bool) -
         _last_terms(events, max(it.term for it in wins) + 1, len(logs), has_clock),
         tr("The highest commit index is {index}.", index=commit) if commit else tr("raftlab sees no committed entry."),
         tr("At the end, the logs have these last indexes: {indexes}.", indexes=listed(ends)),
+        _follower_behind(events, logs, wins[-1]),
+    )
+
+
+def _follower_behind(events: Sequence[e.Event], logs: Mapping[str, Log], win: e.BecameLeader) -> str:
+    """Return a hint if the last leader commits an entry of its term, and a node in this term has no such entry."""
+    commit = max((it.index for it in events if type(it) is e.CommitAdvanced and it.node == win.node), default=0)
+    terms = {it.node: it.term for it in events if type(it) is e.TermAdvanced}
+    ends = {name: log.last_term for name, log in logs.items() if terms.get(name) == win.term}
+    behind = sorted(name for name, term in ends.items() if term is not UNKNOWN and term < win.term)
+    if not behind or logs[str(win.node)].term_at(commit) != win.term:
+        return ""
+    return tr(
+        "{leader} commits an entry from term {term}. {node} reaches this term, but its log ends without an entry from "
+        "this term. Perhaps {node} has crashed or is cut off, or the test has ended too early. Otherwise check how the "
+        "leader lowers `nextIndex` and tries again after a follower refuses entries.",
+        leader=win.node,
+        node=behind[0],
+        term=win.term,
     )
 
 

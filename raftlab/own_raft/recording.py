@@ -30,6 +30,7 @@ if TYPE_CHECKING:
 
 KIND: Final = OWN_RAFT
 MOST_NODES: Final = 100
+OTHER_OUTPUT: Final = stored("other output, such as your own print lines")
 _Number = Annotated[int, Meta(ge=0, le=1 << 53)]
 _ROLES: Final = {it.value.replace("_", ""): it for it in Role}
 _STOPPED: Final = ("dead", "down", "shutdown", "stopped", "killed")
@@ -157,7 +158,7 @@ def _decode(texts: list[bytes], report: FileReport) -> Lines:
             if sum(
                 it in text for it in (b'"node"', b'"term"', b'"role"', b'"commit"', b'"last"')
             ) < 2 and not text.startswith((b'{"t"', b'{"node"')):
-                report.skip(stored("other output"))
+                report.skip(OTHER_OUTPUT)
             elif number == len(texts) and not text.rstrip().endswith(b"}"):
                 report.skip(stored("incomplete"))
             else:

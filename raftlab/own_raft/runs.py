@@ -49,6 +49,11 @@ class Run(Struct):
         return self.answer is not None and self.answer.clusters > 1
 
     @property
+    def is_undecided(self) -> bool:
+        """Return whether the recording lacks a majority, but can't prove that a rule is broken."""
+        return self.answer is not None and self.answer.is_undecided
+
+    @property
     def went_wrong(self) -> bool:
         """Return whether the run shows a problem. raftlab keeps the files of such runs."""
         has_unrest = self.answer is not None and self.answer.has_unrest
@@ -57,7 +62,8 @@ class Run(Struct):
     def rank(self) -> tuple[int, ...]:
         """Return a key that sorts the most helpful run first: a short one with a broken rule."""
         hints = len(self.answer.notes) if self.answer and not self.first else 0
-        return not self.first, not self.error, not self.failed, -hints, self.answer.lines if self.answer else 0
+        lines = self.answer.lines if self.answer else 0
+        return not self.first, not self.error, not self.failed, not self.is_undecided, -hints, lines
 
     def read(self, *files: str) -> Run:
         """Check the recording, and return this run."""
@@ -69,7 +75,7 @@ class Run(Struct):
 
     def as_json(self) -> dict[str, Any]:
         """Return what `--format json` prints. `file` is null if no recording is kept."""
-        found = self.answer.as_json() if self.answer else {"file": self.test, "lines": 0, "events": 0, "broken": []}
+        found = (self.answer or Answer((self.test,), 0, 0, (), (), ())).as_json()
         if self.result:
             is_kept = self.went_wrong and (self.answer or self.error)
             found |= {"test": self.test, "result": self.result, "file": self.stem + RECORDING if is_kept else None}

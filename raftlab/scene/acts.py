@@ -99,11 +99,27 @@ class Director:
 
     def act(self, beat: Beat) -> Act:
         """Return the animation of a beat. The result depends only on the run and the beat."""
-        act = _ACTS.get(beat.kind, Director.still)(self, beat)
+        act = self._recorded(beat) if self.stage.is_recording else _ACTS.get(beat.kind, Director.still)(self, beat)
         names_entry = beat.is_about("elect.") and "`" in beat.sentence + beat.reason
         if beat.marked or names_entry or beat.facts.get("compares_logs"):
             act = replace(act, start=act.start.without_pale_nodes(), end=act.end.without_pale_nodes())
         return replace(act, end=replace(act.end, marked=beat.marked)) if beat.marked else act
+
+    def _recorded(self, beat: Beat) -> Act:
+        """Return the animation of a recording's beat. A recording shows no messages, so only recorded votes fly."""
+        if beat.is_about("entry.commit", "entry.can"):
+            node, have, index = beat.facts["node"], beat.facts["voters"], beat.facts["index"]
+            (bar,) = self._entry_bars(self.state(beat.position), node, have, index)
+            bars = (replace(bar, label=share_of(len(bar.counted), len(bar.voters), "have", index=index)),)
+            return Act(self.show(beat.position - 1, index, bars=bars), self.show(beat.position, index, bars=bars))
+        if beat.kind == "entry.more":
+            return self.change(beat)
+        if beat.kind == "stays":
+            return Act(self.show(beat.position), self.show(beat.position))
+        act = _ACTS.get(beat.kind, Director.still)(self, beat)
+        if beat.is_about("elect.start", "elect.again", "elect.two"):
+            return Act(act.start, act.start)
+        return act if beat.is_about("proof", "elect.votes") else replace(act, flights=())
 
     # -- states and pictures --------------------------------------------------------------------------------------
 
@@ -413,7 +429,7 @@ class Director:
             bars = self._reach_bars(self.state(self.before(beat.position)), start)
             few = tuple(bar for bar in bars if bar.node == node and len(bar.counted) <= len(bar.voters) // 2)
             start, end = replace(start, bars=few), replace(end, bars=few)
-        if beat.kind == "down.left" and not self.stage.is_recording:
+        if beat.kind == "down.left":
             # The leader steps down because the new voters have confirmed their list.
             cluster = self.state(beat.position - 1)
             index, progress = cluster.nodes[node].commit_index, cluster.nodes[node].progress

@@ -35,6 +35,7 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
     cluster, node = timeline.state(position), str(timeline.event(position).node)
     term, voters = cluster.nodes[node].current_term, timeline.header.nodes
     bars: list[Bar] = []
+    leader = cluster.nodes.get(str(broken.node))
     is_about_votes = broken.invariant in ("Vote Once", "Step Down", "Election Quorum", "Election Safety")
     if is_about_votes:
         votes = _votes(timeline, position, term)
@@ -45,9 +46,10 @@ def evidence(stage: Stage, broken: e.InvariantBroken, position: int) -> Picture:
             yes = tuple(votes[name])
             label = _old_vote(timeline, broken, position) if name == broken.node else ""
             bars.append(Bar(name, voters, yes, term, label or share_of(len(yes), len(voters), "votes"), twice=twice))
-    elif broken.invariant == "Quorum Commit" and (entry := cluster.nodes[node].log.entry(broken.index)):
+    elif broken.invariant == "Quorum Commit" and leader and (entry := leader.log.entry(broken.index)):
         have = tuple(it.name for it in cluster.nodes.values() if it.log.term_at(entry.index) == entry.term)
-        bars.append(Bar(node, voters, have, entry.term, share_of(len(have), len(voters), "have", index=entry.index)))
+        label = share_of(len(have), len(voters), "have", index=entry.index)
+        bars.append(Bar(leader.name, voters, have, entry.term, label))
     lit = broken.index
     if broken.invariant in ("Monotonic Commit", "Commit Within Log"):
         lit = max(timeline.state(at).nodes[node].commit_index for at, _ in broken.proofs)
@@ -84,10 +86,10 @@ def double_vote_bars(timeline: Timeline, position: int, term: int) -> tuple[Bar,
 
 def _old_vote(timeline: Timeline, broken: e.InvariantBroken, position: int) -> str:
     """Return a label for the vote from an older term in the proof against a new leader. Without one, return ""."""
-    first = broken.proofs[0][0]
-    voter = str(timeline.event(first).node)
-    if broken.invariant != "Election Quorum" or voter == broken.node or position < broken.proofs[-1][0]:
+    first = next((at for at, _ in broken.proofs if timeline.event(at).node != broken.node), None)
+    if broken.invariant != "Election Quorum" or first is None or position < broken.proofs[-1][0]:
         return ""
+    voter = str(timeline.event(first).node)
     return tr("{node} voted in term {term}", node=voter, term=timeline.state(first).nodes[voter].current_term)
 
 

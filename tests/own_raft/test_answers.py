@@ -493,3 +493,62 @@ def test_the_debugger_says_that_it_only_assumes_the_arrival_of_a_vote(path):
 
     assert "raftlab assumes that the vote of b reaches a." in texts
     assert not any("counts the vote of" in it for it in texts)
+
+
+@pytest.mark.parametrize(("last", "is_undecided"), [("a commit=1", True), ("b log=1; a commit=1", False)])
+def test_json_and_gradescope_show_a_doubt_about_a_majority(path, last, is_undecided):
+    path.write_text(recording(f"a n=0; {ELECTED}; a log=1; {last}"))
+    points = path.with_name("results.json")
+
+    result = run("check", path, "--format", "json", "--gradescope", points, "--strict")
+
+    (test,) = json.loads(points.read_text())["tests"]
+    assert (result.exit_code, json.loads(result.stdout)[0]["undecided"]) == (0, is_undecided)
+    assert (test["score"], "This doubt costs no point" in test["output"]) == (1, is_undecided)
+
+
+@pytest.mark.parametrize(
+    ("changes", "has_note"),
+    [
+        ("b down=true ms=2; b boot=1 down=false log=", True),
+        ("b boot=1 log= ms=2", True),
+        ("b down=true ms=2; b boot=1 down=false", False),
+        ("b down=true ms=6; b boot=1 down=false log=", False),
+        ("a log=11; a down=true ms=2; a boot=1 down=false role=follower log=1", False),
+    ],
+)
+def test_a_note_names_a_loss_just_before_a_crash(path, changes, has_note):
+    assert ("less than 5 ms later" in said(path, f"{STORED}; {changes}")) == has_note
+
+
+def test_diagnose_says_what_the_unused_lines_are(path):
+    path.write_text(f"hello\n{recording(ELECTED)}")
+
+    assert "1 line (other output, such as your own print lines)" in " ".join(run("diagnose", path).stdout.split())
+
+
+@pytest.mark.parametrize(
+    ("changes", "lines", "text"),
+    [
+        (
+            "a term=1 role=candidate vote=a; b term=1 vote=a; a term=2; a term=3; a role=leader",
+            [5, 7, 8],
+            "b votes for a, but this vote is for the older term 1.",
+        ),
+        (f"{ELECTED}; a term=2 role=candidate; a role=leader", [5, 7, 8], "this vote is for the older term 1."),
+        (f"{STORED}; a log=11; a commit=2", [3, 8, 9, 10], "The log of b ends at index 1, so b doesn't have entry 2."),
+        (f"{ELECTED}; a log=1; a commit=1", [3, 5, 7, 8], "The log of c is empty."),
+        (f"{SECOND}; b log=12; a log=11; b commit=2", [10, 12, 13, 14], "a has a different entry 2, from term 1."),
+    ],
+)
+def test_the_proof_of_a_missing_majority_shows_the_other_nodes(path, changes, lines, text):
+    assert text in said(path, changes)
+    assert [it.line for it in check(path).first.steps] == lines
+
+
+@pytest.mark.parametrize(
+    ("changes", "has_hint"),
+    [("b log=1; a commit=1; c term=1", True), ("b log=1; a commit=1", False), ("b log=1; c term=1", False)],
+)
+def test_a_follower_without_the_committed_entries_of_its_term_gets_a_hint(path, changes, has_hint):
+    assert ("`nextIndex`" in said(path, f"{ELECTED}; a log=1; {changes}")) == has_hint

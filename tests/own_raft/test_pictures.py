@@ -1,5 +1,7 @@
 """What the debugger shows of a recording."""
 
+import re
+
 import pytest
 
 from raftlab.core.errors import TraceError
@@ -14,7 +16,7 @@ from raftlab.scene.moment import Moments
 from raftlab.scene.scene import Show
 from raftlab.session.opening import open_traces
 from raftlab.view.describe import describe
-from tests.own_raft.lines import STORED, recording
+from tests.own_raft.lines import SECOND, STORED, recording
 from tests.own_raft.recordings import write
 
 LOG = [[it, 1, "x"] for it in range(1, 21)]
@@ -184,3 +186,29 @@ def test_an_election_without_a_majority_shows_the_old_vote_and_no_entries(tmp_pa
 
     assert not picture.has_logs
     assert [(it.counted, it.label) for it in picture.bars] == [(("b",), "c voted in term 2")]
+
+
+@pytest.mark.parametrize("end", ["", "; c vote=c"])
+def test_a_story_shows_no_timer_and_no_message(tmp_path, end):
+    changes = (
+        f"{STORED}; a commit=1; b commit=1; a log=11; c term=1; c term=2 role=candidate vote=c;"
+        "b term=2 role=candidate vote=b; b term=3 ms=300; c term=3 role=follower vote=b; b role=leader; b log=13;"
+        f"a term=3 role=follower vote=none log=13; b commit=2; c boot=1{end}"
+    )
+    timeline = played(tmp_path, changes)
+    show = Show(timeline)
+
+    acts = [show.act(number) for number in range(len(show.beats))]
+    texts = [text for it in show.beats for text in (it.sentence, it.reason)] + list(map(describe, timeline.events()))
+    texts += [bar.label for it in acts for bar in (*it.start.bars, *it.end.bars)]
+    assert [it for it in texts if re.search("timer|random|confirm|send|asks? |disk|hears|has only", it)] == []
+    assert {flight.kind for it in acts for flight in it.flights} <= {"vote"}
+    assert "The recording shows entry 2 on 2 of 3 nodes." in texts
+
+
+def test_the_bar_for_a_commit_without_a_majority_counts_only_the_entry_of_the_leader(tmp_path):
+    show = Show(played(tmp_path, f"{SECOND}; b log=12; a log=11; b commit=2"))
+
+    proofs = [show.act(number).end for number, it in enumerate(show.beats) if it.kind == "proof"]
+
+    assert {(bar.node, bar.counted) for it in proofs for bar in it.bars} == {("b", ("b",))}

@@ -23,6 +23,7 @@ from raftlab.tui.help import KeyHelp
 from raftlab.tui.keys import bindings_of
 from raftlab.tui.prompt import Prompt
 from raftlab.tui.watch import WatchScreen
+from tests.own_raft.lines import ELECTED, recording
 from tests.tui.screens import SMALL, debugger, recorded, showing, words_in, words_on
 
 ETCD = sorted((Path(__file__).parent.parent / "data" / "etcd" / "part_leader3-zap").glob("n?.log"))
@@ -396,3 +397,10 @@ async def test_a_click_on_the_second_line_of_a_sentence_goes_to_its_event() -> N
         assert words_of(app.screen.session.timeline.event(app.screen.session.position)).startswith(
             "n4 believes that n1"
         )
+
+
+async def test_the_title_calls_the_other_lines_of_a_recording_print_lines(tmp_path) -> None:
+    (tmp_path / "run.jsonl").write_text(f"hello\n{recording(f'{ELECTED}; a')}")
+    opened = open_traces([str(tmp_path / "run.jsonl")])
+    async with showing(lambda: debugger(opened.timeline, opened)) as (app, _):
+        assert "1 print line in the file" in words_in(app, "#title")

@@ -191,7 +191,7 @@ def _logs() -> list[e.Event]:
         e.AppendRefused(40, "n1", None, None, "n2", 4, "log", 2, 3),
         e.AppendRefused(40, "n1", None, None, "n2", 4, "log", 0, 3),
         e.SnapshotInstalled(40, "n1", None, None, 12, 3, deleted_up_to=14),
-        e.CommitAdvanced(40, "n1", None, "follow_commit", 4),
+        e.CommitAdvanced(40, "n1", 0, "follow_commit", 4),
         *(e.EntryApplied(40, "n1", None, None, 4, result) for result in RESULTS),
         e.EntriesApplied(40, "n1", None, None, 4, RESULTS),
         e.EntriesApplied(40, "n1", None, None, 4, (Result("nothing"), Result("nothing"))),

@@ -283,7 +283,7 @@ def test_a_leader_that_steps_down_is_not_yet_a_follower(rule: str, why: str) -> 
 )
 def test_only_a_leader_commits(rule: str | None, said: str) -> None:
     """A foreign log doesn't say if the node leads."""
-    assert at(e.CommitAdvanced, 4, rule=rule) == said
+    assert describe(e.CommitAdvanced(0, "n1", 0, rule, 4)) == said
 
 
 def test_a_run_of_modified_raft_says_so_when_it_begins() -> None:

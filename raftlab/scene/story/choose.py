@@ -24,7 +24,17 @@ from raftlab.scene.story.lines import WRITTEN, add_lines, follow
 from raftlab.scene.story.mistakes import add_timing_mistake
 from raftlab.scene.story.others import Clients, Members, Others
 from raftlab.scene.story.walk import Commits, Walk
-from raftlab.scene.story.words import ABOUT, ONE_ENTRY, SEVERAL, TEXTS, as_sentence, list_or_count, tight
+from raftlab.scene.story.words import (
+    ABOUT,
+    NOT_RECORDED,
+    ONE_ENTRY,
+    RECORDED,
+    SEVERAL,
+    TEXTS,
+    as_sentence,
+    list_or_count,
+    tight,
+)
 from raftlab.view.quorum import configuration, is_quorum, majority, voters_of
 
 if TYPE_CHECKING:
@@ -312,7 +322,12 @@ def _find(timeline: Timeline, start: int, stop: int) -> tuple[list[Beat], Walk, 
     if is_log and not any(runs(cluster, name) for name in cluster.nodes):
         found, end = _without_shutdown(found, end)
         cluster = timeline.state(end)
-    return _merge_unrest(found, walk.actions), walk, cluster, end
+    found = _merge_unrest(found, walk.actions)
+    if timeline.header.source == OWN_RAFT:
+        found = [it for it in found if it.kind not in NOT_RECORDED]
+        for beat in found:
+            beat.facts["is_recorded"] = True
+    return found, walk, cluster, end
 
 
 def _without_roles(walk: Walk) -> None:
@@ -599,6 +614,8 @@ def _write(beat: Beat, cluster: Cluster) -> None:
         sentence, reason = ONE_ENTRY[beat.kind], ""
     if len(facts.get("nodes", ())) > 1:
         sentence = SEVERAL.get(beat.kind, sentence)
+    if facts.get("is_recorded") and beat.kind in RECORDED:
+        sentence, reason = RECORDED[beat.kind][0] or sentence, RECORDED[beat.kind][1]
     if facts.get("is_alone"):
         sentence = TEXTS["entry.commit"][1] if beat.kind == "entry.can" else sentence
         reason = tr("It is the only voter.")

@@ -196,9 +196,9 @@ class Entries:
         progress = leader.progress.items()
         have += [name for name, it in progress if name in voters and _matches(it.match_index, entry.index)]
         if walk.timeline.header.source == OWN_RAFT:
-            # A recording can lack the confirmations, so we look for the entry in the logs.
+            # A recording has no confirmations, so we look for the entry in the logs.
             logs = {name: it.log for name, it in walk.cluster.nodes.items() if name != leader.name}
-            have = [*enough(config, [*have, *(it for it in logs if logs[it].term_at(entry.index) == entry.term)])]
+            have = [leader.name, *(it for it in logs if logs[it].term_at(entry.index) == entry.term)]
         others = [name for name in have if name != leader.name]
         facts: dict[str, Any] = {
             "start": stored_at, "node": leader.name, "what": entry_name(entry), "index": entry.index, "voters": have,
@@ -246,7 +246,7 @@ class Entries:
             because = can_commit
             if config.outgoing:
                 because = tr("A majority of the old voters and a majority of the new voters have the entry.")
-            # A recording does not always say who has confirmed an entry.
+            # Log files don't always say who has confirmed an entry.
             confirm = tr_count("{nodes} confirms it.", "{nodes} confirm it.", len(others), nodes=list_or_count(others))
             sends = tr("{leader} sends {entries}.", leader=leader.name, entries=entry_name(entry))
             text = sentences(sends, confirm if others else tr("A majority confirms it."))

@@ -208,6 +208,23 @@ ONE_ENTRY: Final = {
     "snap.have": tr("{node} installs the snapshot."),
 }
 """A beat uses these sentences if it is about only one entry, to avoid "entries 1 to 1"."""
+RECORDED: Final = {
+    "elect.start": (tr("{node} starts an election in term {term}."), ""),
+    "elect.again": (tr("{node} starts an election in term {term}."), ""),
+    "elect.two": (tr("{who} are candidates in term {term}."), ""),
+    "elect.votes": ("", ""),
+    "elect.many": (tr("The nodes elect a leader {count} more times."), TEXTS["elect.many"][2]),
+    "down.term": (tr("{node} moves to term {term} and steps down."), TEXTS["down.term"][2]),
+    "entry.commit": ("", tr("The recording shows entry {index} on {copies} nodes.")),
+    "entry.can": (TEXTS["entry.commit"][1], tr("The recording shows entry {index} on {copies} nodes.")),
+    "log.drop": ("", ""),
+    "log.catchup": ("", ""),
+    "snap.have": (tr("{node} now has a snapshot up to entry {index}."), ""),
+    "fault": ("", ""),
+}
+"""A recording shows no timers, messages or disks. So its beats use this sentence (if there is one) and this reason."""
+NOT_RECORDED: Final = ("elect.lost", "elect.split", "elect.pair", "entry.send", "entry.yes", "entry.wait")
+"""These kinds of beats are only about messages, such as the votes that reach a loser. A recording doesn't get them."""
 CHANGE_REFUSED: Final = {
     "pending": tr("An earlier membership change isn't finished yet."),
     "own term": tr("It must first commit an entry of its own term."),  # not for people

@@ -13,7 +13,7 @@ from textual.screen import Screen
 
 from raftlab.core.errors import RaftlabError, TraceError
 from raftlab.core.events import Event
-from raftlab.core.origin import LIVE_ETCD
+from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.diagnose import Diagnosis, diagnose
 from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.periods import down_ranges, hidden_losses, periods
@@ -27,6 +27,7 @@ from raftlab.session.following import same_place
 from raftlab.session.scan import Scan
 from raftlab.session.stepping import back_over, into, out, over
 from raftlab.session.workbench import Workbench
+from raftlab.trace import TraceHeader
 from raftlab.tui.app import RaftlabApp
 from raftlab.tui.bars import TabLine, TitleLine
 from raftlab.tui.debug.details import DETAILS, LABELS, LONGEST, diagnosis, warning
@@ -383,11 +384,10 @@ class DebugScreen(Screen[None]):
 
     def _show_title(self, view: View) -> None:
         timeline, header = view.timeline, view.timeline.header
-        skipped = sum(header.skipped.values())
         notes = (
             self._follow.words if self._follow is not None else "",
             clock_note(header),
-            tr_count("{count:,} line skipped", "{count:,} lines skipped", skipped) if skipped else "",
+            _skipped_note(header),
             timeline.cut_short and tr("cut short"),
         )
         broken = len(self._opened.broken_until(view.position)) if self._opened and self._opened.broken else 0
@@ -698,3 +698,14 @@ class DebugScreen(Screen[None]):
             self.app.push_screen(WatchScreen.at(self.session.timeline, self.session.position, self._title))
         except RaftlabError as error:
             self.say(str(error))
+
+
+def _skipped_note(header: TraceHeader) -> str:
+    """Return how many lines gave no event. For a recording, count only the lines that the recorder didn't write."""
+    if header.source == OWN_RAFT:
+        from raftlab.own_raft.recording import OTHER_OUTPUT  # Other traces open faster without the importers.
+
+        count = header.skipped.get(OTHER_OUTPUT, 0)
+        return tr_count("{count:,} print line in the file", "{count:,} print lines in the file", count) if count else ""
+    count = sum(header.skipped.values())
+    return tr_count("{count:,} line skipped", "{count:,} lines skipped", count) if count else ""

@@ -123,7 +123,7 @@ def _refused(event: e.AppendRefused) -> str:
 def _commit(event: e.CommitAdvanced) -> str:
     if event.rule == "advance_commit":
         return tr("{node} commits its log up to entry {index}", node=event.node, index=event.index)
-    if event.rule:
+    if event.rule and event.cause is not None:  # A recording shows no message that causes the commit.
         return _HEARS(node=event.node, index=event.index)
     return tr("{node} now has commit index {index}", node=event.node, index=event.index)
 

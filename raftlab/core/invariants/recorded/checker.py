@@ -26,6 +26,7 @@ def check_states(states: Sequence[State], claims: set[Claim]) -> list[Violation]
             if old.line:
                 disks.killed_us.setdefault(state.node, state.at_us)
             continue
+        found.latest[state.node] = state
         if not old.line and logs.commits and Claim.ORDER in claims:
             claims.discard(Claim.VOTERS)  # A node that first appears after a commit may have joined the cluster later.
         if not old.line and state.commit and not logs.commits:

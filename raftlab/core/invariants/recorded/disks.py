@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from raftlab.core.invariants.recorded.elections import Elections
     from raftlab.core.invariants.recorded.logs import Logs
 
-_KILL_US: Final = 5_000
+KILL_US: Final = 5_000
 """A test first disconnects a node's network and disk. The test kills the node at most this many microseconds later."""
 
 
@@ -131,18 +131,22 @@ class Disks:
 
         `killed_us` is None if the recording doesn't show the crash.
         """
-        old, lost = state.previous, []
+        old, lost, is_forgiven = state.previous, [], False
+        end_us = state.at_us if killed_us is None else killed_us
         while _saved(old) != _saved(state):
-            if not old.line or old.restarted or not self._can_be_lost(old, state, killed_us):
+            while_killed = 0 < end_us - old.at_us < KILL_US
+            if not old.line or old.restarted or not self._can_be_lost(old, state, killed_us, while_killed):
                 return False
+            is_forgiven |= not self._can_be_lost(old, state, killed_us, while_killed=False)
             if old.has_new_vote:
                 lost.append(old.term)
             old = old.previous
         for term in lost:
             self._elections.votes.pop((term, state.node), None)
+        state.is_forgiven = is_forgiven
         return True
 
-    def _can_be_lost(self, state: State, restart: State, killed_us: int | None) -> bool:
+    def _can_be_lost(self, state: State, restart: State, killed_us: int | None, while_killed: bool) -> bool:
         for entry in state.added[:1]:
             if (
                 entry.index <= self._logs.highest_commit
@@ -158,7 +162,6 @@ class Disks:
                 return state.term > 1
         if killed_us is None and state.vote is None and state.log is state.previous.log:
             return True  # A killed process can still get a late answer with a higher term. Its disk is gone by then.
-        while_killed = 0 < (restart.at_us if killed_us is None else killed_us) - state.at_us < _KILL_US
         # A leader is allowed to send entries before they are on its own disk (dissertation 10.2.1).
         return while_killed or state.role is LEADER or _saved(state) == _saved(state.previous)
 

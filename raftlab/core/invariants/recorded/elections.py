@@ -6,7 +6,7 @@ from collections import defaultdict
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.invariants.mirror import listed_in_english
-from raftlab.core.invariants.recorded.state import Claim, Findings, Proof, State
+from raftlab.core.invariants.recorded.state import Claim, Findings, Proof, State, in_order
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.language import stored
@@ -171,23 +171,23 @@ class Elections:
         later = self._found.next_states(leader)
         return others | {it.node for it in later if it.term < term or (it.term == term and it.vote is None)}
 
-    def _old_vote(self, leader: State) -> Proof | None:
-        """Return a vote that this leader got in the previous term, or None. Ignore that term if it had a leader.
+    def _old_vote(self, leader: State) -> list[Proof]:
+        """Return the last vote for this leader in an older term, from a node whose new vote it lacks. Or return [].
 
         Perhaps this old vote arrived late, and the leader counted it by mistake.
         """
-        node, term = leader.node, leader.term - 1
+        node = leader.node
         voters = self._found.nodes_until(leader, self.voters[leader.term, node]) | {node}
-        for other in sorted(self._nodes - voters):
-            if term not in self.leaders and (state := self.votes.get((term, other))) and state.vote == node:
+        for (term, other), state in reversed(self.votes.items()):
+            if state.vote == node and term < leader.term and other not in voters:
                 text = stored(
                     "{node} votes for {vote}, but this vote is for the older term {term}.",
                     node=other,
                     vote=node,
                     term=term,
                 )
-                return Proof(state, "vote", text)
-        return None
+                return [Proof(state, "vote", text)]
+        return []
 
     def _leads(self, state: State) -> None:
         node, term, old = state.node, state.term, state.previous
@@ -203,7 +203,7 @@ class Elections:
                 Proof(state, "role", stored("{node} leads term {term}, too.", node=node, term=term)),
                 needs=needs,
             )
-        elif has_minority:
+        elif has_minority and not self._found.has("Election Quorum", needs):
             start = Proof(old, "term", stored("{node} is in term {term}.", node=node, term=old.term))
             if (old.term, old.vote) == (term, node):
                 start = _vote(old.since_vote())
@@ -216,7 +216,7 @@ class Elections:
                     votes=len(voters),
                     size=self.size,
                 ),
-                self._old_vote(state) or start,
+                *in_order([*self._old_vote(state), start]),
                 Proof(
                     state,
                     "role",

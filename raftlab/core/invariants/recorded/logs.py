@@ -6,7 +6,7 @@ import re
 from collections import defaultdict
 from typing import TYPE_CHECKING, Final
 
-from raftlab.core.invariants.recorded.state import Claim, Findings, Proof, State
+from raftlab.core.invariants.recorded.state import Claim, Findings, Proof, State, in_order
 from raftlab.core.model import FOLLOWER, LEADER
 from raftlab.language import stored
 
@@ -18,6 +18,8 @@ if TYPE_CHECKING:
 
 _CUT_AT: Final = 60
 """Recorders shorten each command to this number of characters."""
+_MOST_FOLLOWERS: Final = 4
+"""A proof shows the logs of at most this many nodes that lack an entry."""
 
 
 class Logs:
@@ -363,6 +365,8 @@ class Logs:
         if 2 * copies > size or (index <= self.highest_commit and not self._differs(state, index)):
             return
         if self._found.proves_minority({it.node for it in self._found.next_states(state) if _lacks(it.log, entry)}):
+            start = _commit_index(state.previous) if state.since(entry) is state else _stores(state, entry)
+            others = [_lacking(it, entry) for it in self._found.latest.values() if _lacks(it.log, entry)]
             self._found.add(
                 "Quorum Commit",
                 stored(
@@ -372,7 +376,7 @@ class Logs:
                     copies=copies,
                     size=size,
                 ),
-                _commit_index(state.previous) if state.since(entry) is state else _stores(state, entry),
+                *in_order([start, *others[:_MOST_FOLLOWERS]]),
                 _commits(state, entry),
                 needs=(Claim.EVERY_CHANGE, Claim.VOTERS),
                 index=index,
@@ -409,6 +413,23 @@ def _committed_log(state: State) -> Log:
 def _stores(state: State, entry: Entry) -> Proof:
     text = stored("{node} stores entry {index} from term {term}.", node=state.node, index=entry.index, term=entry.term)
     return Proof(state.since(entry), "log", text)
+
+
+def _lacking(state: State, entry: Entry) -> Proof:
+    node, index, last = state.node, entry.index, state.log.last_index
+    if index <= last:
+        term = state.log.term_at(index)
+        text = stored("{node} has a different entry {index}, from term {term}.", node=node, index=index, term=term)
+    elif last:
+        text = stored(
+            "The log of {node} ends at index {last}, so {node} doesn't have entry {index}.",
+            node=node,
+            last=last,
+            index=index,
+        )
+    else:
+        text = stored("The log of {node} is empty.", node=node)
+    return Proof(state, "last", text)
 
 
 def _stores_after(state: State, entry: Entry, before: int | None) -> Proof:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from enum import Enum, auto
 from operator import attrgetter
 
@@ -33,6 +33,7 @@ class State(Struct, gc=False):
     `previous` is the node's state before this line. A node's first state follows an empty state on line 0. `added` has
     the new entries, and `deleted` is the first entry that is gone. If `dead` is set, the test has killed the process.
     If `steps_down` is set, the line still says "leader", but the node counts as a follower.
+    The check sets `is_forgiven` if a restart loses a change, and this is allowed only because the crash came so soon.
     """
 
     node: str
@@ -51,6 +52,7 @@ class State(Struct, gc=False):
     added: tuple[Entry, ...] = ()
     deleted: Entry | None = None
     steps_down: bool = False
+    is_forgiven: bool = False
 
     @property
     def has_new_vote(self) -> bool:
@@ -91,6 +93,13 @@ class Proof(Struct, frozen=True):
     text: str
 
 
+def in_order(proofs: Iterable[Proof]) -> list[Proof]:
+    """Sort proofs by their lines. The proofs of several files are sorted by their times."""
+    found = list(proofs)
+    is_one_file = len({it.state.file for it in found if it.state.line}) == 1
+    return sorted(found, key=attrgetter("state.line" if is_one_file else "state.at_us"))
+
+
 class Violation(Struct, frozen=True):
     """A broken rule with its evidence. `index` is the log index that the violation is about, or 0."""
 
@@ -113,6 +122,7 @@ class Findings:
 
     def __init__(self, claims: set[Claim], states: Sequence[State]) -> None:
         self.claims = claims
+        self.latest: dict[str, State] = {}  # the last state of each node that the rules have seen
         self._by_node: dict[str, list[State]] = {it.node: [] for it in states}
         for state in states:
             if not state.dead:
@@ -127,12 +137,12 @@ class Findings:
         violation = Violation(invariant, text, tuple(it for it in proofs if it.state.line), index)
         self._found.setdefault((invariant, (*needs, Claim.ENTRIES) if index else needs), violation)
 
-    def has(self, invariant: str) -> bool:
-        """Return whether `invariant` has a violation that needs only Claim.ENTRIES.
+    def has(self, invariant: str, needs: tuple[Claim, ...] = (Claim.ENTRIES,)) -> bool:
+        """Return whether `invariant` has a violation that needs exactly these claims.
 
         If so, the caller can skip its check.
         """
-        return (invariant, (Claim.ENTRIES,)) in self._found
+        return (invariant, needs) in self._found
 
     def nodes_until(self, now: State, states: dict[str, State]) -> set[str]:
         """Return the nodes that may have reached their state in `states` before the state `now`.
