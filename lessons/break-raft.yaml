@@ -334,6 +334,7 @@ experiments:
     predict: "A client will send `z=3` to n2. Then n2 tells n3: “Store `z=3` as entry 2, after entry 1 from term 2.” With all rules on, does n3 accept this message?"
     answer: n2's message says that entry 1 is from term 2. n3's entry 1 is from term 1, so n3 refuses entry 2. Then n2 sends both entries. n3 can delete `x=1`, because it was never committed.
     finds: append-without-comparing
-    symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. In your own experiment, give two nodes different first entries. Then elect one of them.
+    symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it.
+    own_hint: In your own experiment, give two nodes different first entries. Then elect one of them.
     harm: "These logs give different data: only n3 sets `x`, and n3 misses the committed `y=2`."
     hint: Compare entry 1 on n3 and on n2. Should n3 accept entry 2?

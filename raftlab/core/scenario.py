@@ -39,6 +39,7 @@ class StoryLine(Struct, frozen=True):
 
     `mark` lists commands. The entries with these commands get a red frame. A node's name marks its last entry.
     With `timers`, a lecture's picture shows the election timers. Each of its `frames` is a label and some nodes.
+    With `bars` and `at_us`, a bar counts the voters that a leader reaches.
 
     `check` is a query that must be true at this beat. The query checks that the author's words still match the run.
 
@@ -59,6 +60,7 @@ class StoryLine(Struct, frozen=True):
     skip: str = ""
     mark: tuple[str, ...] = ()
     timers: bool = False
+    bars: bool = False
     frames: tuple[tuple[str, tuple[str, ...]], ...] = ()
 
 

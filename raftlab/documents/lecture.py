@@ -27,7 +27,8 @@ from raftlab.documents.yaml_reader import Document, Reader
 from raftlab.language import tr
 
 _OPTIONAL: Final = (
-    "scenario", "trace", "minutes", "rule", "notes", "only", "live", "without", "beats_without", "hide", "cuts",
+    "scenario", "trace", "minutes", "rule", "notes", "long_notes", "only", "live", "without", "beats_without", "hide",
+    "cuts",
 )  # fmt: skip
 
 
@@ -37,6 +38,7 @@ class LectureScene(Struct, frozen=True):
     `without` names a rule that the lecturer can turn off, to show why Raft needs it.
     `beats_without` has the beats of the run without this rule. If it is empty, raftlab chooses the beats.
     `only` is "long" or "extra". It is empty if all versions of the lecture show the scene.
+    The teacher gets `long_notes` before `notes`, but not in the short version.
     """
 
     title: str
@@ -46,6 +48,7 @@ class LectureScene(Struct, frozen=True):
     minutes: float = 0
     rule: str = ""
     notes: str = ""
+    long_notes: str = ""
     without: str = ""
     beats_without: tuple[StoryLine, ...] = ()
     only: str = ""
@@ -81,10 +84,8 @@ def _scene(item: Reader) -> LectureScene:
         item.wrong(tr("a scene needs the key `scenario` or the key `trace`, but not both"))
     if "beats_without" in fields and "without" not in fields:
         item.wrong(tr("`beats_without` needs the key `without`. Add this key, and name the rule to turn off"))
-    words = {
-        key: fields[key].text() for key in ("title", "scenario", "trace", "rule", "notes", "without") if key in fields
-    }
-    words |= {key: tr(text) for key, text in words.items() if key in ("title", "rule", "notes")}
+    words: dict[str, str] = {key: fields[key].text() for key in ("scenario", "trace", "without") if key in fields}
+    words |= {key: tr(fields[key].text()) for key in ("title", "rule", "notes", "long_notes") if key in fields}
     return LectureScene(
         **{"title": "", **words},
         beats=read_story(fields["beats"], is_lecture=True) if "beats" in fields else (),

@@ -26,8 +26,8 @@ _KEYS: Final = ("see", "at", "message", "say", "why", "ask", "options", "right",
 
 
 def read_story(reader: Reader, *, is_lecture: bool = False) -> tuple[StoryLine, ...]:
-    """Return one StoryLine for each item of a `beats` list. Only a lecture has the keys `timers` and `frames`."""
-    keys = (*_KEYS, "timers", "frames") if is_lecture else _KEYS
+    """Return one StoryLine for each item of a `beats` list. Only a lecture has `timers`, `bars` and `frames`."""
+    keys = (*_KEYS, "timers", "bars", "frames") if is_lecture else _KEYS
     return tuple(_line(item, keys) for item in reader.items())
 
 
@@ -49,11 +49,12 @@ def _line(item: Reader, keys: tuple[str, ...]) -> StoryLine:
     if message and len(message) != 2:
         fields["message"].wrong(tr("name the sender and the receiver of the message, such as [n1, n2]"))
     mark = fields["mark"].texts() if "mark" in fields else ()
-    timers = "timers" in fields and fields["timers"].boolean()
+    timers, bars = (key in fields and fields[key].boolean() for key in ("timers", "bars"))
     frames = tuple(map(_frame, fields["frames"].items())) if "frames" in fields else ()
     return StoryLine(
-        **words, at_us=at_us, message=message, options=options, right=right, mark=mark, timers=timers, frames=frames
-    )
+        **words, at_us=at_us, message=message, options=options, right=right, mark=mark, timers=timers, bars=bars,
+        frames=frames,
+    )  # fmt: skip
 
 
 def _frame(item: Reader) -> tuple[str, tuple[str, ...]]:

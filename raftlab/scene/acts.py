@@ -195,7 +195,7 @@ class Director:
         """Show a still picture for an author's beat or question. It can reuse the last picture of another beat."""
         other = beat.facts.get("of")
         if other is None:
-            return self.still(beat)
+            return self.stays(beat) if beat.facts.get("shows_reach") else self.still(beat)
         end = self.act(other).end
         if beat.question is not None:
             # A question must show all nodes and logs clearly, but must not give away the answer.
@@ -291,7 +291,7 @@ class Director:
         return Act(self.show(self.before(beat.position)), end)
 
     def stays(self, beat: Beat) -> Act:
-        """Show the end of the run. If a leader can't reach all voters, a bar shows the voters that it can reach."""
+        """Show a still picture. If a leader can't reach all voters, a bar shows the voters that it can reach."""
         end = self.show(beat.position)
         bars = self._reach_bars(self.state(beat.position), end)
         end = replace(end, bars=tuple(bar for bar in bars if len(bar.counted) < len(bar.voters)))

@@ -227,6 +227,7 @@ class Picture(Struct, frozen=True):
         waiting: These clients wait for an answer or have got it, although the beat isn't about them.
         tickets: In a lecture, the cluster has confirmed these commands to their buyers.
         uncollected: These commands are committed, but nobody tells their buyers.
+        ticket_order: This has the commands of `tickets` and `uncollected`, in the order of the log.
         position: The director has drawn the cluster after the event at this position.
     """
 
@@ -254,6 +255,7 @@ class Picture(Struct, frozen=True):
     waiting: tuple[Client, ...] = ()
     tickets: tuple[str, ...] = ()
     uncollected: tuple[str, ...] = ()
+    ticket_order: tuple[str, ...] = ()
     position: int = 0
 
     def row(self, name: str) -> Row | None:

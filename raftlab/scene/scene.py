@@ -330,8 +330,15 @@ class Show:
         untold = [it for it in sales if it.position in later]
         if self.beats[number].kind == "fault" and all(len(it.counted) == len(it.voters) for it in picture.bars):
             picture = replace(picture, bars=())  # The leader reaches every voter, so there is nothing to count.
-        picture = with_buyers(picture, cluster, [it for it in sales if it not in untold], untold)
-        picture = replace(picture, uncollected=uncollected(self.timeline, picture.position, self._sales))
+        told, others = (
+            [it for it in sales if it not in untold],
+            uncollected(self.timeline, picture.position, self._sales),
+        )
+        indexes = {it.command: it.index for it in told} | others
+        order = tuple(sorted(indexes, key=indexes.__getitem__))
+        picture = replace(with_buyers(picture, cluster, told, untold), uncollected=tuple(others), ticket_order=order)
+        if self.beats[number].facts.get("shows_reach") and picture.waiting:  # A bar makes room only for `client`.
+            picture = replace(picture, client=picture.waiting[0], waiting=picture.waiting[1:])
         if self.beats[number].kind == "client.told":  # The copies on the other nodes are the reason for the answer.
             picture = picture.without_pale_nodes()
         if any(it.kind == "read.ask" for it in self.beats):

@@ -66,8 +66,8 @@ def buyer_without_ticket(timeline: Timeline, entry: Cell) -> str:
     return "" if is_sold or buyer_of(command) == YOU else buyer_of(command)
 
 
-def uncollected(timeline: Timeline, position: int, sales: list[Sale]) -> tuple[str, ...]:
-    """Return the buyers' commands that are committed at `position`, but that none of the `sales` confirms.
+def uncollected(timeline: Timeline, position: int, sales: list[Sale]) -> dict[str, int]:
+    """Return the index of each buyer's command that is committed at `position`, but that no sale confirms.
 
     An answer to the buyer's request counts from the commit on. A read counts only after it has happened.
     """
@@ -78,8 +78,7 @@ def uncollected(timeline: Timeline, position: int, sales: list[Sale]) -> tuple[s
         it for node, (index, at) in highest.items() for it in timeline.state(at).nodes[node].log if it.index <= index
     )
     sold = {it.command for it in sales if it.position <= position or not it.is_read}
-    unsold = dict.fromkeys(it.text for it in entries if it.text not in sold)
-    return tuple(it for it in unsold if buyer_of(it) not in ("", YOU))
+    return {it.text: it.index for it in entries if it.text not in sold and buyer_of(it.text) not in ("", YOU)}
 
 
 def _late_sales(timeline: Timeline) -> list[Sale]:
@@ -98,9 +97,10 @@ def _late_sales(timeline: Timeline) -> list[Sale]:
 
 
 def ticket_labels(picture: Picture) -> dict[str, str]:
-    """Return a label for the command of each sold ticket, also if nobody has told its buyer."""
+    """Return a label for the command of each sold ticket, in the order of the log. Include the untold buyers."""
     labels = {it: tr("{ticket} (not told)", ticket=_label(it)) for it in picture.uncollected}
-    return labels | {it: _label(it) for it in picture.tickets}
+    labels |= {it: _label(it) for it in picture.tickets}
+    return {it: labels[it] for it in (*picture.ticket_order, *labels) if it in labels}
 
 
 def draw_tickets(picture: Picture, theme: Theme) -> list[Shape]:
@@ -108,7 +108,7 @@ def draw_tickets(picture: Picture, theme: Theme) -> list[Shape]:
     labels = ticket_labels(picture)
     if not labels:
         return []
-    title, tickets = tr("Sold tickets:"), sorted(labels, key=lambda it: it not in picture.tickets)
+    title, tickets = tr("Sold tickets:"), list(labels)
     widths = {it: width_of(labels[it], _SIZE, bold=True) + 36 for it in tickets}
     while tickets and _LEFT + width_of(title, _SIZE) + sum(widths[it] + 12 for it in tickets) > WIDE.right:
         del tickets[0]

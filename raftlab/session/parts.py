@@ -122,8 +122,11 @@ def lecture_parts(path: Path, *, short: bool = False) -> list[Part]:
         ScenarioError: the lecture's file has mistakes.
     """
     lecture = read_lecture(read_text_file(path, ScenarioError), path.name)
-    parts = [_scene(scene, path.parent) for scene in lecture.scenes if not (short and scene.only)]
-    return [replace(it, lecture=(lecture.title, lecture.about)) for it in parts]
+    if short:
+        scenes = [it for it in lecture.scenes if not it.only]
+    else:
+        scenes = [replace(it, notes=f"{it.long_notes.strip()}\n{it.notes}".lstrip()) for it in lecture.scenes]
+    return [replace(_scene(it, path.parent), lecture=(lecture.title, lecture.about)) for it in scenes]
 
 
 def _scene(scene: LectureScene, folder: Path) -> Part:

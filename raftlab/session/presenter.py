@@ -264,11 +264,7 @@ class Presenter:
         elif self._with_rule:
             self._switch_rule_on()
         elif self.at + 1 < len(self.parts) and (self.part.is_extra or not self.parts[self.at + 1].is_extra):
-            self.go(self.at + 1)
-            if self.part.lecture:
-                self.slide = "scene"
-            else:
-                self.player.start()
+            self._begin_scene(self.at + 1)
         else:
             self.show_rules()
 
@@ -287,6 +283,14 @@ class Presenter:
     def _previous_scene(self) -> None:
         self.at -= 1  # The teacher's actions in that scene stay.
         self.player.go(len(self.player.show.beats) - 1)
+
+    def _begin_scene(self, number: int) -> None:
+        """Show a scene's title slide. If the scene has none, play its first beat."""
+        self.go(number)
+        if self.part.lecture:
+            self.slide = "scene"
+        else:
+            self.player.start()
 
     def go(self, number: int) -> None:
         """Show a scene from its beginning."""
@@ -351,8 +355,7 @@ class Presenter:
                 self._message = ""
             if found[number] not in self.parts:
                 self.parts.insert(self.at + 1, found[number])
-            self.go(self.parts.index(found[number]))
-            self.player.start()
+            self._begin_scene(self.parts.index(found[number]))
 
     # -- acting ---------------------------------------------------------------------------------------------------
 

@@ -37,6 +37,7 @@ A query can use only a small part of Python's syntax. So a query in a lesson or 
 from __future__ import annotations
 
 import ast
+import re
 from inspect import signature
 from typing import TYPE_CHECKING
 
@@ -78,8 +79,12 @@ _SIGNS: dict[type, str] = {
 }  # fmt: skip
 _MOST_WORK = 300_000
 """raftlab refuses a query that needs more estimated steps than this. Three nested loops over the nodes are allowed."""
-_MOST_BITS = 10_000
-"""A number in a query can have this many bits. Python refuses to print a number with more than 4,300 digits."""
+_MOST_CHARACTERS = 1_000
+"""This limit also keeps each number small enough to print. Python refuses to print more than 4,300 digits."""
+_MOST_PARTS = 300
+"""A query can have this many words and signs. In a browser, parsing 1,000 minus signs already ends Python."""
+_MOST_LEVELS = 40
+"""The checks of a query are recursive. In a browser, a few hundred levels of its syntax tree can end Python."""
 FAILURES = (ArithmeticError, ValueError, LookupError, RecursionError, MemoryError)
 """A query with valid syntax can still raise these errors, as `300 in b"a"` does."""
 
@@ -105,6 +110,10 @@ class Query:
         self._nodes = nodes
         self.text = text.strip()
         self._describe = describe
+        if len(self.text) > _MOST_CHARACTERS:
+            raise QueryError(tr("this search is too long. Use at most {most} characters", most=_MOST_CHARACTERS))
+        if len(re.findall(r"\w+|\S", self.text)) > _MOST_PARTS:
+            raise QueryError(tr("this search has too many parts: make it shorter"))
         try:
             tree = ast.parse(self.text, mode="eval")
             _check(tree, self.text)
@@ -261,9 +270,11 @@ class _Either(ast.NodeTransformer):
 
 def _check(tree: ast.AST, text: str) -> None:
     """Raise QueryError if the query uses forbidden syntax or can take too long."""
-    numbers = (it.value for it in ast.walk(tree) if isinstance(it, ast.Constant) and isinstance(it.value, int))
-    if any(it.bit_length() > _MOST_BITS for it in numbers):
-        raise QueryError(tr("this search contains a number that is too large. Use a smaller number"))
+    level = [tree]
+    for _ in range(_MOST_LEVELS):
+        level = [child for it in level for child in ast.iter_child_nodes(it)]
+    if level:
+        raise QueryError(tr("this search has too many parts: make it shorter"))
     for found in ast.walk(tree):
         if not isinstance(found, _ALLOWED):
             raise QueryError(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gzip
+import re
 from functools import cache
 from itertools import pairwise
 
@@ -17,7 +18,7 @@ from raftlab.scene.drawing import Drawing
 from raftlab.scene.lecture_details import with_answer, with_buyers_of
 from raftlab.scene.scene import Show
 from raftlab.scene.shapes import Box, Shape, Text
-from raftlab.scene.tickets import draw_tickets
+from raftlab.scene.tickets import draw_tickets, ticket_labels
 from raftlab.session.parts import lecture_parts
 from tests.scene.test_drawing import box
 
@@ -109,7 +110,7 @@ def test_each_of_the_two_owners_gets_the_seat_from_a_majority_that_the_hall_can_
 
 
 @pytest.mark.parametrize(
-    ("number", "names"), [(1, ["Ann", "Bob"]), (3, ["Ann"] * 5), (6, ["Bob", "Bob", "Eva", "Eva"])]
+    ("number", "names"), [(1, ["Ann", "Bob"]), (3, ["Ann"] * 5), (6, ["Bob", "Bob", "Bob", "Eva", "Eva"])]
 )
 def test_the_hall_sees_the_buyers(number: int, names: list[str]) -> None:
     clients = [scene(number).act(step).end.client for step in range(len(scene(number).beats))]
@@ -777,3 +778,25 @@ def test_tickets_without_an_answer_show_that_one_seat_is_sold_twice() -> None:
 def test_two_bars_in_neighbouring_rows_share_one_title() -> None:
     shapes = frame_at_end(scene(10), step_with("both start an election", scene(10)))
     assert [key for key in shapes if key.endswith(" title")] == ["bar n2 0 title"]
+
+
+def test_the_tickets_have_the_order_of_the_log() -> None:
+    ends = [scene(9).act(step).end for step in (2, 3)]
+    assert [list(ticket_labels(it)) for it in ends] == [["x=Ann", "y=Eva"]] * 2
+    assert [[it.key for it in draw_tickets(end, DARK) if isinstance(it, Box)] for end in ends] == [
+        ["ticket x=Ann", "ticket y=Eva"]
+    ] * 2
+
+
+def test_each_of_two_leaders_has_a_bar_with_the_nodes_that_it_reaches() -> None:
+    end = scene(6).act(step_with("n1 and n4 lead at the same time", scene(6))).end
+    assert [(it.node, it.label) for it in end.bars] == [("n1", "reaches 2 of 5"), ("n4", "reaches 3 of 5")]
+
+
+def test_the_large_sentence_says_why_n5_can_win_in_figure_8() -> None:
+    assert "last entry has a higher term" in scene(8).beats[steps(scene(8), "elect.win")[-1]].sentence
+
+
+def test_the_notes_of_the_short_version_name_only_its_own_scenes() -> None:
+    parts = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"), short=True)
+    assert all(int(number) <= len(parts) for it in parts for number in re.findall(r"scene (\d+)", it.notes))

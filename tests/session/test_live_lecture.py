@@ -981,3 +981,16 @@ def test_an_entry_that_is_committed_together_with_the_previous_entry_does_not_wa
 
     assert show.lead_in(number) == ""
     assert show.act(number).start == show.act(number).end
+
+
+def test_a_scene_from_the_list_begins_with_its_title_slide() -> None:
+    it = Presenter(list(parts().values()))
+    press(it, "s", "3")
+    assert it.view().slide == ("Ann buys a seat", "Scene 3 of 10")
+
+    press(it, "pagedown")
+    assert scene_of(it).beat == 0
+
+
+def test_all_candidates_that_will_lose_are_named() -> None:
+    assert "n3 and n5 won't win term 5." in scene_of(acted(6, 5, "4c...x")).reason

@@ -796,7 +796,7 @@ def test_the_lecture_ends_before_its_extra_scenes_which_the_list_offers() -> Non
     press(it, "s")
     assert it.view().titles[-2:] == ("Extra: New machines", "Extra: Both groups must agree")
 
-    press(it, "1", "1")
+    press(it, "1", "1", "pagedown")
     it.player.go(99)
     press(it, "pagedown")
     assert it.view().slide == ("Both groups must agree", "Extra scene")

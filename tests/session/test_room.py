@@ -178,12 +178,13 @@ def test_a_hint_skips_what_the_player_has_found(key: str, hint: str) -> None:
     ("secret", "key", "values"),
     [
         ("read-at-once", "4", "`x=1` is old. Before this read, n2 told a client that `x=2` was done"),
-        ("append-without-comparing", "6", "`x=1` on n3 and `y=2` on n1"),
+        ("append-without-comparing", "6", "`x=1` on n3 and `y=2` on n2"),
     ],
 )
 def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, key: str, values: str) -> None:
     room = after_experiment(secret, key)
-    assert values in room.game.run.player.show.beats[-1].reason
+    last = room.game.run.player.show.beats[-1]
+    assert values in f"{last.sentence} {last.reason}"
     assert content().symptoms[room.game.run.broken] in room.panel().news
 
 
@@ -1656,3 +1657,25 @@ def test_on_the_site_the_focus_goes_to_the_first_untried_experiment() -> None:
 
     (focused,) = (it for it in reader.view.walk() if "data-focus" in it.attributes)
     assert "Two candidates" in focused.text
+
+
+def test_a_hint_stays_in_the_list_of_rules_and_after_it() -> None:
+    room = after_experiment("vote-twice", "2")
+    press(room, "h")
+    hint = room.panel().hint
+
+    press(room, "n")
+    assert room.panel().news == hint
+    press(room, "escape")
+    assert room.panel().hint == hint
+
+
+def test_the_first_hint_needs_no_own_experiment() -> None:
+    room = game_with("append-without-comparing")
+    press(room, "h")
+    assert "own experiment" not in room.panel().news
+
+
+def test_experiment_6_ends_with_the_entries_of_n3_and_its_leader() -> None:
+    last = after_experiment("append-without-comparing", "6").game.run.player.show.beats[-1]
+    assert "`x=1` on n3 and `y=2` on n2" in last.sentence

@@ -98,3 +98,19 @@ def test_a_single_value_instead_of_a_list_is_refused(text: str) -> None:
 def test_a_wrong_number_of_arguments_is_refused(text: str) -> None:
     with pytest.raises(QueryError, match="wrong number of arguments"):
         Query(text)
+
+
+@pytest.mark.parametrize(("count", "error"), [(100_000, "at most 1000 characters"), (400, "too many parts")])
+def test_a_long_query_is_refused_before_python_parses_it(
+    count: int, error: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """In a browser, the parser's deep recursion would end Python."""
+    with monkeypatch.context() as patch:
+        patch.delattr("ast.parse")
+        with pytest.raises(QueryError, match=error):
+            Query("1+" * count + "1")
+
+
+def test_a_short_query_with_many_levels_is_refused() -> None:
+    with pytest.raises(QueryError, match="too many parts"):
+        Query("-" * 100 + "1")

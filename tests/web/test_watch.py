@@ -273,6 +273,7 @@ def test_a_scene_from_a_link_or_the_list_shows_what_its_sentence_says():
     reader = Reader("#/present/lecture")
     for label in ("Scenes", "Two leaders"):
         reader.use(label)
+    reader.send({"key": "pagedown"})
     assert reader.now["moving"]
 
 

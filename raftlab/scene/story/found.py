@@ -213,7 +213,7 @@ def _log_differences(timeline: Timeline, position: int, name: str) -> Iterator[t
     log = nodes[name].log
     last = log.last_index
     for own in log.between(log.snapshot_index + 1, last):
-        for other in nodes.values():
+        for other in sorted(nodes.values(), key=lambda it: it.role is not LEADER):  # A leader has sent the entries.
             theirs = other.log.entry(own.index)
             shares_last = other.log.entry(last) == log.entry(last)
             if not theirs or own == theirs or not (shares_last or own.term == theirs.term):

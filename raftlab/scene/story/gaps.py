@@ -93,20 +93,29 @@ def _term_at(timeline: Timeline, position: int) -> int:
 
 
 def _lost_requests(timeline: Timeline, action: int, winners: set[tuple[str | None, int]]) -> str:
-    """If a candidate won't win, and a partition has stopped some of its requests, say so. Otherwise return ""."""
+    """If a partition has stopped requests of a candidate that won't win, name all candidates that won't win."""
     cluster = timeline.state(action)
-    for name, node in cluster.nodes.items():
-        if node.role is CANDIDATE and runs(cluster, name) and (name, node.current_term) not in winners:
-            fates = {
-                it.to: it.fate
-                for it in timeline.events(0)
-                if isinstance(it, e.MessageSent) and isinstance(it.message, RequestVote)
-                if (it.node, it.message.term) == (name, node.current_term)
-            }
-            if cut := [to for to, fate in fates.items() if fate == "cut"]:
-                text = tr("{node}'s vote requests never reached {nodes}. {node} won't win term {term}.")
-                return text.format(node=name, nodes=list_or_count(cut, 4), term=node.current_term)
-    return ""
+    terms = {name: it.current_term for name, it in cluster.nodes.items() if it.role is CANDIDATE}
+    losers = {name: term for name, term in terms.items() if runs(cluster, name) and (name, term) not in winners}
+    if not losers:
+        return ""
+    fates = {
+        (it.node, it.to): it.fate
+        for it in timeline.events(0)
+        if isinstance(it, e.MessageSent) and isinstance(it.message, RequestVote)
+        if losers.get(str(it.node)) == it.message.term
+    }
+    cut = [to for (_, to), fate in fates.items() if fate == "cut"]
+    if not cut:
+        return ""
+    cause = tr("Some vote requests never arrived.")
+    if len(losers) == 1:
+        cause = tr("{node}'s vote requests never reached {nodes}.", node=min(losers), nodes=list_or_count(cut, 4))
+    results = (
+        tr("{nodes} won't win term {term}.", nodes=listed([it for it in losers if losers[it] == term]), term=term)
+        for term in sorted(set(losers.values()))
+    )
+    return sentences(cause, *results)
 
 
 def _why_this_term(timeline: Timeline, beat: Beat, won: int) -> str:

@@ -77,7 +77,7 @@ def follow(found: Sequence[Beat], lines: Sequence[StoryLine], timeline: Timeline
             beat = Beat("message", place, timeline.time_of(place), {})
         elif line.at_us is not None:
             place = timeline.index_at(after)
-            beat = Beat("own", place, timeline.time_of(place), {})
+            beat = Beat("own", place, timeline.time_of(place), {"shows_reach": line.bars})
         else:
             place = max(0, position)
             beat = Beat("own", place, timeline.time_of(place), {"of": last})

@@ -68,6 +68,7 @@ class Experiment(Struct, frozen=True, eq=False):
     `finds` names a variant. If that variant is the secret mistake, the `moves` break a guarantee. If nothing breaks,
     the player sees `answer`. `purposes` says what a move is for, and `about` explains the whole experiment.
     In the first hint, `symptom` can replace the general symptom of the guarantee. `harm` can replace its harm.
+    During the player's own experiment, the first hint ends with `own_hint`.
     Before the last move, the player answers the question in `predict`. `is_yes` is the right answer.
     If a node restarts in the experiment, `compare_with` can number the same experiment without the restart.
     If the broken guarantee hasn't harmed the data yet, the moves in `damage` show this harm.
@@ -81,6 +82,7 @@ class Experiment(Struct, frozen=True, eq=False):
     preparation: tuple[Stage, ...] = ()
     finds: str = ""
     hint: str = ""
+    own_hint: str = ""
     answer: str = ""
     about: str = ""
     symptom: str = ""

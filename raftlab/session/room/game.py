@@ -113,7 +113,7 @@ class Game:
             self._results = {it: _whole_run(secret, it).broken for it in done}
 
     def _show(self, panel: Callable[[], Panel]) -> None:
-        self.panel, self._news = panel, ""
+        self.panel, self._news = panel, self._open_hint
 
     # -- what the player does -----------------------------------------------------------------------------------------
 
@@ -133,7 +133,8 @@ class Game:
         cluster = timeline.state(len(timeline) - 1)
         if isinstance(command, Heal) and not any(cluster.is_cut(one, other) for one in NODES for other in NODES):
             raise CommandError(tr("No link is cut, so there is nothing to repair."))
-        self.run, self._news = SecretRun(self._secret, [*self.run.commands, command], self._experiment), ""
+        self.run = SecretRun(self._secret, [*self.run.commands, command], self._experiment)
+        self._news = self._open_hint = ""
         if self.run.broken:
             self._bad_run = self.run
         left = self._moves_left()
@@ -149,11 +150,13 @@ class Game:
         preparation = _commands(experiment)[: len(experiment.prepared_moves)]
         self._experiment, self.run = experiment, SecretRun(self._secret, preparation, experiment)
         self._verdict = ""  # This text says whether the player's prediction was right.
+        self._open_hint = ""  # A hint stays on all panels until the player goes on with an experiment.
         self._show(self._running)
 
     def _predict(self, *, is_yes: bool) -> None:
         is_right = is_yes == self._experiment.is_yes
-        self._verdict, self._news = tr("**You are right.**") if is_right else tr("**Not quite.**"), ""
+        self._verdict = tr("**You are right.**") if is_right else tr("**Not quite.**")
+        self._news = self._open_hint = ""
 
     def _undo(self) -> None:
         self.run = SecretRun(self._secret, self.run.commands[:-1], self._experiment)
@@ -163,6 +166,8 @@ class Game:
         number, experiment = _experiment_for(self._secret)
         guarantee = content().rules[self._secret].protects
         symptom = experiment.symptom or content().symptoms[guarantee]
+        if self._experiment is _OWN and self.panel == self._running:
+            symptom = sentences(symptom, experiment.own_hint)
         hints = (
             tr("**Hint:** Look for the following problem. {symptom}", symptom=symptom),
             tr("**Hint:** Experiment {number} shows the mistake more clearly. Try it, too.", number=number)
@@ -177,6 +182,7 @@ class Game:
             self._news = sentences(self._last_hint(), tr("This is the last hint."))
         else:  # The second hint only says where to look, so the first hint stays.
             self._news = paragraphs(*hints[first_useful:2]) if position == 1 else hints[position]
+        self._open_hint = self._news
 
     def _last_hint(self) -> str:
         """Offer the secret rule and one other rule that the player hasn't excluded yet."""

@@ -37,6 +37,7 @@ _TIMERS: Final = Parameters(
 )
 _PIPELINING: Final = replace(_TIMERS, max_inflight=MOST_COMMANDS)
 _CLUSTER: Final = Scenario("game", nodes=NODES, link=LinkModel(10_000, 0))
+_LOGS_MUST_MATCH: Final = tr("If two logs share an entry, they must also have the same entries before it.")
 _NO_PREPARATION: Final = Stage(
     tr("No node is the leader yet."),
     tr("A term is the number of an election. All nodes start in term 0."),
@@ -91,6 +92,8 @@ class SecretRun:
                 self.broken, self.uncopied = it.invariant, _uncopied(command, timeline.events(start, stop))
                 beats.append(broken_beat(timeline, at, it))
                 beats[-1].sentence = symptom_of(it.invariant)
+                if it.invariant == "Log Matching":  # not for people
+                    beats[-1].sentence, beats[-1].reason = beats[-1].reason, _LOGS_MUST_MATCH
                 if it.invariant in ("Log Matching", "State Machine Safety"):  # not for people
                     beats[-1].marked = _commands_at(timeline.state(at), beats[-1].facts["lit"])
                 if it.invariant == "Election Safety":  # not for people

@@ -325,9 +325,11 @@ addEventListener("keydown", (event) => {
   const isShortcut = key === "escape" || (target.inputMode === "numeric" && /^[a-z]$/.test(key));
   if (target.matches("input, textarea, select") && !isShortcut) {
     if (key === "enter") act(target, "on-enter", target.value);
-    // The next digit after a full field belongs to the next field.
-    const digits = [...all("input[maxlength='1']")].slice(0, -1); // After the last field, a digit must not replace the first one.
-    if (digits.includes(target) && target.selectionStart === 1 && /^\d$/.test(key)) focusNext(all("input[maxlength='1']")), document.activeElement.select();
+    // A digit after a full field belongs to the next field. Backspace in an empty field deletes the digit before it.
+    const digits = [...all("input[maxlength='1']")];
+    const step = /^\d$/.test(key) && target.selectionStart === 1 ? 1 : key === "backspace" && !target.value ? -1 : 0;
+    const neighbour = step && digits.includes(target) && digits[digits.indexOf(target) + step];
+    if (neighbour) neighbour.focus(), neighbour.select();
     return;
   }
   if (target.matches("button, a, summary") && (key === "enter" || key === "space")) return;
