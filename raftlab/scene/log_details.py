@@ -1,21 +1,27 @@
-"""Add the details that some lessons need: the check in an AppendEntries, commit indices, and broken links."""
+"""Add the details that some lessons need: the check in an AppendEntries, commit indices, broken links, and labels."""
 
 from __future__ import annotations
 
+import re
 from itertools import combinations
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
 from raftlab.core import messages as m
 from raftlab.core.events import MessageReceived
+from raftlab.core.widths import cut
 from raftlab.scene.acts import ROUND_TRIP_MS, Act, Flight
 from raftlab.scene.picture import NO, Check
 
 if TYPE_CHECKING:
-    from raftlab.scene.picture import Picture
+    from collections.abc import Callable
+
+    from raftlab.scene.picture import Cell, Picture
     from raftlab.scene.story import Beat
     from raftlab.trace import Timeline
+
+_LONGEST_LABEL: Final = 11
 
 
 def check_in(message: m.Message | None, node: str) -> Check | None:
@@ -77,5 +83,41 @@ def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
         is_cut, side = timeline.state(picture.position).is_cut, picture.sides()
         links = ((one, other) for one, other in combinations(names, 2) if side[one] == side[other])
         return replace(picture, broken=tuple(it for it in links if is_cut(*it) or is_cut(*reversed(it))))
+
+    return replace(act, start=marked(act.start), end=marked(act.end))
+
+
+def with_request_numbers(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Return the animation in which each entry of a session begins with its request number, such as "#1"."""
+    nodes = (node for it in (act.start, act.end) for node in timeline.state(it.position).nodes.values())
+    numbers = {(it.index, it.term): f"#{it.sequence} " for node in nodes for it in node.log if it.client}
+
+    def labelled(cell: Cell) -> Cell:
+        text = numbers.get((cell.index, cell.term), "") + cell.command
+        return replace(cell, text=cut(text, _LONGEST_LABEL), command=text)
+
+    return _with_labels(act, labelled)
+
+
+def with_short_commands(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Return the animation in which a small box shows a command's effect: "if x==1 then x=2" becomes "x=2?"."""
+
+    def labelled(cell: Cell) -> Cell:
+        text = re.sub(r"^lease |(?<=^lease grant \w\w) .*| @\w+$", "", cell.command)  # not for people
+        if found := re.fullmatch(r"if .*? then (.*; )?(.*)", text):  # not for people
+            text = f"{'…' * bool(found[1])}{found[2]}?"
+        return replace(cell, text=cut(text, _LONGEST_LABEL))
+
+    return _with_labels(act, labelled)
+
+
+def _with_labels(act: Act, labelled: Callable[[Cell], Cell]) -> Act:
+    """Return the animation with new labels for the entries of clients, and with wide boxes."""
+
+    def marked(picture: Picture) -> Picture:
+        rows = tuple(
+            replace(row, log=tuple(labelled(it) if it.command else it for it in row.log)) for row in picture.rows
+        )
+        return replace(picture, rows=rows, longest=_LONGEST_LABEL)
 
     return replace(act, start=marked(act.start), end=marked(act.end))

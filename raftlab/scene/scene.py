@@ -426,6 +426,7 @@ class Show:
 
     def reading_ms(self, number: int, *, by_key: bool = False) -> int:
         """Return how long people can read the sentence before the first message leaves."""
+        by_key = by_key or bool(self.beats[number].facts.get("is_immediate"))
         words = words_to_read(self.lead_in(number) or self.beats[number].sentence)
         return max(self.stepping_ms(number), AFTER_A_KEY_MS if by_key else max(LEAST_READING_MS, WORD_MS * words))
 

@@ -18,7 +18,14 @@ from raftlab.core.scenario import StoryLine
 from raftlab.documents.commands import word_of
 from raftlab.language import sentences, tr
 from raftlab.scene.acts import look_of
-from raftlab.scene.log_details import check_in, with_broken_links, with_check, with_commit_indices
+from raftlab.scene.log_details import (
+    check_in,
+    with_broken_links,
+    with_check,
+    with_commit_indices,
+    with_request_numbers,
+    with_short_commands,
+)
 from raftlab.scene.reach import runs
 from raftlab.scene.scene import Flying, Show
 from raftlab.scene.sheet import Box
@@ -134,8 +141,8 @@ class LessonShow:
                 # One step of a node can make two beats, such as a confirmation and the commit.
                 # The tables must not show the second beat early.
                 position = min(position, max(beats[seen].position, beats[seen + 1].position - 1))
-            if seen < player.beat and (beat := beats[player.beat]).is_about("entry.send", "entry.wait"):
-                # The leader has the entry from the start of this beat, so the tables must show the request.
+            if seen < player.beat and (beat := beats[player.beat]).is_about("entry.send", "entry.wait", "conf.new"):
+                # The leader has the entry from the start of this beat, so the tables must show the request or list.
                 position = max(position, beat.facts.get("start", beat.position))
             if seen < player.beat and beat.is_about("elect.start", "elect.again", "elect.two"):
                 # The sentence says that a timer has run out, so the tables must show this moment.
@@ -224,6 +231,10 @@ class LessonShow:
             show.hide_terms(explains_ring=not self._has_explained_ring)
         if any(it.kind == "hears" for it in self.play.step.tables):
             show.add_detail(with_broken_links)
+        if any(it.kind == "sessions" for it in self.play.step.tables):
+            show.add_detail(with_request_numbers)
+        if any(it.kind in ("keys", "revisions") for step in self.play.lesson.steps for it in step.tables):
+            show.add_detail(with_short_commands)
         if any(it.kind == "commits" for it in self.play.step.tables):
             show.add_detail(with_commit_indices)
         elif self.play.lesson.shows_checks:  # A check would distract from the commit indices.
@@ -407,6 +418,9 @@ class LessonShow:
                 continue
             for beat in show.beats:
                 beat.facts["is_compared"] = len(lanes) > 1 and beat.kind == "own"
+                if beat.kind == "fault" and self.play.step.tables:
+                    # The tables would contradict the caption while people read it.
+                    beat.facts["is_immediate"] = beat.facts["reason_waits"] = True
             if self.play.lesson.has_simple_commits:
                 show.simplify_commits()
             self._add_detail(show)

@@ -82,7 +82,7 @@ class KeyLine(Cells):
 
     def __init__(self, *, id: str | None = None, is_tight: bool = False) -> None:
         super().__init__(id=id)
-        self._gap, self._margin = (2, 0) if is_tight else (3, 1)
+        self.is_tight = is_tight
         self._busy = ""
         self._left: list[tuple[str, int, int]] = []
 
@@ -110,6 +110,7 @@ class KeyLine(Cells):
         theme = self.word_colours
         canvas = self.blank(theme.panel)
         width = canvas.width
+        gap, margin = (2, 0) if self.is_tight else (3, 1)
         self._left = []
         says = getattr(self.screen, "key_words", lambda action: "")  # The label of a key can change.
         hints = [
@@ -119,15 +120,15 @@ class KeyLine(Cells):
         ]
         last = [hint for hint in hints if hint[0] in _ALWAYS]
         rest = [hint for hint in hints if hint[0] not in _ALWAYS]
-        reserve = sum(cell_len(key) + cell_len(word) + 1 + self._gap for key, word, _ in last)
+        reserve = sum(cell_len(key) + cell_len(word) + 1 + gap for key, word, _ in last)
         # If there is little room, the status message hides some keys. `?` still lists them all.
         busy = fit(self._busy, width - reserve - 2)
         room = width - (cell_len(busy) + 2 if busy else 0)
-        fitting = _fitting(rest, room - reserve - self._margin, self._gap)
+        fitting = _fitting(rest, room - reserve - margin, gap)
         for hint in rest[len(fitting) :]:
             if hint[2] == "do('hint')":
                 last[0] = hint  # In a hard task, a learner needs `h` more than `q`.
-        more = _fitting(rest, room - cell_len(f"{last[-1][0]} {last[-1][1]}"), self._gap) if last else []
+        more = _fitting(rest, room - cell_len(f"{last[-1][0]} {last[-1][1]}"), gap) if last else []
         if "do('reset')" in [hint[2] for hint in more[len(fitting) :]]:
             fitting, last = more, last[-1:]  # The text of a task often says "press `t`".
         x = 1
@@ -136,7 +137,7 @@ class KeyLine(Cells):
             canvas.text(x + cell_len(key) + 1, 0, word, theme.muted)
             end = x + cell_len(key) + 1 + cell_len(word)
             self._left.append((action, x, end))
-            x = end + self._gap
+            x = end + gap
         if busy:
             canvas.text(width - cell_len(busy) - 1, 0, busy, theme.muted)
         return canvas

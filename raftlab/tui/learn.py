@@ -160,6 +160,7 @@ class LearnScreen(Acting):
             tr("progress not saved") if self._cannot_save else "",
             self.play.label,
         )
+        self._keys.is_tight = self._is_crowded
         self._keys.redraw()
         self._clock.follow()
 

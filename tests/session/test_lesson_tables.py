@@ -6,6 +6,8 @@ import pytest
 
 from raftlab.core.commands import Partition
 from raftlab.core.errors import LessonError
+from raftlab.scene.cells import CellDrawing
+from raftlab.scene.colours import DARK
 from raftlab.scene.sheet import Box
 from raftlab.scene.tables import Table
 from raftlab.session.lesson_play import LessonPlay
@@ -127,3 +129,32 @@ async def test_the_table_behind_a_window_shows_the_state_that_the_command_will_a
         screen.hold()
 
         assert "reaches 1 of 3 voters" in words_in(app, "#tables")
+
+
+def test_the_table_shows_a_cut_as_soon_as_the_caption_counts_the_voters() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("single-server-changes"), Progress(), "two-majorities"))
+    show.do(Partition((("n2", "n3"), ("n1", "n4", "n5"))))
+    assert not show.players[0].scene().reason
+
+    show.tick(700)
+
+    assert "1 of 3 voters" in show.players[0].scene().reason
+    assert "reaches 1 of 3 voters" in words(show)
+
+
+@pytest.mark.parametrize(
+    ("tables", "command", "label"),
+    [
+        ("sessions: [you]", "{text: add x 1, retry: 1s}", "#1 add x 1"),
+        ("keys: [x]", "if file missing then file=alice", "file=alice?"),
+        ("keys: [x]", "lease grant L1 3s", "grant L1"),
+    ],
+)
+def test_a_box_shows_what_the_table_is_about(tables: str, command: str, label: str) -> None:
+    show = LessonShow(play(tables, f"{{propose: {command}}}"))
+    show.watch()
+    show.finish()
+
+    lines = CellDrawing(78, 13, DARK).draw(show.players[0].scene()).lines()
+
+    assert sum(label in line for line in lines) >= 2  # The last row has room for two lines.

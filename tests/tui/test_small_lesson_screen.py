@@ -77,3 +77,16 @@ async def test_the_help_lists_no_tab_if_nothing_is_hidden() -> None:
         await pilot.press("question_mark")
 
         assert "other cluster" not in words_in(app, "#box-lines")
+
+
+async def test_the_key_that_repairs_the_network_stays_after_a_cut() -> None:
+    async with showing(lambda: screen_at("vote-rule", 3), SMALL) as (app, pilot):
+        await pilot.press("slash", "1", "enter", "n")
+
+        assert "x repair" in words_in(app, "#keys")
+
+
+@pytest.mark.parametrize(("lesson", "step"), [("partition-recovery", 9), ("commit", 6)])
+async def test_a_question_about_the_logs_leaves_room_for_them(lesson: str, step: int) -> None:
+    async with showing(lambda: screen_at(lesson, step), SMALL) as (app, _):
+        assert "to see the picture" not in words_in(app, "#text")

@@ -178,6 +178,8 @@ class Painting:
         while cells(text) > width - start and text in SHORTER and not cell.command:
             text = SHORTER[text]
         lines = _wrapped(text, width - start, self._lines_at(y))
+        if lines[-1].endswith("…") and not cell.text.endswith("…"):  # A short label is better than half a command.
+            lines = _wrapped(cell.text, width - start, self._lines_at(y))
         rim = palette.lines[term]
         if filled:
             canvas.block(x, y, width, palette.fills[term], high=high, lines=len(lines))

@@ -72,12 +72,16 @@ def places(picture: Picture, width: int, height: int, *, flat: bool = False) -> 
     bar = BAR
     if not many and not picture.only_ends and room - LEAST_FAN < wanted * least:
         # If all entries fit with tight boxes and a shorter bar, we show them all.
-        tight = _tight_column(picture)
-        lacking = max(0, wanted * tight + LEAST_FAN - room)
+        # If not, a shorter bar can still make room for two whole commands.
+        tries = [(wanted, _tight_column(picture))]
+        tries += [(2, picture.longest + 1)] if picture.longest >= least else []
         shortest = max(LEAST_BAR, 5 * len(picture.rows) + 1, *(cells(it.label) for it in picture.bars))
-        if not lacking or BAR - lacking >= shortest:
-            bar, forward_x, room = BAR - lacking, forward_x - lacking, room + lacking
-            least = (room - LEAST_FAN) // wanted
+        for count, tight in tries:
+            lacking = max(0, count * tight + LEAST_FAN - room)
+            if not lacking or BAR - lacking >= shortest:
+                bar, forward_x, room = BAR - lacking, forward_x - lacking, room + lacking
+                least = (room - LEAST_FAN) // count
+                break
     fewest = 2 if room >= 3 * least else 1  # We need at least two entries to show where logs begin to differ.
     columns = min(wanted, max(fewest, (room - LEAST_FAN) // least))
     column = max(least, min(11, (room - 20) // columns))
