@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from itertools import chain
 from typing import Any, Final
 
@@ -25,9 +25,9 @@ _DATA_IS_GONE: Final = ("wiped", "already-bootstrapped", "entries-missing", "fil
 _DATA_IS_DAMAGED: Final = ("damaged-files", "inconsistent-data", "memory-fault", "unknown-peer-removal")
 _NO_FAILED_STARTS: Final = ("down", "started", "leads")
 """Trouble that begins with one of these events is about a stop or a restore. New flags are normal in both cases."""
-_NEED_NO_FLAG: Final = ("rolling-restart", "forced-new-cluster", "plain-http", "other-address")
+_NEED_NO_FLAG: Final = ("rolling-restart", "forced-new-cluster", "plain-http", "other-address", "other-addresses")
 """These kinds of trouble already have an explanation, so the advice doesn't suspect a new flag."""
-_NEED_ONLY_A_START: Final = ("majority-lost", "stopped", "killed", "heartbeat-late", "overloaded")
+_NEED_ONLY_A_START: Final = ("majority-lost", "stopped", "killed", "heartbeat-late", "overloaded", "unreachable")
 """After these kinds of trouble, a node can start with its old data."""
 REFUSALS: Final = ("certificate-expired", "certificate-early", "trusts-nobody", "tls-rejected", "own-certificate")
 """These kinds of trouble can cost the majority, and then no other finding reports this loss."""
@@ -80,7 +80,7 @@ class Adviser:
 
     def actions(self, case: Case, values: dict[str, Any]) -> tuple[Action, ...]:
         """Return the playbook's actions for a case, with these values."""
-        values = values | self._other_repairs(values["to_start"])
+        values = values | self._other_repairs(values["to_start"]) | self._other_faults(case)
         advice = _advice_for(case, self.outcomes[case], self.system, lambda it: fill(it.text, values))
         return _with_endpoints_note([filled(it, values) for it in advice])
 
@@ -94,6 +94,15 @@ class Adviser:
             if it.node in to_start and is_down and not wipes and not outcome.works_again:
                 failed.add(it.node)
         return {"to_start": [it for it in to_start if it not in failed], "to_repair": sorted(failed)}
+
+    def _other_faults(self, case: Case) -> dict[str, Any]:
+        """Return the other voters that only need a start (`also_down`), and one that seems to hang (`hanging`)."""
+        down = (it for it in self._down_without_trouble(self.outcomes) if it in self.ending["down"])
+        quiet = (it.marks["quiet"].node for it in self.outcomes if "quiet" in it.marks)
+        return {
+            "also_down": [it for it in down if it not in case.nodes],
+            "hanging": next((it for it in quiet if it not in case.nodes), ""),
+        }
 
     def with_change_check(
         self, finding: Finding, changes: list[Change], main_us: int, time_text: Callable[[int], str]
@@ -189,7 +198,7 @@ class Adviser:
         helps = nodes and troubled and troubled <= down | refused and is_majority(running_then, self.voters)
         return {"nodes": nodes, "troubled": sorted(troubled)} if helps else {}
 
-    def _down_without_trouble(self, findings: tuple[Finding, ...]) -> list[str]:
+    def _down_without_trouble(self, findings: Iterable[Finding | Case]) -> list[str]:
         """Return the voters that are down, and that can start with their old data."""
         troubled = {node for it in findings if it.kind not in _NEED_ONLY_A_START for node in it.nodes}
         stops = (self.history.last("down", node) for node in sorted(self.voters - troubled))
@@ -331,10 +340,8 @@ def nodes_with_data(case: Case, voters: list[str], running: list[str]) -> dict[s
     misplaced = sorted(lost.intersection(voters) - {case.node})
     # If somebody only moved a node's data or its database file, this node can run again without a majority.
     moved = lost.union(it.node for it in history.all("damaged-files") if it.values.get("behind"))
-    can_recover = len(voters) != 1 and (not voters or is_majority((*good, *to_start, *moved), voters))
     return {
-        "can_recover": can_recover,
-        "cannot_recover": not can_recover,
+        "can_recover": len(voters) != 1 and (not voters or is_majority((*good, *to_start, *moved), voters)),
         "to_start": to_start if is_majority((*good, *to_start, *misplaced), voters) else [],
         "voters_unknown": not voters,
         "survivor": good if len(good) == 1 else [],

@@ -768,6 +768,7 @@ class _Writer:
         for mark, sign in marks.items():
             values |= {f"{mark}.{key}": value for key, value in sign.values.items()}
             values |= {mark: sign.node or True, f"{mark}.time": self._time(sign.at_us)}
+            values["renamed"] = values.get("renamed") or sign.values.get("renamed", ())
         return values
 
     def _has_no_reserve(self, failed: str) -> bool:

@@ -123,7 +123,8 @@ def added_nodes(history: History) -> dict[str, int]:
 def is_correction(history: History, change: Change) -> bool:
     """Return whether the change replaces a value that etcd refused at an earlier start."""
     errors = history.all("wrong-flags", change.sign.node, change.sign.at_us - _SHORTLY, change.sign.at_us - 1)
-    return change.is_new_flag and any(f'"{change.values["old"]}"' in it.values["text"] for it in errors)
+    texts = (it.values["text"].replace('\\"', '"') for it in errors)  # JSON log files have a backslash before a quote.
+    return change.is_new_flag and any(f'"{change.values["old"]}"' in it for it in texts)
 
 
 def version_change(history: History, start_us: int, end_us: int) -> dict[str, Any]:

@@ -9,18 +9,21 @@ from raftlab.diagnose.history import UNNAMED
 from raftlab.language import listed, shown, tr, tr_as
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable
+
     from raftlab.diagnose.playbook import Sentences
 
 _LONGEST_VALUE: Final = 160
-_VALUE: Final = re.compile(r"\{(\??)([a-z_.]+)\}")
+_VALUE: Final = re.compile(r"\{(\?!?|)([a-z_.]+)\}")
 _NO_PERIODS: Final = {
     tr_as("no period", "From {time} to {time}"): tr_as("no period", "At {time}"),
     tr_as("no period", "from {time} to {time}"): tr_as("no period", "at {time}"),
 }
 _SPACE_IN_CHINESE: Final = re.compile(r"(?<=[\u4e00-\u9fff]) (?=[\u4e00-\u9fff])")
-_WITH_FIELDS: Final = re.compile(r"(?P<message>.+?) \((?P<fields>[a-z-]+: .+)\)")
-_FIELD: Final = re.compile(r"([a-z-]+): ((?<=error: ).+|.+?(?=, [a-z-]+: |$))")
-"""The field `error` is free text, and comes last."""
+_CHANGED: Final = r",? ?… |(?: \(|, )[a-z-]+: |(?<=… )[a-z-]+: | ?[`\n] ?"
+"""Matches a cut, the name of a field that the importer has joined to a message, or a character that we can't quote."""
+_QUOTATION: Final = re.compile(r"`\{([a-z_.]*(?:error|text|news))\}`")
+"""Matches a value that comes from a log line. `_only_logged_words` decides where its backticks go."""
 _CHOICE: Final = re.compile(r"<(\w+):([\w' ]+)\|([\w' ]+)>")
 
 
@@ -35,11 +38,15 @@ def fill(choices: Sentences, values: dict[str, Any]) -> str:
 
     def insert(found: re.Match[str]) -> str:
         text = "" if found[1] else _words(values[found[2]])
-        is_quoted = found.string.count("`", 0, found.start()) % 2
-        return text.replace("`", "'") if is_quoted else text  # A backtick would end the quotation.
+        if found[2] in quoted:
+            return _only_logged_words(text, values.get("renamed", ()))
+        is_code = found.string.count("`", 0, found.start()) % 2
+        return text.replace("\n", " ").replace("`", "'" if is_code else "`")  # A backtick would end the code.
 
-    sentence = _first_known(choices, values)
-    return _tidy(_VALUE.sub(insert, _CHOICE.sub(choose, tr(sentence)))) if sentence else ""
+    if not (sentence := _first_known(choices, values)):
+        return ""
+    quoted = _QUOTATION.findall(sentence)
+    return _tidy(_VALUE.sub(insert, _CHOICE.sub(choose, _QUOTATION.sub(r"{\1}", tr(sentence)))))
 
 
 def shown_keys(choices: Sentences, values: dict[str, Any]) -> set[str]:
@@ -49,7 +56,8 @@ def shown_keys(choices: Sentences, values: dict[str, Any]) -> set[str]:
 
 def _first_known(choices: Sentences, values: dict[str, Any]) -> str:
     texts = (choices,) if isinstance(choices, str) else choices
-    return next((it for it in texts if all(values.get(key) for _, key in _VALUE.findall(it))), "")
+    fits = (it for it in texts if all(bool(values.get(key)) != (how == "?!") for how, key in _VALUE.findall(it)))
+    return next(fits, "")
 
 
 def _tidy(text: str) -> str:
@@ -57,7 +65,6 @@ def _tidy(text: str) -> str:
 
     Also add a missing capital letter, and remove spaces between Chinese words and a doubled end of a quoted sentence.
     """
-    text = re.sub(r"`([^`]*)`", _quote_each_field, text)
     text = re.sub(r"( \w+|\))\.(`[.。])", r"\1\2", text)
     text = re.sub(r"(?<=\w\?`)\.", "", text)
     for time in re.findall(r"\d\d:\d\d:\d\d", text):
@@ -66,24 +73,38 @@ def _tidy(text: str) -> str:
     return _SPACE_IN_CHINESE.sub("", re.sub(rf"(^|\. ){UNNAMED}", rf"\1{UNNAMED.capitalize()}", text))
 
 
-def _quote_each_field(quotation: re.Match[str]) -> str:
-    """Quote a message and its fields separately. The importer has joined them, so the log file has no such text."""
-    found = _WITH_FIELDS.fullmatch(quotation[1])
-    if not found:
-        return quotation[0]
-    fields = (f"{name}: `{value}`" for name, value in _FIELD.findall(found["fields"]))
-    return f"`{found['message']}` ({', '.join(fields)})"
+def _only_logged_words(text: str, renamed: Iterable[str]) -> str:
+    """Return the text in backticks, but leave out of them what raftlab has changed. So `grep -F` finds each quotation.
+
+    `renamed` has the names that the importer has put in the place of IDs. This could be better, because a name
+    that the log line really has can also end a quotation.
+    """
+    names = (rf" ?(?:(?<=members/)|(?<![\w/.\"-])){re.escape(it)}(?![\w+-]|\.\w) ?" for it in renamed)
+    pieces = re.split(f"({'|'.join((_CHANGED, *names))})", text)
+    return "".join(
+        it.replace("`", "'").replace("\n", " ") if place % 2 else _quoted(it) for place, it in enumerate(pieces)
+    )
+
+
+def _quoted(piece: str) -> str:
+    """Return the piece in backticks. The bracket that closes a list of fields stays outside."""
+    words = re.sub(r"\)\.?$", "", piece) if piece.count(")") > piece.count("(") else piece
+    return f"`{words}`{')' * (words != piece)}" if re.search(r"\w", words) else piece
 
 
 def _words(value: object) -> str:
     items = value if isinstance(value, list) else [str(value)]
     text = listed(shown(it) if it.startswith(UNNAMED) else it for it in items)
-    text = text.replace("\n", " ")
-    while text.endswith(")") and text.count(")") > text.count("("):
-        text = text[:-1]
+    text = _without_extra_brackets(text)
     if len(text) <= _LONGEST_VALUE:
         return text
     cause = text.rpartition(": ")[2]  # The cause of an error comes after the last colon. Keep all of it.
     end = cause if 50 <= len(cause) <= 100 else re.sub(r"^\S{0,30} ", "", text[-50:])
     start = re.sub(r" \S{0,30}$", "", text[: 150 - max(50, len(end))])  # Don't cut a word.
-    return f"{start} … {end}"
+    return _without_extra_brackets(f"{start} … {end}")
+
+
+def _without_extra_brackets(text: str) -> str:
+    while text.endswith(")") and text.count(")") > text.count("("):
+        text = text[:-1]
+    return text

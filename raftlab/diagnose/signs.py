@@ -104,10 +104,13 @@ _MEANINGS: Final[dict[str, Callable[[Any], Meaning]]] = {
 def read_signs(timeline: Timeline, system: System, broken: Sequence[Broken]) -> list[Sign]:
     """Return a `Sign` for each event of a trace that matters, in the order of the trace."""
     patterns = [(name, pattern_of(text)) for name, texts in system.signs.items() for text in texts]
+    nodes = timeline.state(len(timeline) - 1).nodes
+    renamed = [name for name, it in nodes.items() if it.id not in (name, UNKNOWN, None, "")]
 
     @cache
     def note(text: str) -> Meaning:
         values = {"text": re.sub("^(warning|error|fatal): ", "", text), "fatal": text.startswith("fatal: ")}
+        values |= {"renamed": renamed} if renamed else {}
         for name, pattern in patterns:
             if found := pattern.search(text, 0, _LONGEST_NOTE):
                 return name, values | found.groupdict()

@@ -48,13 +48,13 @@ def test_the_main_finding_has_each_step_of_the_repair(name: str, words: str) -> 
 def test_each_alternative_begins_with_its_condition() -> None:
     for advice in system_of("etcd").advice.values():
         for text in (it.text for it in advice if it.is_fallback):
-            assert re.match(r"(\{\?\w+\})*(If|Or, if) ", text), text
+            assert re.match(r"(\{\?!?\w+\})*(If|Or, if) ", text), text
 
 
 def test_an_alternative_follows_only_an_action_that_has_a_condition() -> None:
     for advice in system_of("etcd").advice.values():
         for first, second in pairwise(advice):
-            assert not second.is_fallback or re.match(r"(\{\?\w+\})*(If|When) ", first.text), first.text
+            assert not second.is_fallback or re.match(r"(\{\?!?\w+\})*(If|When) ", first.text), first.text
 
 
 def test_a_repair_that_is_left_out_takes_its_alternative_with_it() -> None:
@@ -115,7 +115,7 @@ def test_a_failed_connection_begins_with_its_loss(tmp_path: Path) -> None:
 
 
 def test_a_quoted_line_ends_with_one_full_stop() -> None:
-    assert fill("a logs `{text}`.", {"text": "too old (version: 3.5)."}) == "a logs `too old (version: 3.5)`."
+    assert fill("a logs `{text}`.", {"text": "too old (version: 3.5)."}) == "a logs `too old` (version: `3.5`)."
 
 
 def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
@@ -517,9 +517,68 @@ def test_the_advice_starts_nodes_only_if_one_can_be_down(name: str, is_down: boo
 
 
 def test_a_node_moves_to_a_wrong_address_only_if_nothing_else_gives_a_majority() -> None:
-    values = {"not_corrected": True, "too_few": True, "can_be_down": True, "node": "b", "tried": "x:1"}
+    values = {
+        "not_corrected": True,
+        "too_few": True,
+        "can_be_down": True,
+        "node": "b",
+        "tried": "x:1",
+        "address": "y:1",
+    }
 
-    start, move = filter(None, (fill(it.text, values) for it in system_of("etcd").advice["other-address"]))
+    start, store, move, undo = filter(None, (fill(it.text, values) for it in system_of("etcd").advice["other-address"]))
 
     assert start == "The cluster needs a majority. Start each node that is down."
-    assert move.startswith("If the cluster has no majority, restart b at the stored address x:1")
+    assert store == "If b should have the address y:1, store this address in the cluster."
+    assert move.endswith("there is no majority, restart b at x:1. Repeat the command. Then restart b at y:1.")
+    assert undo == "If y:1 is a mistake, restart b at x:1."
+
+
+def test_a_node_restarts_at_its_new_address_after_the_cluster_has_stored_it() -> None:
+    assert "this command. Then restart the node at this address" in as_text(diagnosed(OUTAGES / "newips-35"), 500)
+
+
+CRC = "fails walpb: crc mismatch"
+ALONE = "22 a gives-up 2; 23 a asks 3; 25 a asks 4; 27 a asks 5; 40 a asks 6"
+
+
+@pytest.mark.parametrize(
+    ("outage", "advice"),
+    [
+        (f"healthy; 20 c {CRC}; {ALONE}", "but b didn't answer. Check that its machine.*--force-new-cluster"),
+        (f"healthy; 20 a reads-eof c; 21 a is-refused c; {ALONE}", "Check that b's machine.*If c is still down, start"),
+        (f"healthy; 20 a reads-eof b; 21 a is-refused b; 21 c {CRC}; {ALONE}", "Also found.*Find out why b stopped"),
+        (
+            f"0 abcde voters 10 11 12 13 14; 1 a leads 2; 1 bcde follows a 2; 10 b stops; 20 c {CRC}; 40 a connects d",
+            "If b is still down, start it.*Remove c from the cluster",
+        ),
+        (
+            "0 abcde voters 10 11 12 13 14; 1 a leads 2; 1 bcde follows a 2; 19 a connects d; 19 b reads-eof c; "
+            "20 b asks 3; 20 b leads 3; 20 de follows b 3; 25 b is-refused c; 40 b is-refused c",
+            "c ended suddenly.*Check that a's machine",
+        ),
+    ],
+)
+def test_the_advice_names_both_nodes_of_two_faults(outage: str, advice: str, tmp_path: Path) -> None:
+    write_logs(outage, tmp_path / "logs")
+
+    text = as_text(diagnosed(tmp_path / "logs"), 500)
+
+    assert re.search(advice, text if "Also" in advice or "ended" in advice else text.partition("Also found")[0], re.S)
+
+
+def test_a_cluster_of_one_node_does_not_wait_for_a_majority(tmp_path: Path) -> None:
+    write_logs("0 a voters 10; 1 a leads 2; 20 a fails failed to find database snapshot file", tmp_path / "logs")
+
+    text = as_text(diagnosed(tmp_path / "logs"), 500)
+
+    assert "restore the cluster from a backup" in text
+    assert "member remove" not in text
+
+
+def test_the_terminal_and_the_report_name_the_same_test_for_writes_as_the_site() -> None:
+    found = diagnosed(OUTAGES / "tls-35")
+
+    assert "etcdctl lease grant" in found.write_test
+    assert found.write_test in as_text(found, 500)
+    assert found.write_test in as_markdown(found)

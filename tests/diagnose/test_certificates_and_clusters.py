@@ -28,8 +28,8 @@ def test_the_advice_fits_the_error(lines: list[str], words: str, tmp_path: Path)
     assert words in as_markdown(of_lines(tmp_path, *lines * 3))
 
 
-def test_a_backtick_in_a_log_line_does_not_end_the_quotation(tmp_path: Path) -> None:
-    assert "`bad 'x' here`" in as_markdown(of_lines(tmp_path, "C | etcdmain: bad `x` here"))
+def test_a_backtick_in_a_log_line_stays_outside_the_quotations(tmp_path: Path) -> None:
+    assert "`bad` '`x`' `here`" in as_markdown(of_lines(tmp_path, "C | etcdmain: bad `x` here"))
 
 
 def test_the_ending_says_that_another_cluster_has_the_address(tmp_path: Path) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from pathlib import Path
 
@@ -429,8 +430,33 @@ def test_a_quotation_has_no_brackets_that_raftlab_has_added() -> None:
     text = "failed to save (path: /a, error: open /a: no such file, code: 2)"
 
     assert fill("It logs `{text}`.", {"text": text}) == (
-        "It logs `failed to save` (path: `/a`, error: `open /a: no such file, code: 2`)."
+        "It logs `failed to save` (path: `/a`, error: `open /a: no such file`, code: `2`)."
     )
+
+
+@pytest.mark.parametrize(
+    "fields",
+    [
+        {"error": 'no name "n4" in  C:\\etcd'},
+        {"error": "member b is `gone`\nfor ever"},
+        {"urls": ["http://x:1"], "error": "a long story " * 20 + "ends: badly"},
+    ],
+)
+def test_each_quotation_is_in_the_log_file(fields: dict[str, object], tmp_path: Path) -> None:
+    member = "a1b2c3d4e5f60718"
+    lines = [
+        {"msg": "published local member to cluster through raft", "local-member-attributes": "{Name:n1 ClientURLs:[]}"},
+        {"msg": f"{member} became leader at term 2"},
+        {"level": "fatal", "msg": f"the member {member} gives up", **fields},
+    ]
+    common = {"level": "info", "ts": "2026-03-09T02:00:00.000Z", "caller": "a.go:1", "local-member-id": member}
+    logged = "".join(json.dumps(common | it, separators=(",", ":")) + "\n" for it in lines)
+    (tmp_path / "n1.log").write_text(logged, "utf-8")
+
+    (step,) = diagnosed(tmp_path).findings[0].steps
+
+    assert "`the member` n1 `gives up`" in step.text
+    assert [it for it in re.findall("`(.*?)`", step.text) if it not in logged] == []
 
 
 def test_a_lost_majority_shows_the_last_stop_and_does_not_ask_about_a_logged_error(tmp_path: Path) -> None:

@@ -135,6 +135,16 @@ def test_endless_input_does_not_fill_the_disk(piece: bytes, kind: str | None, sa
         open_traces(["-"], kind)
 
 
+def test_the_copy_of_standard_input_leaves_a_tenth_of_the_free_space(tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setattr("shutil.disk_usage", lambda folder: Mock(free=100))
+    monkeypatch.setattr(sys, "stdin", Mock(buffer=Mock(read=lambda size: b"y")))
+
+    with pytest.raises(OSError, match="No space left"):
+        opening._copy_input(tmp_path / "copy", "etcd-log")
+
+    assert (tmp_path / "copy").stat().st_size == 90
+
+
 def test_unreadable_standard_input_is_not_blamed_on_the_disk(monkeypatch) -> None:
     monkeypatch.setattr(sys, "stdin", Mock(buffer=Mock(read=Mock(side_effect=OSError(9, "Bad file descriptor")))))
 

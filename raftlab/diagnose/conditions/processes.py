@@ -50,7 +50,8 @@ def old_leader_sleeps(case: Case) -> bool:
 def old_leader_stays_silent(case: Case) -> bool:
     """Check that the old leader logs nothing more, although the files don't show that its process ended."""
     history = case.history
-    if not history.is_etcd or history.last_us.get(case.node, EVER) > case.start_us - 2 * SECOND:
+    silent_by_us = min(case.start_us - MOMENT, history.end_us - 2 * SECOND)
+    if not history.is_etcd or history.last_us.get(case.node, EVER) > silent_by_us:
         return False
     if history.has_stepped_down(case.node, case.start_us):
         return False

@@ -114,7 +114,7 @@ signs:
   plain-http: ['(-id:|for peer|of member|to dial) {peer}…(HTTP response to HTTPS|not look like a TLS)']
   key-usage: ['rejected connection…(addr: |from "){address}:\d+…incompatible key usage']
   client-expired: ['rejected connection…(addr: |from ")(?=(?P<local>127\.|\[::1\])?){address}:\d+…certificate has expired…is after (?P<date>[\d-]+)']
-  connection-rejected: ['rejected connection…(addr: |from "){address}:\d+…(?P<refused>remote error: (?=tls: (bad|expired|unknown) cert))?(?P<error>(x509|tls): ((?P<plain_client>first record)|(?P<no_certificate>client didn))?[^"()]+)']
+  connection-rejected: ['rejected connection…(addr: |from "){address}:\d+…(?P<refused>remote error: (?=tls: (bad|expired|unknown) cert))?(?P<error>(x509|tls): ((?P<plain_client>first record)|(?P<no_certificate>client didn))?[^"()\\]+)']
   removed-still-running: ['data-dir used by this member must be removed']
   member-change-refused: ['rejecting (member(?P<add> add)?|remove member)|unhealthy cluster|not enough started members']
   learner-not-ready: ['(member-id: {peer}…)?(?P<error>can only promote a learner.*)', 'learner is not ready|not supported for learner|too many learner']
@@ -232,6 +232,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         reason: &needs-majority "Without a majority, you can't remove or add a node."
       - text: "{?too_few}{?voters_unknown}The cluster needs a majority. Start each node that is down and has good data."
         reason: *needs-majority
+      - text: "{?too_few}The cluster needs a majority, but {hanging} didn't answer. Check that its machine and its process are running."
+        command: ps -eo pid,stat,comm
+        reason: "`T` in the column `STAT` means that a process is paused. To continue it, run `kill -CONT` with its process ID."
       - text: "{?too_few}{?can_recover}If the cluster has a majority, remove {node}. Add it again with an empty directory."
         wipes: true
         command: *add-again
@@ -246,12 +249,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         reason: &after-force "After this start, remove the flag."
         risk: &after-force-risk "Risk: the cluster keeps only this node's data. You lose all changes that this node doesn't have."
       - <<: *one-survivor
-        text: "{?too_few}{?cannot_recover}If only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
+        text: "{?too_few}{?!can_recover}If only {survivor} has good data, stop all nodes. Then copy {survivor}'s data directory to a safe place. Start {survivor} with `--force-new-cluster`."
         is_fallback: false
       - <<: *one-survivor
         text: "{?too_few}{?can_recover}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and add `--force-new-cluster`."
       - <<: *one-survivor
-        text: "{?too_few}{?cannot_recover}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and add `--force-new-cluster`."
+        text: "{?too_few}{?!can_recover}If too few nodes have good data, stop all nodes. Then copy the data directories of {survivors} to a safe place. Choose the node with the newest good data. Start only this node, and add `--force-new-cluster`."
         is_fallback: false
       - text: "{?too_few}{?several}{?has_survivor}If you used `--force-new-cluster`, add the other nodes again, one by one."
         wipes: true
@@ -267,6 +270,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - <<: *from-backup
         text: "{?no_survivor}{?too_few}{?can_recover}If too few nodes have good data, restore the cluster from a backup."
         is_fallback: true
+      - text: "{?enough}{?not_needed}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
+        reason: By default, etcd refuses to add a voter while another voter is down.
       - text: "{?is_needed}Don't remove {node} yet: without it, too few voters would be running. First start the nodes that are down."
         wipes: true
       - text: "{?enough}{?several}Check that all other nodes are healthy, and save a snapshot."
@@ -569,13 +574,20 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?corrected}Check that all nodes are healthy. The cluster already has the address {address} for {node}."
       command: etcdctl endpoint health --cluster
     - text: "{?not_corrected}{?too_few}{?can_be_down}The cluster needs a majority. Start each node that is down."
-    - text: "{?not_corrected}{?too_few}If the cluster has no majority, restart {node} at the stored address {tried} for now. Do this even if that address is a mistake."
-    - text: "{?not_corrected}If {address} is right, store this address in the cluster with the command below. Otherwise start {node} at {tried}."
+    - text: "{?not_corrected}If {node} should have the address {address}, store this address in the cluster."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: This command needs a majority. Don't delete any data.
+    - text: "{?not_corrected}{?too_few}If this command fails because there is no majority, restart {node} at {tried}. Repeat the command. Then restart {node} at {address}."
+      is_fallback: true
+    - text: "{?not_corrected}If {address} is a mistake, restart {node} at {tried}."
+      is_fallback: true
+      reason: &address-flags A node gets its address from `--listen-peer-urls` and `--initial-advertise-peer-urls`.
+    - text: "{?enough}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
   other-addresses:
-    - text: "If the cluster has no leader, start {nodes} at their old addresses. Don't delete any data."
-    - text: When there is a leader, change the addresses, one node at a time.
+    - text: "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
+    - text: "If the cluster has no leader, restart {nodes} at their old addresses. Don't delete any data."
+      reason: *address-flags
+    - text: If the cluster has a leader and you want the new addresses, move one node at a time. Store the node's new address with this command. Then restart the node at this address, and wait until it is healthy.
       command: etcdctl member update ID --peer-urls=PEER_URL
     - text: If there is no leader after 5 minutes, stop all nodes. Restore each node from the same snapshot, with the new addresses.
       is_fallback: true

@@ -51,13 +51,15 @@ advice:
     - text: "{?back}If {still_down} <still_down:is|are> still down, start <still_down:it|them> with <still_down:its|their> old data."
     - text: "{?back}Find out who sent the signal to stop {signalled}: a person, an automatic update, or a liveness probe."
       reason: Stop a node only while all other nodes are healthy.
-    - text: "{?back}Find out why {ended} stopped."
+    - &why-ended
+      text: "{?back}Find out why {ended} stopped."
       command: &killed journalctl -t kernel | grep -i -E 'oom|killed process'
       reason: Run this on each machine where a node stopped. The output shows whether the kernel ended a process to free memory.
     - text: "Read the error that stopped {failed}. Remove the cause that this error names."
       reason: "{fatal} logs this message: `{fatal.text}`."
     - text: "{?not_back}Start {to_restart}, if <to_restart:its|their> data is good."
       reason: When a majority is running, the cluster works again without your help. Restore a backup only if the disks are lost for ever.
+    - {<<: *why-ended, text: "{?not_back}Find out why {ended} stopped."}
     - text: "If {learners} should vote, promote <learners:it|them> when the cluster has a leader again."
   leaders-killed:
     - text: "On the machines of {nodes}, find out what ended the processes."
@@ -77,7 +79,7 @@ advice:
     - text: "Find out what paused {node}'s process or machine at {time} or earlier."
       command: journalctl -k
       reason: Common causes are swapping, the signal STOP, and a migration or snapshot of the virtual machine.
-  silent-leader: [&hangs {text: "Check that {node}'s machine and its process are running.", command: "ps -eo pid,stat,comm", reason: "The column `STAT` shows the state of each process. `T` means that the process is paused. `D` usually means that it waits for a disk."}]
+  silent-leader: [&hangs {text: "Check that {node}'s machine and its process are running.", command: "ps -eo pid,stat,comm", reason: "The column `STAT` shows the state of each process. `T` means that the process is paused. To continue it, run `kill -CONT` with its process ID. `D` usually means that it waits for a disk."}]
   paused-leader: *paused
   paused-follower: *paused
   paused-together:
@@ -109,6 +111,7 @@ advice:
   mute-leader: [*network]
   no-majority:
     - {<<: *hangs, text: "Check that {quiet}'s machine and its process are running."}
+    - text: "{?none_is_new}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
     - text: "{?none_is_new}Check that the other nodes are running. If a node has stopped, start it with its old data."
       reason: &others-can-lead "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader."
     - {text: "Check that {old} <old:is|are> running. If a node has stopped, start it with its old data.", reason: *others-can-lead}

@@ -19,6 +19,7 @@
 #           If the headline names several nodes, the site also shows when the last node gets the trouble.
 #
 # In a list of sentences, the first whose {values} are all known is used. {?value} must be known, but isn't shown.
+# {?!value} must be unknown or false.
 # {mark} is the node of a mark. <nodes:is|are> depends on the number of `nodes`.
 # was depends on the marks `back` and `works_again`. A headline with such a choice gets `works_again` (outcome.py)
 # if its node restarts and is back in the cluster.
@@ -1292,7 +1293,7 @@ silent-leader:
   about: peer
   each: sign
   when: [was_not_planned, old_leader_stays_silent]
-  unless: [any]
+  unless: [node]
   headline: "Leader {node} became silent, and {first} replaced it."
   effect: "{first} won an election at {time}, but {node}'s log file shows no reaction. Perhaps its process or machine hangs, or the file is incomplete."
   steps: {<<: *takeover, failed: "{failed} can't reach {node}."}
@@ -1337,7 +1338,7 @@ clock-difference:
   headline: "The clock of {node} differed from the clock of {others} by more than 1 s."
   together: "{nodes} reported that clocks differed by more than 1 s."
   effect: "The files show this at {time}. Raft doesn't compare clocks, so this difference causes no elections."
-  steps: *line-steps
+  steps: {first: "{first} reports a difference between clocks.", last: "{last} reports a difference between clocks again."}
 error:
   symptom: true
   minor: true

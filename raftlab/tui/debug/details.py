@@ -61,7 +61,7 @@ def diagnosis(view: View, *, advice_first: bool = False) -> list[Line]:
     headline = id_warning(found.findings[:1]) or found.headline
     lines: list[Line] = [(Said(headline, "ink", BOLD),)]
     for finding in found.findings[:1]:
-        lines += _muted(sentences(finding.effect, found.ending, found.remarks))
+        lines += _muted(sentences(finding.effect, found.ending, found.write_test, found.remarks))
         for number, step in enumerate(finding.steps, 1):
             text = f"{number}  {step.when}  {step.text}  {step.file.rpartition('/')[2]}:{step.line}"
             lines.append((Said(text, "ink", BOLD if step.event == view.position else 0),))

@@ -3,6 +3,7 @@
 # not for people: these are the words of etcd
 from __future__ import annotations
 
+import json
 import re
 from typing import TYPE_CHECKING, Any, Final
 
@@ -46,8 +47,17 @@ def take(facts: FileFacts, number: int, fields: Fields, wrapping: Wrapping) -> s
 def _with_fields(text: str, fields: Fields) -> str:
     """Return a message with its fields in brackets. The field `error` comes last, because it is free text."""
     keys = ZAP_NOTES.get(text, sorted(fields, key=lambda key: key == "error"))
-    details = ", ".join(f"{key}: {fields[key]}" for key in keys if key in fields and key not in UNIMPORTANT_FIELDS)
-    return f"{text} ({' '.join(details.split())})" if details else text
+    details = ", ".join(
+        f"{key}: {_as_logged(fields[key])}" for key in keys if key in fields and key not in UNIMPORTANT_FIELDS
+    )
+    return f"{_as_logged(text)} ({details})" if details else _as_logged(text)
+
+
+def _as_logged(value: object) -> str:
+    """Return a value as the file has it, so that the reader can search for it. A text loses its outer quotes."""
+    if isinstance(value, str):
+        return json.dumps(value.strip(), ensure_ascii=False)[1:-1]
+    return json.dumps(value, ensure_ascii=False, separators=(",", ":"))
 
 
 class _ZapLine:
