@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from functools import cache
+from functools import cache, lru_cache
 from typing import TYPE_CHECKING, Any, Final
 
 from msgspec import Struct
@@ -101,20 +101,27 @@ _MEANINGS: Final[dict[str, Callable[[Any], Meaning]]] = {
 }
 
 
-def read_signs(timeline: Timeline, system: System, broken: Sequence[Broken]) -> list[Sign]:
-    """Return a `Sign` for each event of a trace that matters, in the order of the trace."""
-    patterns = [(name, pattern_of(text)) for name, texts in system.signs.items() for text in texts]
-    nodes = timeline.state(len(timeline) - 1).nodes
-    renamed = [name for name, it in nodes.items() if it.id not in (name, UNKNOWN, None, "")]
+@cache
+def _note_reader(signs: tuple[tuple[str, str], ...]) -> Callable[[str], Meaning]:
+    """Return a function that finds the meaning of a log line. Its cache helps when we diagnose a file again."""
+    patterns = [(name, pattern_of(text)) for name, text in signs]
 
-    @cache
+    @lru_cache(maxsize=50_000)
     def note(text: str) -> Meaning:
         values = {"text": re.sub("^(warning|error|fatal): ", "", text), "fatal": text.startswith("fatal: ")}
-        values |= {"renamed": renamed} if renamed else {}
         for name, pattern in patterns:
             if found := pattern.search(text, 0, _LONGEST_NOTE):
                 return name, values | found.groupdict()
         return "note", values
+
+    return note
+
+
+def read_signs(timeline: Timeline, system: System, broken: Sequence[Broken]) -> list[Sign]:
+    """Return a `Sign` for each event of a trace that matters, in the order of the trace."""
+    note = _note_reader(tuple((name, text) for name, texts in system.signs.items() for text in texts))
+    nodes = timeline.state(len(timeline) - 1).nodes
+    renamed = [name for name, it in nodes.items() if it.id not in (name, UNKNOWN, None, "")]
 
     def higher_term(event: e.TermAdvanced) -> Meaning:
         cause = None if event.cause is None else timeline.event(event.cause)
@@ -126,7 +133,10 @@ def read_signs(timeline: Timeline, system: System, broken: Sequence[Broken]) -> 
         return "higher-term", {"peer": cause.sender, "term": event.term, "answer": is_answer, "proof": event.cause}
 
     def noted(event: e.SourceNoted) -> Meaning:
-        return ("lost-majority", {}) if event.rule == "check_quorum" else note(event.text)
+        if event.rule == "check_quorum":
+            return "lost-majority", {}
+        name, values = note(event.text)
+        return name, values | {"renamed": renamed} if renamed else values
 
     meanings = {**_MEANINGS, "SourceNoted": noted, "TermAdvanced": higher_term}
     signs = []

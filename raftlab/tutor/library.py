@@ -7,6 +7,7 @@ import re
 import shlex
 import shutil
 from difflib import get_close_matches
+from functools import cache
 from pathlib import Path
 
 from raftlab.content import data_path
@@ -19,6 +20,8 @@ from raftlab.tutor.text_file import Words, read_words
 
 STRUCTURE = "lesson.yaml"
 _FOLDER = re.compile(r"\d+-(.+)")
+_read_built_in = cache(read_lesson)
+"""Only the built-in lessons have a cache. A teacher can change the other files of a lesson while raftlab runs."""
 
 
 def own_course() -> Path | None:
@@ -131,7 +134,8 @@ def open_lesson(name: str, language: str = LANGUAGE) -> tuple[Lesson, Words]:
     name = _name_of(folder)
     if name in folders and not folders[name].samefile(folder):
         name = os.path.realpath(folder)  # The progress is stored by name, so two lessons must not share a name.
-    lesson = read_lesson(_text(folder / STRUCTURE), name, _shown(folder / STRUCTURE), folder)
+    read = _read_built_in if data_path("lessons") in folder.parents else read_lesson
+    lesson = read(_text(folder / STRUCTURE), name, _shown(folder / STRUCTURE), folder)
     path = folder / f"text.{language}.md"
     if not path.exists():
         path = folder / "text.en.md"

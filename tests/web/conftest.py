@@ -6,6 +6,7 @@ import fcntl
 
 import pytest
 
+from raftlab.cli.bench.site import wait_until_kept
 from raftlab.web.build import build
 from raftlab.web.serve import CHROMIUM, serving
 
@@ -33,13 +34,30 @@ def chromium(site):
         yield playwright.chromium.launch(executable_path=CHROMIUM, args=["--js-flags=--liftoff-only"])
 
 
+@pytest.fixture(scope="module")
+def returning_reader(chromium, site):
+    """Return a browser that has already visited the site. Later visits need less than half of the time."""
+    with chromium.new_context(reduced_motion="reduce") as context:
+        with context.new_page() as page:
+            page.goto(site)
+            wait_until_kept(page)
+        yield context
+
+
 @pytest.fixture
-def visit(chromium, site):
-    """Open an address, and wait until Python has answered. Any error in the page fails the test."""
+def visit(chromium, returning_reader, site):
+    """Open an address, and wait until Python has answered. Any error in the page fails the test.
+
+    With `options`, the visit is the first one of a new browser. Each page begins without saved progress.
+    """
     pages, errors = [], []
 
-    def visit(address, width=1440, height=900, **options):
-        page = chromium.new_page(viewport={"width": width, "height": height}, **options)
+    def visit(address, width=1440, height=900, reduced_motion="no-preference", **options):
+        page = chromium.new_page(**options) if options else returning_reader.new_page()
+        page.set_viewport_size({"width": width, "height": height})
+        page.emulate_media(reduced_motion=reduced_motion)
+        forget = {"origin": site.removesuffix("/course/raftlab/"), "storageTypes": "local_storage"}
+        page.context.new_cdp_session(page).send("Storage.clearDataForOrigin", forget)
         pages.append(page)
         page.set_default_timeout(120_000)
         page.on("pageerror", lambda error: errors.append(str(error)))
