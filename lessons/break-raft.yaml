@@ -89,7 +89,7 @@ rules:
     sentence: A node still knows its vote after a restart.
     protects: Election Safety
     also_breaks: [Leader Completeness, Log Matching, State Machine Safety, Linearizable Read]
-    why: If a restart deletes a vote, a term can get two leaders. Their entries can have the same index and term, so nodes confuse them.
+    why: If a restart deletes a vote, a term can get two leaders. Each of them can then commit a different command as entry 1.
     with_rule: After its restart, n2 still knows its vote for n1. So it refuses to vote for n3, and term 1 has only one leader.
   count-vote-twice:
     title: Count each voter once
@@ -270,7 +270,7 @@ experiments:
       crash n2: The next step crashes n2, so that n2 keeps only what is on its disk.
       cut n1: The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
       elect n3: With all rules on, n2 still knows its vote, because the vote is on its disk.
-    predict: n3 is still in term 0, so its election will be in term 1, too. With all rules on, does n2 still know its vote for n1?
+    predict: Next, n3 starts an election, also for term 1. With all rules on, does n2 still know its vote for n1?
     is_yes: true
     answer: n2 still knows its vote for n1, so n3 loses. If n2 forgot this vote, term 1 would have two leaders.
     finds: forget-vote-at-restart

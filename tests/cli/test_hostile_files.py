@@ -22,7 +22,7 @@ from raftlab.trace.query import Query
     [
         ("[1 " + "".join(f"for {it} in nodes " for it in "abcdefg") + "]", "fewer `for` loops"),
         ("[a+a+a+a for a in " * 17 + "['x']" + "]" * 17, "fewer `for` loops"),
-        (f"[1 for a in ['{'x' * 999}'] for b in a for c in a]", "fewer `for` loops"),
+        (f"[1 for a in ['{'x' * 900}'] for b in a for c in a]", "fewer `for` loops"),
         ("[any(g) for g in [1] for g in [(any(g) for n in up)]]", "new name"),
         ("[1 for a in nodes for b in b]", "new name"),
         ("any(n async for n in up)", "new name"),

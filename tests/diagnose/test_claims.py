@@ -18,7 +18,7 @@ from raftlab.diagnose.signs import SECOND
 from raftlab.importers.etcd.names import Names
 from raftlab.session import open_traces
 from raftlab.trace import Timeline
-from tests.diagnose.test_outages import ANSWERS, OUTAGES, diagnosed
+from tests.diagnose.test_outages import ANSWERS, OUTAGES, diagnosed, recorded
 from tests.diagnose.test_short_outages import write_logs
 from tests.texts import CATALOG
 
@@ -37,7 +37,7 @@ def leaders(timeline: Timeline, from_us: int, to_us: int) -> set[str]:
 
 @pytest.mark.parametrize("folder", FOLDERS, ids=lambda it: it.name)
 def test_the_leader_in_a_finding_leads_at_the_first_step_or_at_the_time_that_the_finding_names(folder: Path) -> None:
-    timeline = open_traces([str(folder)]).timeline
+    timeline = recorded(folder).timeline
 
     for it in diagnose(timeline).findings:
         named = re.findall(r"\d\d:\d\d:\d\d", it.effect)[:1]
@@ -48,7 +48,7 @@ def test_the_leader_in_a_finding_leads_at_the_first_step_or_at_the_time_that_the
 
 @pytest.mark.parametrize("name", ANSWERS)
 def test_a_node_is_called_the_leader_only_while_it_leads(name: str) -> None:
-    timeline = open_traces([str(OUTAGES / name)]).timeline
+    timeline = recorded(OUTAGES / name).timeline
 
     for it in diagnose(timeline).findings:
         texts = [(f"{it.headline} {it.effect}", it.from_us, it.to_us), *((s.text, s.at_us, s.at_us) for s in it.steps)]

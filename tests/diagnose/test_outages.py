@@ -5,6 +5,7 @@ from __future__ import annotations
 import gzip
 import json
 import re
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -12,7 +13,7 @@ import yaml
 from msgspec.structs import replace
 
 from raftlab.diagnose import Diagnosis, as_text, diagnose
-from raftlab.session import open_traces
+from raftlab.session import Opened, open_traces
 from tests.expected import check_expected
 from tests.importers.recordings import SHARED
 
@@ -21,8 +22,15 @@ ANSWERS = yaml.safe_load((OUTAGES / "answers.yaml").read_text("utf-8"))
 PUBLIC = SHARED.parent / "outages" / "cases.json"
 
 
+@cache
+def recorded(*paths: Path) -> Opened:
+    """Open files that never change. Many tests share the result."""
+    return open_traces([str(path) for path in paths])
+
+
 def diagnosed(*paths: Path) -> Diagnosis:
-    opened = open_traces([str(path) for path in paths])
+    is_recorded = all(path.is_relative_to(OUTAGES.parent) for path in paths)
+    opened = recorded(*paths) if is_recorded else open_traces([str(path) for path in paths])
     return diagnose(opened.timeline, "trace", opened.broken)
 
 

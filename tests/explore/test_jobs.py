@@ -41,7 +41,8 @@ QUESTIONS = [
     Question(limits=LIMITS.changed(["depth=9"]), model="tla-symmetry"),
     Question(limits=LIMITS.changed(["depth=12"]), model="tla"),
     Question(limits=Limits(terms=2, changes=1)),
-    Question(reach="n2.commit >= 2 and n3.term == 2"),
+    Question(reach="n2.commit >= 1 and n3.term == 3 and n3.leads"),
+    pytest.param(Question(reach="n2.commit >= 2 and n3.term == 2"), marks=pytest.mark.soak),
 ]
 
 

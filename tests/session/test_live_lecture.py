@@ -130,8 +130,8 @@ def test_at_each_step_an_action_meets_the_state_on_the_screen(name: str) -> None
 
 
 @pytest.mark.parametrize("name", parts())
-def test_after_random_actions_the_picture_never_goes_back_in_time(name: str) -> None:
-    for step in steps(name):
+def test_after_random_actions_the_picture_never_goes_back_in_time(name: str, full: bool) -> None:
+    for step in steps(name)[:: 1 if full else 3]:
         it, dice = at_step(parts()[name], step), Random(f"{name} {step}")
         assert_no_step_back(it.player.show)
         for _ in range(3):

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import re
+from functools import cache
 from itertools import pairwise
+from unittest.mock import patch
 
 import pytest
 from msgspec.structs import replace
@@ -328,9 +330,14 @@ def test_an_unknown_name_gets_all_names_that_work() -> None:
     assert [it for it in ("game", *content().famous, *content().rules) if it not in str(error.value)] == []
 
 
+shared_search = cache(explore)
+"""A finished search always gives the same result, so tests that only read its story can share it."""
+
+
 def at_the_end(variant: str, guess: str) -> Room:
     room = Room(variant)
-    press(room, guess)
+    with patch.object(trial, "explore", shared_search):
+        press(room, guess)
     while room.is_moving():
         room.tick(0)
     assert "the search has stopped" in room.panel().news

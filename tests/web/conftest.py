@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import fcntl
+import shutil
 
 import pytest
 
@@ -30,13 +31,15 @@ def chromium(site):
     from playwright.sync_api import sync_playwright
 
     with sync_playwright() as playwright:
+        # The shell is Chromium without its toolbars. These take half of the time of a short test.
+        program = shutil.which("chromium-headless-shell") or CHROMIUM
         # Most pages live for a few seconds. Chromium's second compiler for WebAssembly would only waste time.
-        yield playwright.chromium.launch(executable_path=CHROMIUM, args=["--js-flags=--liftoff-only"])
+        yield playwright.chromium.launch(executable_path=program, args=["--js-flags=--liftoff-only"])
 
 
 @pytest.fixture(scope="module")
 def returning_reader(chromium, site):
-    """Return a browser that has already visited the site. Later visits need less than half of the time."""
+    """Return a browser that has already visited the site. Later visits are faster."""
     with chromium.new_context(reduced_motion="reduce") as context:
         with context.new_page() as page:
             page.goto(site)
