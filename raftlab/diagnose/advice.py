@@ -54,6 +54,8 @@ _PLACEHOLDERS: Final = {
     "NEW": tr("NEW is a new cluster token: any word that you choose. Use the same word on all nodes."),
     "NEW_DIR": tr("NEW_DIR is a new directory. After the restore, start the node with `--data-dir NEW_DIR`."),
     "NEW_ID": tr("NEW_ID is the ID of the added node in `etcdctl member list`."),
+    "NEXT_NAME": tr("NEXT_NAME is the `--name` of the node that you add."),
+    "NEXT_URL": tr("NEXT_URL is the URL at which other nodes reach the node that you add."),
     "ONE_NODE": tr("ONE_NODE is the client URL of one node."),
     "OTHER_NODE": tr("OTHER_NODE is the address of another node."),
     "PEER": tr("PEER.crt is the file that `--peer-cert-file` names."),
@@ -325,6 +327,18 @@ def place_of(case: Case) -> dict[str, Any]:
     if flags and flags.values["url"] != DEFAULT_PEER_URL:
         return values | {"peer_url": flags.values["url"]}
     return values | {"url": "PEER_URL", "peer_url": known}
+
+
+def next_to_add(case: Case, first_urls: dict[str, str]) -> dict[str, str]:
+    """Return the name and peer URL of another node that was a voter before the case. Both are empty if unknown."""
+    history = case.history
+    skipped = {case.node, *(it.peer for it in history.all("address-updated"))}
+    for node in history.voters(case.node, case.start_us - 1):
+        flags = history.last("flags", node)
+        url = flags.values["url"] if flags else first_urls.get(node, "")
+        if url not in ("", DEFAULT_PEER_URL) and not (node in skipped or is_etcd_id(node) or node.startswith(UNNAMED)):
+            return {"next_name": node, "next_url": url}
+    return {"next_name": "", "next_url": ""}
 
 
 def nodes_with_data(case: Case, voters: list[str], running: list[str]) -> dict[str, Any]:

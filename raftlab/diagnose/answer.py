@@ -13,11 +13,21 @@ from msgspec.structs import replace
 from raftlab.core.model import UNKNOWN, is_etcd_id, original_name
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.core.times import format_us
-from raftlab.diagnose.advice import REFUSALS, Adviser, filled, for_all_nodes, nodes_with_data, place_of, raft_address
+from raftlab.diagnose.advice import (
+    REFUSALS,
+    Adviser,
+    filled,
+    for_all_nodes,
+    next_to_add,
+    nodes_with_data,
+    place_of,
+    raft_address,
+)
 from raftlab.diagnose.case import Case, is_handover
 from raftlab.diagnose.chains import find_cases
 from raftlab.diagnose.changes import Change, changes_before, has_returned, is_added_again, is_correction
 from raftlab.diagnose.ending import (
+    COPY_COUNTS,
     LAST_LEADER,
     LEADS,
     OUTSIDE,
@@ -595,7 +605,7 @@ class _Writer:
         elif ending["enough"] and not ending["shutdown"] and any(ending[it] for it in ("leader", "down")):
             writes = _WRITES_UNKNOWN
         if ending["has_majority"] and not ending["replaced"]:
-            return sentences(fill(LEADS, ending), *(fill(it, ending) for it in OUTSIDE)), writes
+            return sentences(*(fill(it, ending) for it in (LEADS, *OUTSIDE, COPY_COUNTS))), writes
         # Always mention separate clusters, even if the first sentence is about something else.
         state = sentences(*dict.fromkeys((fill(SENTENCES, ending), fill(SPLIT, ending))))
         changes = leader_changes_in_shutdown(self.history)
@@ -736,6 +746,7 @@ class _Writer:
             "no_reserve": self._has_no_reserve(case.node) and case.node in self.ending["down"],
         }  # fmt: skip
         values |= raft_address(case, values["peer_url"], self.timeline.header.peer_urls)
+        values |= next_to_add(case, self.timeline.header.peer_urls)
         rest = {*voters} - {case.node}
         values["is_needed"] = bool(rest) and not too_few and not is_majority(running, rest)
         is_left_out = self._has_no_reserve(case.node) and case.node in self.ending["searching"]

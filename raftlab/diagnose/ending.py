@@ -52,6 +52,9 @@ LAST_LEADER: Final = (
 LEADS: Final = tr("At the end of these files, {leader} seems to be the leader and to have a majority.")
 OUTSIDE: Final = tr("{down} <down:is|are> down."), tr("{searching} <searching:knows|know> no leader.")
 """These sentences follow `LEADS`. They name the nodes that don't belong to the majority."""
+COPY_COUNTS: Final = tr(
+    "The majority includes {copy}. {copy} answers with {owner}'s ID, so {leader} counts it as {owner}."
+)
 SAME_TERM: Final = (
     tr("{?many}{leaders} all led term {term}. Term numbers restart in a new cluster, and after a restore."),
     tr("{?restored}{first} and {second} both led term {term}, because term numbers restart after a restore."),
@@ -207,6 +210,12 @@ def _supporters(history: History, leader: Sign) -> set[str]:
     return found if leader.node in found else set()
 
 
+def _borrowed_ids(history: History) -> dict[str, str]:
+    """Return each node whose last process has the ID of another node, and the owner of this ID."""
+    own = (it for it in history.all("wrong-id") if it.node == it.peer != it.values["owner"])
+    return {it.node: it.values["owner"] for it in own if not history.first("started", it.node, it.at_us + 1)}
+
+
 def state_at_the_end(history: History) -> dict[str, Any]:
     """Return the values for `SENTENCES` and `LAST_LEADER`.
 
@@ -234,7 +243,12 @@ def state_at_the_end(history: History) -> dict[str, Any]:
     too_few = bool(voters) and not is_majority(voters.difference(down, searching), voters)
     name = leader.node if leader and (leader.node in history.files or not searching) else ""
     supporters = voters & _supporters(history, leader) - {*down, *searching} if leader and not is_split else set()
+    borrowed = _borrowed_ids(history)
+    copy = next((it for it in sorted(supporters) if borrowed.get(it) in voters - supporters), "")
+    supporters = {borrowed.get(it, it) for it in supporters}  # The leader counts IDs, not processes.
     return {
+        "copy": copy,
+        "owner": borrowed.get(copy, ""),
         "has_majority": len(supporters) > 1 and is_majority(supporters, voters) and not history.shutdown,
         "all_follow": len(supporters) > 1 and supporters == voters and not (down or searching),
         "is_split": is_split,

@@ -133,8 +133,8 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
         ("addstop-35", "there is still no leader after 5 minutes"),
         ("newips-35", "If there is no leader after 5 minutes, stop all nodes."),
         ("emptyrepair-35", "Do this first: If n2 still runs, stop it at once."),
-        ("forcenew-35", "to its cluster one by one.\n"),
-        ("forcenew-35", "etcdctl member add NAME --peer-urls=PEER_URL"),
+        ("forcenew-35", "to its cluster one by one. The command below adds the first node.\n"),
+        ("forcenew-35", "etcdctl member add n1 --peer-urls=http://"),
         ("forcenew-35", "before you add the next one.\n  4b. Or, if you choose the old cluster"),
         ("forcenew-35", "When the old cluster has a leader, remove n3"),
         ("addwrongport-34", "Do this first: Correct the address in n2's `--initial-cluster`"),
@@ -420,7 +420,8 @@ def test_the_trouble_has_ended_after_all_nodes_have_joined_the_forced_cluster() 
 
 
 def test_the_advice_warns_that_the_first_added_node_is_needed_for_the_majority() -> None:
-    (add,) = (it for it in diagnosed(OUTAGES / "force-34").findings[0].do_first if "add NAME" in it.command)
+    advice = diagnosed(OUTAGES / "force-34").findings[0].do_first
+    (add,) = (it for it in advice if it.command.startswith("etcdctl member add"))
 
     assert "nobody can write until the added node runs" in add.risk
 

@@ -205,7 +205,8 @@ def test_the_limit_for_open_files_is_raised_before_the_node_starts(tmp_path: Pat
 
     limit, start, *_ = diagnosed(tmp_path / "logs").findings[0].do_first
 
-    assert "LimitNOFILE" in limit.text
+    assert "raise it" in limit.text
+    assert "/proc/PID/limits" in limit.command
     assert "start it" in start.text
 
 

@@ -87,7 +87,7 @@ def test_a_few_lines_show_the_kind_of_trouble(lines: list[str], kinds: str, tmp_
         ),
         (
             ["2026/03/09 02:14:SS [WARN] raft: Failed to contact quorum of nodes, stepping down"],
-            "In Consul, Nomad and Vault, `operator raft list-peers`",
+            "If your system is Consul, Nomad or Vault, its command `operator raft list-peers`",
             "consul operator",
         ),
         ([RABBIT + "detected a new leader {q,rabbit@b} in term 4"] * 3, "Raft groups", "one Raft group"),

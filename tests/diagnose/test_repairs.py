@@ -76,7 +76,7 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
             "main finding.\n  (1. )?Turn on PreVote.*\n.*all nodes are running",
             "(?s)Also found.*this first",
         ),
-        ("copyvote-34", "If all addresses are right, n2 probably has a copy", "Find out why n3 started elections"),
+        ("copyvote-34", "If n2 answers with n3's ID, it has n3's data or a copy", "Find out why n3 started elections"),
         ("copyvote-34", "2  01:35:51  The process at n2's address starts", "The process has"),
         ("copyrun-34", "The process at n3's address starts", "The process has"),
         ("addkill-34", r"3  01:35:55  n\d loses contact with n1", "give raftlab"),

@@ -144,12 +144,14 @@ def has_another_id(case: Case) -> bool:
         case.values["owner_can_be_down"] = owner not in history.files or bool(down and "back" not in down.marks)
     if (stop := case.marks.get("stop")) and (start := history.last("started", writer, stop.at_us, case.first.at_us)):
         case.mark("start", start if history.is_one_process(start, case.first) else None)
+    # A wrong address can't explain that the node's own process starts with old data and with another ID.
+    case.values["loaded_id"] = writer == case.node and "start" in case.marks and case.marks["start"].values.get("term")
     ending = state_at_the_end(history)
     if case.node not in ending["down"]:
         voters = set(history.voters(ending["leader"]))  # The copy has just started, so its own list can be incomplete.
         rest = voters.difference(ending["down"], [case.node])
         is_needed = case.values["owner"] in voters.intersection(ending["down"]) and not is_majority(rest, voters)
-        case.values["copy_is_needed" if is_needed else "copy_can_run"] = True
+        case.values |= {"copy_can_run": True, "copy_is_needed": is_needed}
     return case.values["owner"] != case.node and not history.first("removed", case.node, end_us=case.first.at_us)
 
 

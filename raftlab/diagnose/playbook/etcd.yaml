@@ -178,12 +178,17 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl member list -w table
       reason: A copy of a data directory has the same node ID as the original.
   wrong-id:
-    - text: "List the nodes with the command below. Compare their addresses with the real addresses of your machines. Don't remove {owner}."
+    - text: "{?copy_can_run}Check which ID {node} answers with. Don't remove {owner}."
+      command: |-
+        etcdctl --endpoints=EACH_NODE endpoint status -w table
+        etcdctl member list -w table
+      reason: "The first table shows the ID that each process really has. The second table shows the ID and the address that each node should have. If {node} answers with {owner}'s ID, it has {owner}'s data or a copy of it. If an address in the second table is wrong, correct it with `etcdctl member update`."
+    - text: "{?!copy_can_run}List the nodes with the command below. Compare their addresses with the real addresses of your machines. Don't remove {owner}."
       command: etcdctl member list -w table
       reason: "Correct a wrong address with `etcdctl member update`. If all addresses are right, {node} probably has a copy of {owner}'s data."
     - text: "{?copy_is_needed}If {node} has a copy of {owner}'s data, stop {node}."
       risk: "Risk: {owner} is down at the end of these files. So this step stops all writes until a majority runs again."
-    - text: "{?copy_can_run}If {node} has a copy of {owner}'s data, stop {node}."
+    - text: "{?copy_can_run}{?!copy_is_needed}If {node} has a copy of {owner}'s data, stop {node}."
       risk: "Risk: if another node is down, the cluster can lose its majority until that node runs again."
     - text: "{?owner_can_be_down}If {owner} is down, start it with its old data."
       reason: "If {owner} then stops with the error `tocommit`, restart the leader, and start {owner} again."
@@ -461,10 +466,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: While both clusters accept requests, their data becomes more and more different.
     - text: "{?only_one}{?no_side_chosen}Choose whose data you keep: the old cluster or {node}'s cluster."
       wipes: true
+      command: etcdutl snapshot status DATA_DIR/member/snap/db -w table
+      reason: "To compare, run this command on a stopped node of each cluster. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`. A higher `REVISION` means more writes. But each cluster can have writes that the other one lacks. If the flag was a mistake, the usual choice is the old cluster, because {node} can lack writes from before {time}. If clients have written important data to {node} since then, save this data first with `etcdctl get`."
       risk: "Risk: you lose the changes that only the other cluster has, even if it confirmed them to a client."
-    - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Keep {node} running, and add the other nodes to its cluster one by one."
+    - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Make sure that {node} runs, and add the other nodes to its cluster one by one. The command below adds the first node."
       wipes: true
-      command: *add-one
+      command: etcdctl member add {next_name} --peer-urls={next_url}
       reason: *start-one
       risk: *start-one-risk
     - text: "{?only_one}{?no_side_chosen}Or, if you choose the old cluster, stop {node}, and keep a copy of its data. Don't start {node} with this data: the other nodes would stop. Start the other nodes with their old data. When the old cluster has a leader, remove {node} from it. Then add {node} again."
@@ -651,9 +658,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {text: "If the network is fast, look for a busy disk or CPU on each node.", command: iostat -x 1 5}
   many-elections: *measure-delay
   file-limit:
-    - text: Check etcd's limit for open files. If it is below 65536, set `LimitNOFILE=65536` in etcd's systemd service.
-      command: systemctl show etcd | grep LimitNOFILE
-      reason: After a change, run `systemctl daemon-reload`. etcd gets the new limit only at its next start.
+    - text: Check etcd's limit for open files. If it is below 65536, raise it to 65536.
+      command: grep 'open files' /proc/PID/limits
+      reason: If the node is down, check a running node that has the same setup. With systemd, set `LimitNOFILE=65536` in etcd's service, and run `systemctl daemon-reload`. In a shell, run `ulimit -n 65536` before you start etcd. etcd gets the new limit only at its next start.
     - text: "{?ends}{?not_back}If {node} is still down, start it with its old data."
     - text: *start-others
     - &count-connections

@@ -26,21 +26,21 @@ advice:
   leader-unknown:
     - text: Check whether the cluster has a leader now.
       commands: &lists {consul: consul operator raft list-peers -stale=true, nomad: nomad operator raft list-peers -stale=true, vault: vault operator raft list-peers}
-      reason: In Consul, Nomad and Vault, `operator raft list-peers` lists the nodes. If the node that answers knows a leader, this leader's row has `leader` in the column `State`.
+      reason: If your system is Consul, Nomad or Vault, its command `operator raft list-peers` lists the nodes. If the node that answers knows a leader, this leader's row has `leader` in the column `State`.
   one-way-network:
     - text: "Check that {node} belongs to the cluster. If it doesn't, stop its process."
       commands: *lists
-      reason: In Consul, Nomad and Vault, `operator raft list-peers` lists the nodes of the cluster.
+      reason: If your system is Consul, Nomad or Vault, its command `operator raft list-peers` lists the nodes of the cluster.
     - text: "If {node} belongs to the cluster, test the connection from the leader to {node}. Also read {node}'s log file."
   no-majority:
-    - {text: "List the nodes, and check on each machine that the node is running. If a node has stopped, start it with its old data.", commands: *lists, reason: "In Consul, Nomad and Vault, `operator raft list-peers` shows the ID and the address of each node. It doesn't show whether the node is running."}
+    - {text: "List the nodes, and check on each machine that the node is running. If a node has stopped, start it with its old data.", commands: *lists, reason: "If your system is Consul, Nomad or Vault, its command `operator raft list-peers` shows the ID and the address of each node. It doesn't show whether the node is running."}
     - text: "If all nodes are running, check {node}'s network, CPU and disk at {time} and shortly before."
     - text: Do this only if a majority is lost for ever. Stop all nodes. On each remaining node, write the same `raft/peers.json`, which lists only these nodes. For the file's format, search your system's manual for `peers.json`.
       risk: "Risk: you can lose committed entries. Copy the data directories first."
   never-joined:
     - text: "Let {node} join the cluster."
       commands: {consul: consul join ADDRESS, nomad: nomad server join ADDRESS, vault: vault operator raft join ADDRESS}
-      reason: "Consul has `join ADDRESS`, Nomad has `server join ADDRESS`, and Vault has `operator raft join ADDRESS`. ADDRESS is the address of a node in the cluster."
+      reason: "Use the command of your system. Consul has `join ADDRESS`, Nomad has `server join ADDRESS`, and Vault has `operator raft join ADDRESS`. ADDRESS is the address of a node in the cluster."
       risk: "Risk: if the new node has `bootstrap_expect`, it can start a second cluster instead."
   snapshot-fails:
     - text: Read the log file of the node that should get the snapshot.

@@ -67,8 +67,12 @@ wrong-id:
   unless: [swapped, old-id]
   headline:
     - "{?single}{first} had the ID {owner}, but another node expected {node} at the same address."
+    - "{?loaded_id}{?owner_worked}{node} started with {owner}'s ID, probably because it got a copy of {owner}'s data. Then {owner} crashed."
+    - "{?loaded_id}{node} started with {owner}'s ID, probably because it got a copy of {owner}'s data."
     - "The process at {node}'s address had the ID of {owner}."
-  effect: "The files show this at {first.time}. The process used {owner}'s data or a copy of it, or the address was wrong."
+  effect:
+    - "{?loaded_id}The files show the wrong ID at {first.time}. A node reads its ID from its data directory."
+    - "The files show this at {first.time}. The process used {owner}'s data or a copy of it, or the address was wrong."
   steps:
     first: "The process at {node}'s address has the ID of {owner}. So it refuses a connection from a node that expects {node}."
     stop: &stops [*begins, "{?stop.seen}{?stop.is_crash}{stop.witness} loses contact with {node}. Probably {node}'s process has ended suddenly.", "{?stop.seen}{?stop.is_crash}{node} seems to end suddenly.", "{?stop.seen}{node} stops."]

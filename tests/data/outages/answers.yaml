@@ -23,7 +23,7 @@ cid-34:
 cid-35:
 - n3 talked to nodes that had a different cluster ID.
 clone-35:
-- The process at n3's address had the ID of n2.
+- n3 started with n2's ID, probably because it got a copy of n2's data.
 corrupt-35:
 - The nodes had different data (CORRUPT).
 - n1 ended suddenly. raftlab can't tell why.
@@ -278,9 +278,9 @@ token-35:
 - n2 and n3 lost their data and formed a new, empty cluster.
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.
 copy-34:
-- The process at e2's address had the ID of e3.
+- e2 started with e3's ID, probably because it got a copy of e3's data.
 copykill-34:
-- The process at n3's address had the ID of n2.
+- n3 started with n2's ID, probably because it got a copy of n2's data.
 - n1 ended suddenly. raftlab can't tell why.
 - n2 sent heartbeats too late. Perhaps its CPU or its disk was overloaded.
 removedown-35:
@@ -296,10 +296,12 @@ addkill-34:
 - Somebody added node 40cfea60cc3490d0, but it didn't answer. n1 didn't answer either, so leader n2 lost its majority.
 - n1 ended suddenly. raftlab can't tell why.
 copyvote-34:
-- The process at n2's address had the ID of n3.
+- n2 started with n3's ID, probably because it got a copy of n3's data. Then n3 crashed.
 - n3 started elections although the cluster had a leader. n3's higher term made the leader step down.
+copycounts-35:
+- n1 started with n3's ID, probably because it got a copy of n3's data. Then n3 crashed.
 copyrun-34:
-- The process at n3's address had the ID of n2.
+- n3 started with n2's ID, probably because it got a copy of n2's data. Then n2 crashed.
 delayed-34:
 - "n1, n2 and n3 asked for votes, but answers came too late: the election was already over."
 delayedprevote-34:
