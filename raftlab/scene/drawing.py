@@ -772,7 +772,7 @@ class Painting:
             ink = theme.muted if crashed else theme.ink
         size = max(34.0, radius * 0.8)
         found: list[Shape] = [disc, _label(f"{key} name", x, y + size * 0.35, name, size, ink)]
-        found += self._ring(row, x, y, radius)
+        found += self._ring(row, x, y, radius) + self._timer(row, x - radius * 0.5 - 20, y - radius * 0.4 - 18)
         dot, bx, by = 24.0, x + radius * 0.8 + 4, y + radius * 0.74
         if (digits := len(_number(row.term))) > 1:  # A long term needs a wider shape.
             width = 23 * digits + 14
@@ -784,7 +784,7 @@ class Painting:
         return found + self._badge(row, x + radius * 0.74, y - radius * 0.7, radius * 0.35)
 
     def _ring(self, row: Row, x: float, y: float, radius: float) -> list[Shape]:
-        """Draw the ring of a candidate, a leader or an old leader, and the crown. A follower can have a timer."""
+        """Draw the ring of a candidate, a leader or an old leader, and the crown."""
         theme, key = self.theme, f"{row.name} ring"  # not for people
         if row.shown_role == "candidate":
             later = self.later.row(row.name)
@@ -801,14 +801,20 @@ class Painting:
         if row.role == "old":
             crown = self._crown_on(row, x, y, radius, 18)
             return [Circle(key, 1, x, y, radius + 10, "", theme.muted, 7, DOTTED), crown]
-        return [self._timer(row, x, y, radius + 8)] if row.timer and not row.is_dim else []
+        return []
 
-    def _timer(self, row: Row, x: float, y: float, radius: float) -> Path:
-        """Draw an election timer as an arc."""
-        degrees = max(4, round(row.timer * 330))  # A closed ring would look like a candidate's ring.
-        angles = map(radians, range(0, degrees, 3))
-        points = tuple(it for angle in angles for it in (x - radius * sin(angle), y - radius * cos(angle)))
-        return Path(f"{row.name} timer", 1, points, self.theme.ink if row.runs_out_next else self.theme.muted, 11)
+    def _timer(self, row: Row, x: float, y: float) -> list[Shape]:
+        """Draw an election timer as a small clock. An arc around the node would look like a candidate's ring."""
+        if not (row.timer or row.time_left) or row.is_dim or row.role in ("leader", "old"):
+            return []
+        key, colour = f"{row.name} timer", self.theme.ink if row.runs_out_next else self.theme.muted  # not for people
+        angles = (radians(330 * row.timer * step / 24) for step in range(25))  # A full circle would look like a dot.
+        edge = (it for angle in angles for it in (x - 21 * sin(angle), y - 21 * cos(angle)))
+        return [
+            Box(f"{key} button", 1, x - 8, y - 37, 16, 10, 3, colour),
+            Circle(f"{key} face", 1, x, y, 29, self.theme.ground, colour, 4),
+            Path(key, 1, (x, y, *edge, x, y), colour, 2, fill=colour),
+        ]
 
     def _crown_on(self, row: Row, x: float, y: float, radius: float, gap: float) -> Path:
         """Draw a crown on a node. If one crown has too little room, all crowns get smaller, or all are tilted."""

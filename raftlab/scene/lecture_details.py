@@ -51,7 +51,7 @@ def racing_followers(picture: Picture, timeline: Timeline) -> list[str]:
     """Return the followers that no leader reaches, if the shortest of their timers really runs out next.
 
     Otherwise return no node, because people would expect the wrong candidate. For example, a heartbeat can still be
-    on its way, or a pale node without an arc can have the shortest timer.
+    on its way, or a pale node can have the shortest timer, which the picture doesn't show.
     """
     cluster = timeline.state(picture.position)
     leaders = (it.name for it in cluster.leaders() if runs(cluster, it.name))

@@ -41,9 +41,8 @@ def with_check(act: Act, beat: Beat, timeline: Timeline) -> Act:
         return act
     log = timeline.state(position).nodes[asked.node].log
     done = replace(asked, matches=asked.index < log.snapshot_index or log.term_at(asked.index) == asked.term)
-    lit = act.end.lit if beat.kind == "log.drop" else asked.index  # A deletion is about the conflicting entry.
     flights = tuple(replace(it, stays=False) for it in act.flights)  # The check shows what the message has said.
-    return Act(replace(act.start, check=asked, lit=lit), replace(act.end, check=done, lit=lit), flights)
+    return Act(replace(act.start, check=asked, lit=asked.index), replace(act.end, check=done, lit=asked.index), flights)
 
 
 def with_refusal(act: Act) -> Act:

@@ -87,7 +87,7 @@ class Row(Struct, frozen=True):
         is_role_unknown: If true, the node runs and is drawn among the followers, but the trace doesn't show its role.
         is_pre_candidate: If true, this candidate asks only for pre-votes.
         is_passed_candidate: If true, this "follower" is really a pre-candidate, or a candidate behind another node.
-        timer: The election timer has this part of the longest timeout left. With 0, the picture shows no timer.
+        timer: The election timer has this part of the longest timeout left. A clock shows this part.
         runs_out_next: If true, the timer is bright, because it will run out before all other election timers.
         time_left: This text beside the log says when the election timer runs out, such as "40 ms".
         commit_index: If this isn't 0, the picture shows that the node knows of the commits up to this index.

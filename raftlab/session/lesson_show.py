@@ -167,8 +167,8 @@ class LessonShow:
             return scene
         rows = self.tables_of(cluster, headings=True)
         if not self.telling and self.play.verdict is None and not scene.reason:
-            reason = tr("The arc around a node shows the time that is left on its timer.")
-            if any(row.role == "candidate" for row in scene.after.rows):  # A candidate has a ring, and no arc.
+            reason = tr("Each small clock is a timer. Its filled part is the time that is left.")
+            if any(row.role == "candidate" for row in scene.after.rows):
                 reason = tr("A candidate has a timer, too. If it runs out, the candidate asks for votes again.")
             scene = replace(scene, reason=reason)
         return replace(scene, before=_with_timers(scene.before, rows), after=_with_timers(scene.after, rows))

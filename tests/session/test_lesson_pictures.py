@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from itertools import combinations
+from math import dist
 from typing import TYPE_CHECKING
 
 import pytest
@@ -290,6 +291,13 @@ def test_the_check_goes_back_until_an_entry_matches() -> None:
     assert [(it.index, it.matches) for it in checks if it] == [(5, False), (4, False), (3, False), (2, True)]
 
 
+@pytest.mark.parametrize("step", [6, 8])
+def test_a_deletion_highlights_the_checked_entry_and_no_second_one(step: int) -> None:
+    show = at("log-replication", step)
+    ends = [show.players[0].scene().after for _ in results(show)]
+    assert {(it.lit, it.check.index) for it in ends if it.check} == {(2, 2)}
+
+
 def test_a_deletion_shows_the_check_at_the_node_that_deletes() -> None:
     story = shows.show("tests/data/stories/one-deletes-one-stores.yaml")
     (drop,) = (place for place, it in enumerate(story.beats) if it.kind == "log.drop")
@@ -415,11 +423,14 @@ def test_a_caption_that_two_clusters_share_gives_the_time_of_each() -> None:
     assert all("20 ms" in it.sentence and "160 ms" in it.reason for it in last_scenes("odd-node-sizing", 5))
 
 
-def test_the_last_picture_of_the_race_shows_the_winner() -> None:
-    three, four = (
-        {cell.state for row in it.after.rows for cell in row.log} for it in last_scenes("odd-node-sizing", 5)
-    )
-    assert (three, four) == ({"committed"}, {"waiting"})
+def test_the_race_shows_the_winner_and_then_the_commit_of_the_loser() -> None:
+    show = at("odd-node-sizing", 5)
+    states = [
+        [{cell.state for row in it.scene().after.rows for cell in row.log} for it in show.players]
+        for _ in results(show)
+    ]
+    assert [{"committed"}, {"waiting"}] in states
+    assert states[-1] == [{"committed"}, {"committed"}]
 
 
 @pytest.mark.parametrize(
@@ -578,8 +589,18 @@ def test_before_lesson_4_no_bar_counts_connections() -> None:
     assert not any("reaches" in it for it in pictures("odd-node-sizing", 3))
 
 
-def test_a_step_with_timers_explains_the_arc() -> None:
-    assert "arc" in at("elections", 1).scene_with_timers(0).reason
+def test_a_step_with_timers_explains_the_clock() -> None:
+    assert "small clock" in at("elections", 1).scene_with_timers(0).reason
+
+
+@pytest.mark.parametrize(("step", "name"), [(5, "n1"), (3, "n3")], ids=["follower", "candidate"])
+def test_a_timer_is_no_ring_and_the_term_hides_no_part_of_it(step: int, name: str) -> None:
+    shapes = {it.key: it for it in Drawing(DARK).nodes(at("split-votes", step).scene_with_timers(0)).still}
+    node, term, points = shapes[f"{name} disc"], shapes[f"{name} dot"], shapes[f"{name} timer"].points
+
+    for x, y in zip(points[::2], points[1::2], strict=True):
+        assert x < node.x
+        assert dist((x, y), (term.x, term.y)) > term.radius
 
 
 def test_a_timers_label_says_that_the_time_is_left() -> None:
@@ -599,7 +620,7 @@ def test_the_right_options_of_the_first_lesson_have_different_places() -> None:
 
 
 @pytest.mark.parametrize(("name", "step"), [("elections", 9), ("split-votes", 3)])
-def test_a_candidate_has_no_arc_so_the_caption_and_a_line_explain_its_timer(name: str, step: int) -> None:
+def test_the_caption_and_a_line_explain_a_candidates_timer(name: str, step: int) -> None:
     scene = at(name, step).scene_with_timers(0)
     shapes = {it.key: it for it in Drawing(DARK).nodes(scene).still}
 
@@ -624,7 +645,7 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
 @pytest.mark.parametrize(
     ("lesson", "fact", "before"),
     [
-        ("01-why-logs", "**pale**", "n1 knows that a majority has"),
+        ("01-why-logs", "**pale**", "## two-people"),
         ("01-why-logs", "to its price: see the table", "## break-one"),
         ("02-quorum-math", "`x=2` sets the value `x` to 2", "Both entries are committed"),
         ("04-elections", "The candidate will get a ring", "## two-candidates"),
@@ -670,7 +691,7 @@ def test_three_and_four_nodes_end_with_their_bars() -> None:
 @pytest.mark.parametrize(
     ("name", "step", "labels"),
     [
-        ("odd-node-sizing", 5, ["2 of 3 confirmed", "2 of 4 confirmed"]),
+        ("odd-node-sizing", 5, ["3 of 3 confirmed", "4 of 4 confirmed"]),
         ("split-votes", 4, ["1 of 3 votes", "3 of 3 votes"]),
     ],
 )

@@ -502,12 +502,12 @@ def test_after_going_back_the_caption_says_that_this_is_the_last_picture(step):
     ("name", "signs"),
     [
         ("why-logs", []),
-        ("elections", ["arc"]),
-        ("reads", ["arc", "dashed circle", "empty entry"]),
-        ("partial-partitions", ["arc", "dashed ring", "dashed circle", "empty entry"]),
+        ("elections", ["small clock"]),
+        ("reads", ["small clock", "dashed circle", "empty entry"]),
+        ("partial-partitions", ["small clock", "dashed ring", "dashed circle", "empty entry"]),
     ],
 )
 def test_the_legend_of_an_early_lesson_leaves_out_the_signs_of_later_lessons(name, signs):
     legend = next(it for it in Learner(name).view.walk() if it.attributes.get("id") == "legend")
 
-    assert [it for it in ("arc", "dashed ring", "dashed circle", "empty entry") if it in legend.text] == signs
+    assert [it for it in ("small clock", "dashed ring", "dashed circle", "empty entry") if it in legend.text] == signs
