@@ -331,7 +331,10 @@ class Painting:
     # -- rows -----------------------------------------------------------------------------------------------------
 
     def _frames(self) -> list[Shape]:
-        """Draw a frame around each group of nodes. Its label is in the row of the group's first node."""
+        """Draw a frame around each group of nodes. Its label is in the row of the group's first node.
+
+        A node that is in two frames gets a label on the right.
+        """
         found = list[Shape]()
         colours = cycle((self.theme.ink, self.theme.gold))
         for number, ((label, nodes), colour) in enumerate(zip(self.picture.frames, colours, strict=False)):
@@ -345,6 +348,11 @@ class Painting:
                 Box(key, 1, *edges, 28, "", colour, 5),
                 Text(f"{key} label", 1, self.places.margin + 8, ys[0] + 14, label, 40, colour, bold=True),
             ]
+        right = self.places.width - self.places.margin - 8
+        for name, y in self.y.items():
+            if sum(name in nodes for _, nodes in self.picture.frames) == 2:
+                text = tr("{node} is in both groups.", node=name)
+                found.append(Text(f"frame {name}", 1, right, y + 14, text, 40, self.theme.ink, "end", bold=True))
         return found
 
     def _columns(self) -> list[Shape]:

@@ -171,6 +171,12 @@ def longer_logs(cluster: Cluster, *, in_conflict: bool = False) -> list[str]:
     return [it.name for it in longer if (it.log.term_at(index) not in (term, None)) == in_conflict]
 
 
+def has_majority(cluster: Cluster) -> bool:
+    """Return whether the running nodes in some part of the network are a majority."""
+    # We use each node's own list of voters, because a node may have missed a membership change.
+    return any(is_quorum(config_of(cluster, name), part) for part in sides(cluster, only_running=True) for name in part)
+
+
 def sides(cluster: Cluster, *, only_running: bool = False) -> list[list[str]]:
     """Return the parts of the network, the smallest first.
 

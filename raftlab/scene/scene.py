@@ -130,7 +130,7 @@ class Show:
         else:
             story = tell(
                 timeline, topic, teaches, lines, start=start, stop=stop,
-                is_complete=is_complete or is_lecture, has_short_commits=has_short_commits,
+                is_complete=is_complete or is_lecture, is_lecture=is_lecture, has_short_commits=has_short_commits,
             )  # fmt: skip
         self.timeline = timeline
         self._first_us = timeline.time_of(0)

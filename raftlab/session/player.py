@@ -354,9 +354,11 @@ class Player:
             beats = with_late_entries(lane.timeline, self.show.beats)
             if isinstance(command, Propose) and f"`{command.text}`" not in beats[0].sentence:
                 # Something else happens first. Without a beat for the request, an entry would appear without a word.
-                say = tr("You send `{command}` to the leader.", command=command.text)
-                asked = Beat("own", lane.timeline.postings("CommandGiven")[-1], at_us, {}, sentence=say)
-                beats = [asked, *beats]
+                given = lane.timeline.postings("CommandGiven")[-1]
+                asked = next(at for at in lane.timeline.postings("ClientAsked") if at > given)
+                if node := lane.timeline.event(asked).node:
+                    say = tr("You send `{command}` to {node}.", command=command.text, node=node)
+                    beats = [Beat("own", given, at_us, {}, sentence=say), *beats]
             if len(beats) > len(self.show.beats):
                 self.show = Show(lane.timeline, beats=beats, start=position + 1, stop=stop, is_lecture=True)
             self.show.simplify_commits()

@@ -19,7 +19,7 @@ from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
 from raftlab.language import sentences, tr, tr_as
 from raftlab.scene.hall import PLACES, Key, View
-from raftlab.scene.reach import longer_logs, sides
+from raftlab.scene.reach import has_majority, longer_logs, sides
 from raftlab.scene.story.after_action import YOU, waits_for_new_entry
 from raftlab.session.player import Player
 from raftlab.session.real_player import RealPlayer
@@ -59,6 +59,9 @@ _FREE_SEATS: Final = "zvutsrqpnmkjhgfedcba"
 """The teacher buys these seats with the key `w`. The lecture's own buyers want the seats w, x and y."""
 _NODE_FIRST: Final = tr(
     "Press a node's number first. Then c crashes the node, r restarts it, z pauses it, and / cuts it off."
+)
+_HELP: Final = tr(
+    "A number chooses the node for c, r, z and /, or the leader for w. To cut off several nodes, press only /."
 )
 _ONLY_WATCH: Final = tr("In this picture, you can't crash nodes or cut the network.")
 
@@ -254,7 +257,7 @@ class Presenter:
         """Play the next beat. After the last beat, go to the next scene. After the last scene, show all rules."""
         if self.shows_rules or self.player.next():
             return
-        seen, self._ending = self._ending, ""
+        seen, self._ending = self._ending or ("keys" if self._is_stuck() else ""), ""
         if self.player.has_acted and not seen:
             self._ending = "keys"
         elif seen == "keys" and self.part.is_live and self.part.rule:
@@ -414,6 +417,7 @@ class Presenter:
             ("c", tr("crash")),
             ("z", tr("pause")),
             ("x", tr("repair")) if alone else ("/", tr_as("action", "cut off")),
+            *((_WRITE,) if node.role is LEADER else ()),
         )
 
     def _act_on(self, name: str, key: str) -> None:
@@ -543,9 +547,33 @@ class Presenter:
         numbers = [it for it in "123456789" if self._node_for(it)] or ["1"]
         return (f"{numbers[0]}-{numbers[-1]}" if len(numbers) > 1 else numbers[0], tr("node"))
 
+    def _is_stuck(self) -> bool:
+        """Return whether the teacher's actions in a lecture have left no majority, and no question is still to come."""
+        player = self.player
+        if not (player.show.is_lecture and player.has_acted):
+            return False
+        return not has_majority(player.state()) and not any(it.question for it in player.show.beats[player.beat :])
+
+    def _keys_without_majority(self) -> tuple[Key, ...]:
+        """Return the keys that can bring a majority back, and what the next PageDown will do."""
+        statuses = [it.status for it in self.player.state().nodes.values()]
+        offers = {
+            self._node_hint(): True,
+            ("c", tr("crash")): self.part.is_live and UP in statuses,
+            ("r", tr("restart")): CRASHED in statuses,
+            ("z", tr("run again")): PAUSED in statuses,
+            ("x", tr("repair")): self._is_network_cut(),
+            ("u", tr("undo")): True,
+            self._leave_key() if self.player.at_end else _WATCHING_KEYS[0]: True,
+        }
+        return tuple(key for key, helps in offers.items() if helps)
+
+    def _leave_key(self) -> Key:
+        return ("PageDown", tr("end the scene") if self.part.is_live else tr("undo the changes"))
+
     def _last_step_keys(self) -> tuple[Key, ...]:
         """Return what the teacher can do after the last beat of an action, and what the next PageDown will do."""
-        leave = ("PageDown", tr("end the scene") if self.part.is_live else tr("undo the changes"))
+        leave = self._leave_key()
         repair = (("x", tr("repair")),) if self._is_network_cut() else ()
         if self.player.question_waits_for:
             return (self._node_hint(), ("c", tr("crash")), *repair, leave)
@@ -593,7 +621,7 @@ class Presenter:
             keys = tuple(it for it in KEYS if it[0] != "u" or self.player.lane.can_fork)
             if not self.player.can_act:
                 return View(scene, keys=(*rule, *self._watching_keys()), message=_ONLY_WATCH)
-            return View(scene, keys=(self._node_hint(), *keys, *rule, *self._watching_keys()), message=_NODE_FIRST)
+            return View(scene, keys=(self._node_hint(), *keys, *rule, *self._watching_keys()), message=_HELP)
         if self._is_back:
             sentence = tr("We return to the moment before your change.")
             scene = replace(scene, sentence=sentence, reason=scene.sentence)
@@ -608,6 +636,8 @@ class Presenter:
         if self._needs_new_entry(scene):
             reason = tr("A new leader commits older entries only together with a new entry.")
             scene, keys = replace(scene, reason=scene.reason or reason), (_WRITE,)
-        if self._ending == "keys":
+        if self._is_stuck():
+            keys = self._keys_without_majority()
+        elif self._ending == "keys":
             keys = self._last_step_keys()
         return View(scene, keys=keys, message=self._message, is_rule=is_rule)

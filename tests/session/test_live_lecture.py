@@ -956,7 +956,8 @@ def test_the_last_step_offers_a_repair_exactly_if_the_network_is_cut(
 ) -> None:
     it = acted(scene, step, keys)
     it.player.go(99)
-    press(it, "pagedown")
+    if keys != "2c3c4c":  # Without a majority, the last step has its keys at once.
+        press(it, "pagedown")
 
     assert it.view().keys[-1][0] == "PageDown"
     assert (("x", "repair") in it.view().keys) == is_cut
@@ -993,4 +994,43 @@ def test_a_scene_from_the_list_begins_with_its_title_slide() -> None:
 
 
 def test_all_candidates_that_will_lose_are_named() -> None:
-    assert "n3 and n5 won't win term 5." in scene_of(acted(6, 5, "4c...x")).reason
+    assert "n3 and n5 won't win term 5." in scene_of(acted(6, 5, "4c..w.w.x")).reason
+
+
+def test_the_caption_names_the_leader_that_gets_your_entry() -> None:
+    assert scene_of(acted(5, 1, "1/...w")).sentence == "You send your entry to n4."
+
+
+@pytest.mark.parametrize(("node", "leads"), [("1", True), ("4", True), ("2", False)])
+def test_the_keys_of_a_chosen_node_offer_w_exactly_if_this_node_leads(node: str, leads: bool) -> None:
+    assert (("w", "write") in acted(6, 5, node).view().keys) == leads
+
+
+def test_without_a_majority_one_step_tells_all_repeated_elections() -> None:
+    beats = acted(6, 5, "4c").player.show.beats
+
+    assert [it.kind for it in beats] == ["fault", "elect.start", "elect.lost", "elect.again", "stays"]
+    assert beats[3].reason.startswith("Nobody has won terms 3, 4 and 5.")
+
+
+@pytest.mark.parametrize(
+    ("scene", "step", "keys", "hints"),
+    [
+        (6, 5, "4c", "1-5 r x u PageDown"),
+        (5, 2, "1c...2c3c.", "1-5 c r u PageDown"),
+        (5, 2, "1c...2c3c....", "1-5 c r u PageDown"),
+        (5, 1, "2z3z4z", "1-5 c z u PageDown"),
+        (5, 1, "2c3c", ""),
+        (5, 1, "2c3c4c", ""),  # The question comes first.
+    ],
+)
+def test_without_a_majority_the_keys_that_help_appear_at_once(scene: int, step: int, keys: str, hints: str) -> None:
+    assert [key for key, _ in acted(scene, step, keys).view().keys] == hints.split()
+
+
+def test_the_picture_and_the_sentence_name_the_nodes_in_both_majorities() -> None:
+    view = acted(4, 14, "").view()
+    labels = [it.text for it in Hall(DARK).frame(view).still if isinstance(it, Text) and "both" in it.text]
+
+    assert view.scene.sentence == "n2 and n3 are in both majorities."
+    assert labels == ["n2 is in both groups.", "n3 is in both groups."]

@@ -255,17 +255,17 @@ b: black
 w: one 0
 .: black
 escape: one 0
-?: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
-Then c crashes the node, r restarts it, z pauses it, and / cuts it off.
+?: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc A number chooses the node for c, r, z and /, \
+or the leader for w. To cut off several nodes, press only /.
 x: one 0 The network isn't cut.
-h: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
-Then c crashes the node, r restarts it, z pauses it, and / cuts it off.
+h: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc A number chooses the node for c, r, z and /, \
+or the leader for w. To cut off several nodes, press only /.
 home: one 0
-?: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
-Then c crashes the node, r restarts it, z pauses it, and / cuts it off.
+?: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc A number chooses the node for c, r, z and /, \
+or the leader for w. To cut off several nodes, press only /.
 ?: one 0
-?: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc Press a node's number first. \
-Then c crashes the node, r restarts it, z pauses it, and / cuts it off.
+?: one 0 1-3 c r z w / x u End PageDown PageUp F5 b s esc A number chooses the node for c, r, z and /, \
+or the leader for w. To cut off several nodes, press only /.
 escape: one 0
 s: '': [One] Two
 right: '': One [Two]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
+from itertools import dropwhile, takewhile
 from typing import TYPE_CHECKING, Any, Final
 
 from msgspec import Struct
@@ -14,7 +15,18 @@ from raftlab.core.log import UNKNOWN
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT, RANDOM_RUN
 from raftlab.language import sentences, shown, tr, tr_count
 from raftlab.scene.evidence import first_proven
-from raftlab.scene.reach import config_of, is_voter, longer_logs, loses_all, members, reached, runs, sides, weakest
+from raftlab.scene.reach import (
+    config_of,
+    has_majority,
+    is_voter,
+    longer_logs,
+    loses_all,
+    members,
+    reached,
+    runs,
+    sides,
+    weakest,
+)
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.elections import Elections
 from raftlab.scene.story.entries import Entries
@@ -35,7 +47,7 @@ from raftlab.scene.story.words import (
     list_or_count,
     tight,
 )
-from raftlab.view.quorum import configuration, is_quorum, majority, voters_of
+from raftlab.view.quorum import configuration, majority, voters_of
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -101,6 +113,7 @@ def tell(
     stop: int | None = None,
     *,
     is_complete: bool = False,
+    is_lecture: bool = False,
     has_short_commits: bool = False,
 ) -> Story:
     """Return the story of a run, or of a part of it.
@@ -113,6 +126,7 @@ def tell(
         start: The part begins with the event at this position.
         stop: The part ends before this position. With None, it goes to the end of the run.
         is_complete: If true, the story tells whole elections and every commit, even beyond `most`.
+        is_lecture: If true, and no majority runs at the end, one beat tells all repeated elections.
         has_short_commits: If true, one beat shows how a leader sends an entry, gets confirmations and commits it.
     """
     if (
@@ -150,6 +164,8 @@ def tell(
         return Story(_explain_terms(_written(_whole_elections(found, beats), cluster), timeline), walk.commits)
     if is_complete:
         beats = _whole_elections(found, [it for it in found if it in beats or it.kind == "entry.more"])
+    if is_lecture and not has_majority(cluster):
+        beats = _without_repeated_elections(beats)
     beats = _written(beats, cluster)
     if timeline.header.scenario == RANDOM_RUN and len(cluster.off) == 1 and not start and damage_in(timeline, end):
         add_timing_mistake(beats, *cluster.off)
@@ -190,10 +206,7 @@ def _damage_facts(timeline: Timeline, found: list[Beat], damage: int, end: int) 
 
 def _no_majority(cluster: Cluster) -> str:
     """If no part of a partitioned network has a majority of running voters, return a text that says so, or else ""."""
-    if cluster.off or len(sides(cluster)) < 2:
-        return ""
-    # We use each node's own list of voters, because a node may have missed a membership change.
-    if any(is_quorum(config_of(cluster, name), part) for part in sides(cluster, only_running=True) for name in part):
+    if cluster.off or len(sides(cluster)) < 2 or has_majority(cluster):
         return ""
     if all(is_voter(cluster, node) for node in cluster.nodes.values()):
         return tr("No part of the network has enough running nodes for a majority.")
@@ -251,6 +264,16 @@ def _whole_elections(found: list[Beat], kept: list[Beat]) -> list[Beat]:
     tries = {(it.facts["node"], it.facts["term"]) for it in told if not it.facts.get("is_alone")}
     parts = ("elect.start", "elect.no", "elect.lost", "elect.win")
     return [it for it in found if it in kept or (it.is_about(*parts) and (it.facts["node"], it.facts["term"]) in tries)]
+
+
+def _without_repeated_elections(beats: list[Beat]) -> list[Beat]:
+    """If a story ends with failed elections, keep only the first election and the start of the last one."""
+    starts, failures = ("elect.start", "elect.two", "elect.again"), ("elect.lost", "elect.split")
+    parts = (*starts, *failures, "elect.no", "elect.pair", "elect.votes")
+    tail = list(takewhile(lambda it: it.is_about(*parts), reversed(beats[:-1])))[::-1]
+    repeats = list(dropwhile(lambda it: not it.is_about(*failures), tail))[1:]
+    last_start = [it for it in repeats if it.is_about(*starts)][-1:]
+    return [*beats[: -1 - len(repeats)], *last_start, beats[-1]] if last_start else beats
 
 
 def _explain_terms(beats: list[Beat], timeline: Timeline) -> list[Beat]:
