@@ -40,6 +40,10 @@ SENTENCES: Final = (
     tr("{?shutdown}The files end with a shutdown. Just before the shutdown, {down} <down:is|are> down."),
     tr("At the end of these files, {down} <down:is|are> down."),
     SPLIT,
+    tr(
+        "The last known leader is {doubtful_leader}. "
+        "raftlab can't tell whether {doubtful_leader} still has a majority at the end."
+    ),
     tr("{?no_leader}raftlab can't tell whether region {region} has a leader at the end."),
     tr("{?no_leader}raftlab can't tell whether the cluster has a leader at the end."),
     tr("{?shutdown}The files end with a shutdown."),
@@ -233,12 +237,13 @@ def state_at_the_end(history: History) -> dict[str, Any]:
         leader = None
     if leader and (_is_from_before_a_restore(history, leader) or _has_left_its_term(history, leader)):
         leader = None
+    doubtful_leader = ""
     if any(it.node in nodes for it in history.all("wrong-id")):  # Two processes can log lines with the same ID.
         owners, taken_for = ({getattr(it, key) for it in history.all("wrong-id")} for key in ("node", "peer"))
         if any(it.node == it.values["owner"] for it in history.all("wrong-id")):
             down = sorted(set(down).difference(owners, taken_for).union(stopped_copy(history)))
         if leader and (len(owners) > 1 or leader.node in owners | taken_for):
-            leader = None
+            doubtful_leader, leader = leader.node, None
     is_split = len(history.lone_leaders()) > 1 or (leader is not None and _has_rival(history, leader.node))
     too_few = bool(voters) and not is_majority(voters.difference(down, searching), voters)
     name = leader.node if leader and (leader.node in history.files or not searching) else ""
@@ -262,5 +267,6 @@ def state_at_the_end(history: History) -> dict[str, Any]:
         "replaced": down[0] if len(down) == 1 and not history.shutdown and _is_replaced(history, down[0]) else "",
         "searching": searching,
         "leader": "" if is_split else name,
+        "doubtful_leader": doubtful_leader,
         "no_leader": not name,
     }

@@ -22,6 +22,38 @@ def test_failed_elections_during_a_delay_are_one_finding_that_begins_with_the_st
     assert "monitoring" in finding.do_first[0].text
 
 
+def test_a_pre_vote_answer_is_late_only_if_the_term_has_changed_since_the_request(tmp_path: Path) -> None:
+    asks = "{0} b pre-asks {0}; {0} b sends-pre-vote c {0}; {0}.1 b hears-no a {0}"
+    late = asks + "; {0}.5 b is-asked a {1}; {1}.4 b hears-old c {1}"
+    at_once = asks + "; {0}.2 b hears-old c {0}"  # A node with a lower term refuses with its own term.
+    found = {}
+    for name, one in (("late", late), ("at-once", at_once)):
+        tries = "; ".join(one.format(at, at + 1) for at in (20, 22, 24, 26))
+        write_logs(f"0 b voters 10 11 12; 1 b follows a 2; {tries}", tmp_path / name)
+        found[name] = as_text(diagnosed(tmp_path / name), 500)
+
+    assert "answers came too late" in found["late"]
+    assert "The answer took at least 1.4 s." in found["late"]
+    assert "a refuses to vote" in found["at-once"]
+    assert "works" not in found["at-once"]
+
+
+def test_the_delay_of_a_late_vote_counts_from_the_election_of_its_term(tmp_path: Path) -> None:
+    tries = "; ".join(f"{20 + at} b asks {3 + at}; {20 + at}.4 b hears-late c {3 + at}" for at in (1, 2, 3))
+    write_logs(f"0 b voters 10 11 12; 1 b follows a 2; 20 b asks 3; {tries}; 24 b asks 7", tmp_path / "logs")
+
+    assert "The answer took at least 3.4 s." in as_text(diagnosed(tmp_path / "logs"), 500)
+
+
+def test_after_a_swap_the_answer_names_the_last_leader_and_the_risk_of_the_repair(tmp_path: Path) -> None:
+    write_logs("healthy; 20 b is-taken-for c; 20 c is-taken-for b", tmp_path / "logs")
+
+    found = diagnosed(tmp_path / "logs")
+
+    assert "The last known leader is a." in as_text(found, 500)
+    assert found.findings[0].do_first[0].risk
+
+
 def test_a_certificate_and_its_key_are_undone_together(tmp_path: Path) -> None:
     lines: list[dict[str, object]] = [
         {"msg": "Running: ", "args": ["etcd", "--peer-cert-file", f"{it}.crt", "--peer-key-file", f"{it}.key"]}

@@ -249,7 +249,7 @@ def _end_of_silence(case: Case, end_us: int) -> int:
 def some_hear_nothing(case: Case) -> bool:
     """Check that some voter logs no vote request in the first half of the case.
 
-    If all voters get requests, the network works, and the answers only come too late.
+    If all voters get requests, the nodes can reach each other, although perhaps too slowly.
     """
     start_us, end_us = case.start_us + 2 * SECOND, (case.start_us + case.end_us) // 2
     names = ("voted", "higher-term", *(f"refused-{reason}" for reason in ("voted", "term", "log")))
@@ -314,7 +314,22 @@ def answers_come_late(case: Case) -> bool:
     # The candidate doesn't log whether a late answer was a yes. So the headline can't say why an election failed.
     case.values["late_nodes"] = sorted({it.node for it in history.all("late-answer", "", case.start_us, case.end_us)})
     is_common = len(searching) >= case.majority or searching.issuperset(history.files)
-    return is_common and not is_led and case.mark("late", late[0])
+    slowest = max(late, key=lambda it: _least_wait_us(case, it))
+    if wait_us := _least_wait_us(case, slowest):
+        case.values["wait_us"] = wait_us
+    return is_common and not is_led and case.mark("late", slowest)
+
+
+def _least_wait_us(case: Case, answer: Sign) -> int:
+    """Return the time from an election to its late answer. For a PreVote, we take the node's last election.
+
+    Return 0 if this time is too short to explain anything, or if the log lines have only whole seconds.
+    """
+    elections = case.history.all("election", case.node, case.start_us, answer.at_us)
+    if term := answer.values.get("asked_in"):
+        elections = [it for it in elections if "real" in it.values and it.values.get("term") == int(term)]
+    wait_us = answer.at_us - elections[-1].at_us if elections else 0
+    return wait_us if wait_us > SECOND and wait_us % SECOND else 0
 
 
 def others_have_a_leader(case: Case) -> bool:

@@ -48,7 +48,7 @@ signs:
   entries-missing:
     - '(?P<from_leader>tocommit)\({had}\) is out of range \[lastIndex\({has}\)'
     - 'state.commit {had} is out of range \[\d+, {has}\]'
-  late-answer: ['^ignored a late vote answer from (?P<peer>\S+)']
+  late-answer: ['^ignored a late vote answer from (?P<peer>\S+)( for term (?P<asked_in>\d+))?']
   already-bootstrapped: ['has already been bootstrapped']
   disk-error: ['(?P<full>(write|open|mkdir) \S+: no space left on device)', 'no space left on device|read-only file system|input/output error|disk quota exceeded|(?P<size_limit>file too large)']
   file-limit: ['file descriptors are used|file descriptor limit|(?P<ran_out>too many open files)']
@@ -173,6 +173,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   swapped:
     - text: "Stop {nodes}. Start each one with its own data directory and its own address."
       reason: Check the mounts and `--data-dir`. Don't remove a node, and don't delete any data.
+      risk: "Risk: if writes still work, this step can stop them until a majority runs again."
   second-process:
     - text: "Run only one process for {node}. Keep the process whose address is in the output of this command. Don't remove {node}."
       command: etcdctl member list -w table

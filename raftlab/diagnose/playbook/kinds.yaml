@@ -942,7 +942,9 @@ late-answers:
     - "{node} stepped down at {gave_up.time}. Until at least {end}, it found no new leader."
     - "From {time} until at least {end}, {node} finds no leader."
   steps:
-    late: "{node} ignores {late.peer}'s answer: {node} is already in a higher term."
+    late:
+      - "{node} ignores {late.peer}'s answer: {node} is already in a higher term. The answer took at least {wait}."
+      - "{node} ignores {late.peer}'s answer: {node} is already in a higher term."
     last_step_down: "{last_step_down} steps down, because no majority answers."
     first_try: "From this time on, {node} asks for votes at least {tries}."
     gave_up: &gives-up "{node} steps down, because no majority answers."
@@ -1107,7 +1109,7 @@ votes-refused:
   unless: [any]
   headline: "{node} could not become the leader: {others} refused to vote for it."
   effect: *no-leader
-  steps: {refusal: "{refusal.peer} refuses to vote. This answer shows that the network between {node} and {refusal.peer} works.", <<: *search-steps}
+  steps: {refusal: "{refusal.peer} refuses to vote. So at least one request from {node} has reached {refusal.peer}.", <<: *search-steps}
 refuses-votes:
   symptom: true
   least: 2

@@ -36,6 +36,7 @@ class Member(KnownNode):
     this WAL. `last` is the last index of its log, and `end` the last known (term, index). `tail_known` says whether the
     trace shows that end now. `led_at` is the last term with a leader since `end` was seen. `trigger` is the position of
     the event that causes the node's next lines. `signal` is the position of the signal that stops its process.
+    `asked_in` is the node's term at its last vote request.
     """
 
     up: bool = False
@@ -51,6 +52,7 @@ class Member(KnownNode):
     saved: tuple[int, str | None] | None = None
     end: tuple[int, int] | None = None
     led_at: int | None = None
+    asked_in: int | None = None
     tail_known: bool = False
     snapshot: int = 0
     handed_over: bool = False

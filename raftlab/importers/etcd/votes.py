@@ -19,6 +19,7 @@ _ANSWERS: Final = frozenset({"MsgVoteResp", "MsgPreVoteResp", "MsgAppResp"})
 
 def vote_sent(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit a candidate's request for one vote. The line also shows the candidate's last entry."""
+    member.asked_in = member.term
     log_term, index, kind, to, term = fact.args
     pre = kind_of_request(kind) == "MsgPreVote"
     builder.show_end(member, int(log_term), int(index))
@@ -119,16 +120,19 @@ def higher_term(builder: Builder, member: Member, fact: Fact) -> None:
 
 def lower_term(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit the arrival of a message with a lower term. The node refuses an old vote request, or ignores a vote."""
-    _, kind, sender, term = fact.args
+    own_term, kind, sender, term = fact.args
+    # A node with a lower term refuses a PreVote with this term, even at once. Only a new term proves a late answer.
+    has_new_term = member.asked_in is not None and member.asked_in < int(own_term)
     # Only the sender's line shows whether an old answer was a yes or a no.
     message = m.OtherMessage(int(term), kind) if kind in _ANSWERS else _message(kind, int(term))
     cause = builder.arrive(member, sender, message, fact)
     if kind in ("MsgVote", "MsgPreVote"):
         name, pre = builder.names.key(sender), kind == "MsgPreVote"
         member.emit(VoteRefused, cause, candidate=name, reason="term", term=int(term), pre=pre)
-    elif kind == "MsgVoteResp":
+    elif kind == "MsgVoteResp" or (kind == "MsgPreVoteResp" and has_new_term):
         note = f"ignored a late vote answer from {builder.names.key(sender)}"  # not for people
-        member.emit(SourceNoted, cause, text=note)
+        request = f" for term {term}" if kind == "MsgVoteResp" else ""  # not for people
+        member.emit(SourceNoted, cause, text=note + request)
 
 
 _MESSAGES: Final[dict[str, Callable[[int], m.AnyMessage]]] = {

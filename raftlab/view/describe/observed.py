@@ -64,7 +64,7 @@ def _noted(event: e.SourceNoted) -> str:
     if event.text == FORCED_START:
         return tr("{node} starts with `--force-new-cluster`", node=event.node)
     if event.text.startswith("ignored a late vote answer from "):  # not for people
-        voter = event.text.rpartition(" ")[2]
+        voter = event.text.partition(" from ")[2].partition(" for term ")[0]  # not for people
         return tr("{node} ignores {voter}'s answer: {node} is already in a later term", node=event.node, voter=voter)
     if event.node and event.text:
         return tr("{node}: {quotation}", node=event.node, quotation=shown(event.text))

@@ -80,7 +80,7 @@ killl-34:
 latency-34:
 - "n1, n2 and n3 asked for votes, but answers came too late: the election was already over."
 latency-35:
-- "n1 and n3 asked for votes, but answers came too late: the election was already over."
+- "n1, n2 and n3 asked for votes, but answers came too late: the election was already over."
 learner-35:
 - Somebody tried to promote learner n4 while its log was too far behind.
 longfreeze-35:
@@ -305,7 +305,7 @@ copyrun-34:
 delayed-34:
 - "n1, n2 and n3 asked for votes, but answers came too late: the election was already over."
 delayedprevote-34:
-- "n2 asked for votes, but answers came too late: the election was already over."
+- "n1, n2 and n3 asked for votes, but answers came too late: the election was already over."
 timers-34:
 - Leader n1 was set to send a heartbeat only every 1 s, and n3 started an election.
 - n3 was stopped with a signal, and then restarted.
