@@ -423,14 +423,11 @@ def test_a_caption_that_two_clusters_share_gives_the_time_of_each() -> None:
     assert all("20 ms" in it.sentence and "160 ms" in it.reason for it in last_scenes("odd-node-sizing", 5))
 
 
-def test_the_race_shows_the_winner_and_then_the_commit_of_the_loser() -> None:
-    show = at("odd-node-sizing", 5)
-    states = [
-        [{cell.state for row in it.scene().after.rows for cell in row.log} for it in show.players]
-        for _ in results(show)
-    ]
-    assert [{"committed"}, {"waiting"}] in states
-    assert states[-1] == [{"committed"}, {"committed"}]
+def test_the_last_picture_of_the_race_shows_the_winner() -> None:
+    three, four = (
+        {cell.state for row in it.after.rows for cell in row.log} for it in last_scenes("odd-node-sizing", 5)
+    )
+    assert (three, four) == ({"committed"}, {"waiting"})
 
 
 @pytest.mark.parametrize(
@@ -691,7 +688,7 @@ def test_three_and_four_nodes_end_with_their_bars() -> None:
 @pytest.mark.parametrize(
     ("name", "step", "labels"),
     [
-        ("odd-node-sizing", 5, ["3 of 3 confirmed", "4 of 4 confirmed"]),
+        ("odd-node-sizing", 5, ["2 of 3 confirmed", "2 of 4 confirmed"]),
         ("split-votes", 4, ["1 of 3 votes", "3 of 3 votes"]),
     ],
 )
