@@ -120,7 +120,7 @@ rules:
     sentence: A node doesn't vote for a candidate whose log is behind.
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
-    why: Each committed entry is on a majority of the nodes. A candidate needs a majority, too. Two majorities always have a common node. This node won't vote for a candidate without the entry.
+    why: Each committed entry is on a majority of the nodes. A candidate needs a majority, too. Two majorities always have a common node. This node won't vote for a candidate without the committed entry.
     with_rule: n2 doesn't have `x=1`, so n3 refuses to vote for n2. n2 doesn't become the leader.
   append-without-comparing:
     title: Check the entry before

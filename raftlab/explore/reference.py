@@ -229,5 +229,8 @@ class ReferenceRuns(SearchedRuns):
         if self._limits["terms"] < 2:
             return (tr("But no node can start an election: the specification begins in term 1. Try `terms=2`."),)
         if self._limits["terms"] == 2:
-            return (tr("But only term 2 can have a leader. So these runs can't show a conflict between two logs."),)
+            return (
+                tr("But the specification begins in term 1, so only term 2 can have a leader."),
+                tr("With only one leader, these runs can't show a conflict between two logs."),
+            )
         return ()

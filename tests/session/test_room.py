@@ -887,6 +887,31 @@ def test_after_a_win_the_experiment_goes_well_with_the_rule_on(secret: str) -> N
     assert room.panel().buttons[0].label == "New game"
 
 
+def test_a_winner_can_start_a_new_game_while_the_experiment_plays_with_the_rule_on() -> None:
+    room = after_experiment("read-at-once", "4")
+
+    press(room, "n", str(suspects().index("read-at-once") + 1), "enter", "g")
+
+    assert room.panel().id == "experiments"
+
+
+def test_an_own_experiment_suggests_only_the_first_move() -> None:
+    room = game_with("vote-twice")
+    press(room, "7")
+    assert "Start an election first." in room.panel().text
+
+    room.game.give(SetTimer("n1", 0))
+
+    assert "Start an election first." not in room.panel().text
+
+
+def test_on_the_site_no_move_has_the_label_of_another_button() -> None:
+    reader = Reader("#/break/game")
+    reader.use("Your own experiment")
+
+    assert not {label for label, _ in MOVES.values()} & {it.label for it in reader.view.walk()}
+
+
 def test_a_winner_can_play_again_at_once() -> None:
     reader = Reader("#/break/game")
     reader.use("Name the rule")
@@ -1344,7 +1369,7 @@ def test_a_winner_can_watch_how_a_leader_without_a_committed_entry_overwrites_it
     press(room, "n", str(suspects().index("vote-without-comparing") + 1), "enter")
 
     assert room.game.run.broken == "State Machine Safety"
-    assert "n2 deletes `x=1`" in " ".join(story_of(room))
+    assert "n3's message makes n2 delete the committed `x=1`. n2 stores `x=2` as entry 1." in story_of(room)
     assert "n1 has already applied `x=1`" in story_of(room)[-1]
 
 
@@ -1637,7 +1662,7 @@ def test_the_first_hint_for_step_down_does_not_point_at_two_candidates() -> None
 def site_after_a_good_experiment() -> Reader:
     reader = Reader("#/break/game", storage={"game": "vote-twice 1"})
     reader.use("A second election")
-    for label in ("Cut off", "Start an election on", "Repair the network", "Yes", "x=1"):
+    for label in ("Cut off", "Start an election on", "Reconnect all nodes", "Yes", "x=1"):
         reader.use(label)
         reader.wait()
         while "Next" in [it.label for it in reader.view.walk()]:

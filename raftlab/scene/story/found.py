@@ -45,6 +45,7 @@ class _Style(Struct, frozen=True):
     tells_every_flying_vote: bool = False  # If false, only a vote that arrives after the last beat gets a note.
     tells_missed_leader: bool = True  # If true, a lost message to a leader gets its note even in a full line.
     stresses_step_down: bool = False  # If true, an old leader that hears from a new leader gets a beat of its own.
+    stresses_lost_commit: bool = False  # If true, a node that deletes a committed entry gets a beat of its own.
     has_details: bool = False  # If true, the story tells the small changes, and all lost or slow messages.
 
 
@@ -57,6 +58,7 @@ _GAME: Final = _Style(
     tells_every_flying_vote=True,
     tells_missed_leader=False,  # The picture shows why a message is lost.
     stresses_step_down=True,
+    stresses_lost_commit=True,
 )
 
 
@@ -102,7 +104,7 @@ def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) ->
         for read in [it for it in timeline.events(0, position + 1) if isinstance(it, e.ReadAnswered)][-1:]:
             facts = {"node": read.node, "client_words": _client_words(read)}
     elif broken.invariant == "Election Safety":
-        reason = _two_leaders(timeline.state(position), broken.node) or reason
+        reason = _several_leaders(timeline.state(position), broken.node) or reason
     elif broken.invariant == "At Most Once":  # The checker's text names the client, but the story doesn't.
         reason = tr("The client has repeated one request, and {name} applies it twice.", name=broken.node)
     elif broken.invariant == "Leader Completeness":  # A lost command is easier to understand than other entries.
@@ -116,11 +118,12 @@ def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) ->
     return Beat("broken", position, timeline.time_of(position), facts, 99, broken_sentence(broken), reason)
 
 
-def _two_leaders(cluster: Cluster, name: str | None) -> str:
-    """Return a sentence if the node `name` and one other node lead the same term now. Otherwise return ""."""
+def _several_leaders(cluster: Cluster, name: str | None) -> str:
+    """Return a sentence if the node `name` and other nodes lead the same term now. Otherwise return ""."""
     term = next((it.current_term for it in cluster.leaders() if it.name == name), None)
     names = sorted(it.name for it in cluster.leaders() if it.current_term == term)
-    return tr("{nodes} both lead term {term}.", nodes=list_or_count(names), term=term) if len(names) == 2 else ""
+    text = tr("{nodes} both lead term {term}.") if len(names) == 2 else tr("{nodes} all lead term {term}.")
+    return text.format(nodes=list_or_count(names, 9), term=term) if len(names) > 1 else ""
 
 
 def _old_answer(timeline: Timeline, position: int) -> str:
@@ -304,6 +307,11 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
         if conflict := _conflict(step, first) or _unnoticed_conflict(step, first.message):
             sentence, why = conflict
             beats.append(step.beat(sentence, *(it for it in notes if it != sentence), why, arrivals=[step.start]))
+        elif style.stresses_lost_commit and (lost := [it for it in _deleted(step) if it in _committed(step)]):
+            text = tr("{sender}'s message makes {name} delete the committed {entries}.")
+            sentence = text.format(sender=first.sender, name=step.name, entries=_named(lost))
+            told = tr("{name} deletes {entries}.", name=step.name, entries=_named(lost))
+            beats.append(step.beat(sentence, *(it for it in notes if it != told), arrivals=[step.start]))
         elif style.stresses_step_down and step.steps_down() and isinstance(first.message, m.AppendEntries):
             sentence = tr("{sender}'s message makes {name} step down.", sender=first.sender, name=step.name)
             why = tr("{name} has a higher term.", name=first.sender)
@@ -318,7 +326,7 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
             if is_late and isinstance(first.message, m.AppendEntries) and first.message.entries:
                 notes.insert(0, tr("This message has only {entries}.", entries=_named(first.message.entries)))
             elif not (is_copy or is_late):  # The sentence already names the deleted entries.
-                told = tr("{name} deletes {entries}.", name=step.name, entries=_deleted(step))
+                told = tr("{name} deletes {entries}.", name=step.name, entries=_named(_deleted(step)))
                 notes = [it for it in notes if it != told]
             beats.append(step.beat(sentence, *notes, arrivals=[step.start]))
     beats += _results(step)
@@ -538,8 +546,8 @@ def _arrival(step: NodeStep, event: e.MessageReceived, *, is_copy: bool, is_late
         return tr("{name} gets another copy of an old message from {sender}.", name=name, sender=sender)
     if is_late:
         return tr("{name} gets a late message from {sender}.", name=name, sender=sender)
-    if entries := _deleted(step):
-        return tr("{sender}'s message makes {name} delete {entries}.", sender=sender, name=name, entries=entries)
+    if gone := _deleted(step):
+        return tr("{sender}'s message makes {name} delete {entries}.", sender=sender, name=name, entries=_named(gone))
     if message and is_heartbeat(message) and any(it.reason == "log" for it in step.all(e.AppendRefused)):
         return tr("{sender}'s heartbeat shows that {name}'s log is different.", sender=sender, name=name)
     if isinstance(message, m.RequestVote):
@@ -551,10 +559,10 @@ def _arrival(step: NodeStep, event: e.MessageReceived, *, is_copy: bool, is_late
     return tr("{name} gets an answer from {sender}.", name=name, sender=sender)
 
 
-def _deleted(step: NodeStep) -> str:
-    """Return the names of the entries that the node deletes, or "" if it deletes nothing."""
+def _deleted(step: NodeStep) -> list[Entry]:
+    """Return the entries that the node deletes."""
     log = step.before.log
-    return next((_named(log.between(it.from_index, log.last_index)) for it in step.all(e.LogTruncated)), "")
+    return next((list(log.between(it.from_index, log.last_index)) for it in step.all(e.LogTruncated)), [])
 
 
 def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
@@ -621,16 +629,12 @@ def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
     if old.role is LEADER and new.current_term == old.current_term:
         for empty in [it for it in step.new_entries() if it.kind == "noop"]:
             yield tr("{name} stores an empty entry {index}.", name=name, index=empty.index)
-        for it in step.all(e.ProgressChanged)[:1]:
-            log = step.timeline.state(step.start).nodes[it.peer].log
-            known = old.progress[it.peer].match_index if it.peer in old.progress else 0
-            is_news = it.match_index > max(known, log.snapshot_index)
-            if is_news and log.term_at(it.match_index) != new.log.term_at(it.match_index):
-                text = tr("{name} now believes that its log equals {peer}'s log up to entry {index}. That is wrong.")
-                yield text.format(name=name, peer=it.peer, index=it.match_index)
+        if wrong := _wrong_match(step):
+            text = tr("{name} now believes that its log equals {peer}'s log up to entry {index}. That is wrong.")
+            yield text.format(name=name, peer=wrong.peer, index=wrong.match_index)
         return
     if deleted := _deleted(step):
-        yield tr("{name} deletes {entries}.", name=name, entries=deleted)
+        yield tr("{name} deletes {entries}.", name=name, entries=_named(deleted))
     for entry in step.new_entries():
         what = entry_name(entry)
         yield (
@@ -660,6 +664,17 @@ def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
         )
     if step.all(e.NodeRestarted) and new.config != old.config:
         yield tr("{name} uses an old list of voters again: {voters}.", name=name, voters=_voters(new.config))
+
+
+def _wrong_match(step: NodeStep) -> e.ProgressChanged | None:
+    """Return the event in which a leader raises a match index, although the two logs differ at this index."""
+    for it in step.all(e.ProgressChanged)[:1]:
+        log = step.timeline.state(step.start).nodes[it.peer].log
+        known = step.before.progress[it.peer].match_index if it.peer in step.before.progress else 0
+        is_news = it.match_index > max(known, log.snapshot_index)
+        if is_news and log.term_at(it.match_index) != step.after.log.term_at(it.match_index):
+            return it
+    return None
 
 
 def _is_read_check(step: NodeStep) -> bool:
@@ -718,7 +733,8 @@ def _details(step: NodeStep, sender: str) -> Iterator[str]:
         yield tr("{name} is now a follower in term {term}.", name=name, term=new.current_term)
     if old.role is new.role is LEADER and sender in old.progress and sender in new.progress:
         before, after = old.progress[sender], new.progress[sender]
-        if after.match_index > before.match_index and not step.all(e.CommitAdvanced):  # A commit has its own beat.
+        is_told = step.all(e.CommitAdvanced) or _wrong_match(step)  # Each of these has its own sentence.
+        if after.match_index > before.match_index and not is_told:
             yield tr("{name} confirms entry {index}.", name=sender, index=after.match_index)
         elif after.next_index < before.next_index:
             yield tr(
@@ -849,13 +865,18 @@ def _commit(step: NodeStep, entries: list[Entry], arrivals: list[int]) -> Beat:
     return step.beat(_commit_sentence(step, entries), *notes, arrivals=arrivals, is_commit=True)
 
 
-def _commit_sentence(step: NodeStep, entries: Iterable[Entry]) -> str:
-    """Return a sentence that names the entries that a leader commits. Prefer entries that no node had committed yet."""
+def _committed(step: NodeStep) -> set[Entry]:
+    """Return the entries that any node has committed before the step."""
     events = enumerate(step.timeline.events(0, step.start))  # After a restart, a node doesn't know its commits.
     nodes = [
         step.timeline.state(at).nodes[it.node] for at, it in events if isinstance(it, e.CommitAdvanced) and it.node
     ]
-    known = {entry for node in nodes for entry in node.log.between(node.log.snapshot_index + 1, node.commit_index)}
+    return {entry for node in nodes for entry in node.log.between(node.log.snapshot_index + 1, node.commit_index)}
+
+
+def _commit_sentence(step: NodeStep, entries: Iterable[Entry]) -> str:
+    """Return a sentence that names the entries that a leader commits. Prefer entries that no node had committed yet."""
+    known = _committed(step)
     new = [entry for entry in entries if entry not in known]
     return tr("{name} commits {entries}.", name=step.name, entries=_named(new or entries))
 

@@ -23,7 +23,7 @@ ALLOWED: Final = ("timer", "propose", "read", "partition", "heal", "crash", "res
 MOVES: Final[dict[str, tuple[str, Callable[[str, str], AnyCommand]]]] = {
     "elect": (tr("Start an election on {node}"), lambda node, _: SetTimer(node, 0)),
     "cut": (tr("Cut off only {node}"), lambda node, _: Partition(((node,), tuple(it for it in NODES if it != node)))),
-    "heal": (tr("Repair the network"), lambda _, __: Heal()),
+    "heal": (tr("Reconnect all nodes"), lambda _, __: Heal()),
     "write": (tr("Send `{text}` to {node}"), lambda node, text: Propose(text, node)),
     "read": (tr("Ask {node} for `x`"), lambda node, _: Read("x", node)),
     "crash": (tr("Crash {node}"), lambda node, _: Crash(node)),
@@ -301,6 +301,8 @@ class Game:
                 'Your steps now differ from experiment {number}. To go back, use "Undo my action".',
                 number=content().experiments.index(self._experiment) + 1,
             )
+        elif experiment is _OWN and not self.run.commands:
+            text = sentences(text, tr("Start an election first."))
         panel = Panel("running", _numbered(experiment), text, note=experiment.about, can_act=not self.run.broken)
         is_over = self.run.broken or left == []
         if not (has_ended(player) if is_over else is_last(player)):
@@ -426,11 +428,12 @@ class Game:
 
     def _with_rule(self) -> Panel:
         player, experiment = self.run.player, _experiment_for(self._secret)[1]
-        main, news = _next_button(player), ""
+        new_game, previous = Button(tr("New game"), self._begin, "g"), self._previous_button()
+        buttons, news = [_next_button(player), previous, new_game, _LEAVE], ""
         if has_ended(player):
-            main = Button(tr("New game"), self._begin, "enter g")
+            buttons = [replace(new_game, key="enter g"), previous, _LEAVE]
             news = tr("**With the rule on:** {text}", text=experiment.answer)
-        buttons, switch = [main, self._previous_button(), _LEAVE], (content().rules[self._secret].sentence, True)
+        switch = (content().rules[self._secret].sentence, True)
         look: Literal["good", "plain"] = "good" if news else "plain"
         return Panel("won", _numbered(experiment), experiment.question, news, buttons, switch, player=player, look=look)
 
