@@ -63,6 +63,7 @@ class Flight(Struct, frozen=True):
         is_late: If true, the message doesn't change its receiver in this beat.
         replaces: The receiver deletes these entries when the message arrives. Each is a pair (index, term).
         stays: If true, the message stops just before its receiver, and stays in the picture.
+        is_paired: If true, the picture has a request and its answer. Each gets its own lane.
     """
 
     kind: str
@@ -75,6 +76,7 @@ class Flight(Struct, frozen=True):
     is_late: bool = False
     replaces: tuple[tuple[int, int], ...] = ()
     stays: bool = False
+    is_paired: bool = False
 
     @property
     def name(self) -> str:

@@ -57,6 +57,8 @@ _LEAST_STEP: Final = 84
 """An option at the left of the picture needs this height, including the gap below it."""
 _SMALLEST: Final = 36
 """Labels normally have at least this font size. The terms of entries and column numbers can be smaller."""
+_LANE: Final = 24
+"""A request and its answer begin and end this far above or below the middle of a node."""
 _BAND: Final = 36
 """The stripe that names an entry's term has this height."""
 _WITH_BAND: Final = 78
@@ -222,18 +224,24 @@ class Drawing:
             (x, y), back = way[6:], 20 if way[4] > way[6] else -20
             x -= copysign(self.painting(picture).places.fan - 10, back)
             trail = _arrow_shapes(key, (*way[:6], x + back, y), (x, y), back, colour)
-        return [*trail, *moved(self.flyer(flight), *_point(way, flying.progress))]
+        # A request stops near the middle, where its label is far from the answer's arrow.
+        progress = flying.progress * (0.6 if flight.is_paired and not flight.back else 1)
+        return [*trail, *moved(self.flyer(flight), *_point(way, progress))]
 
     def way(self, flight: Flight, picture: Picture) -> tuple[float, ...] | None:
         """Return a message's path as the four points of a Bézier curve, or None if its nodes aren't both visible."""
         painting = self.painting(picture)
         if flight.source not in painting.y or flight.target not in painting.y:
             return None
-        return painting.way(flight.source, flight.target, back=flight.back)
+        way = painting.way(flight.source, flight.target, back=flight.back)
+        # Two arrows with the same ends would look like one loop.
+        shift = copysign(_LANE, way[7] - way[1]) if flight.is_paired else 0
+        return tuple(it + shift * (place % 2) for place, it in enumerate(way))
 
     def way_colour(self, flight: Flight) -> str:
         """Return the colour of the trail behind a message."""
-        return self.theme.muted if flight.kind in ("no", "value") else term_line(flight.term, self.theme)
+        is_grey = flight.back if flight.is_paired else flight.kind in ("no", "value")
+        return self.theme.muted if is_grey else term_line(flight.term, self.theme)
 
     def flyer(self, flight: Flight) -> list[Shape]:
         """Return the shapes of a message, centred on the point (0, 0)."""
@@ -282,10 +290,11 @@ class Painting:
             y = (self.ys[place - 1] + self.ys[place]) / 2
             # The partition line starts further right if it would cross a crown or a bar.
             left: float = self.places.margin
+            near = 90 if self.picture.client else 120  # With a client, the bars are thinner.
             if self.picture.rows[place].role != "follower":
                 is_small = self._neighbours(self.picture.rows[place], above=True)  # The crown fits below the line.
                 left = self.places.forward_x + (-64 if is_small else 100)
-            elif not self.places.bars_on_top and any(abs(self._bar_y(bar) - y) < 120 for bar in self.picture.bars):
+            elif not self.places.bars_on_top and any(abs(self._bar_y(bar) - y) < near for bar in self.picture.bars):
                 left += self.places.bar_width + 24
             right = float(self.places.right)
             if place == self.picture.cuts[0]:

@@ -50,8 +50,9 @@ def with_refusal(act: Act) -> Act:
     if act.end.check is None or act.end.check.matches:
         return act
     request = next(it for it in act.flights if it.target == act.end.check.node)
-    answer = Flight("no", request.target, request.source, NO, back=True, after_ms=ROUND_TRIP_MS, stays=True)
-    return Act(act.start, replace(act.end, check=act.start.check), (replace(request, stays=True), answer))
+    answer = Flight("no", request.target, request.source, NO, back=True, after_ms=ROUND_TRIP_MS)
+    flights = tuple(replace(it, stays=True, is_paired=True) for it in (request, answer))
+    return Act(act.start, replace(act.end, check=act.start.check), flights)
 
 
 def with_commit_indices(act: Act, beat: Beat, timeline: Timeline) -> Act:

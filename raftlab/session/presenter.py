@@ -635,6 +635,8 @@ class Presenter:
         keys = (_SAFE_ENDING,) if self.player.offers_safe_ending else ()
         if self._needs_new_entry(scene):
             reason = tr("A new leader commits older entries only together with a new entry.")
+            if self.player.show.beats[self.player.beat - 1].reason == reason:
+                reason = tr("{node} waits for a new entry. Press w to write one.", node=self._leader())
             scene, keys = replace(scene, reason=scene.reason or reason), (_WRITE,)
         if self._is_stuck():
             keys = self._keys_without_majority()

@@ -17,7 +17,7 @@ from raftlab.scene.colours import DARK
 from raftlab.scene.hall import Hall, View
 from raftlab.scene.picture import YES
 from raftlab.scene.scene import Show
-from raftlab.scene.shapes import Box, Text
+from raftlab.scene.shapes import Box, Path, Text
 from raftlab.session.opening import open_scenario
 from raftlab.session.parts import lecture_parts, recorded
 from raftlab.session.player import Player
@@ -436,7 +436,8 @@ def test_the_last_step_says_that_w_commits_an_older_terms_entry() -> None:
     it.player.go(1)
     press(it, "1", "c")
     it.player.go(99)
-    assert scene_of(it).reason == "A new leader commits older entries only together with a new entry."
+    assert it.player.show.beats[-2].reason == "A new leader commits older entries only together with a new entry."
+    assert scene_of(it).reason == "n3 waits for a new entry. Press w to write one."
     assert it.view().keys == (("w", "write"),)
 
     press(it, "w")
@@ -739,7 +740,7 @@ def test_no_ticket_appears_without_a_step_that_names_its_buyer() -> None:
     show = it.player.show
 
     assert show.act(len(show.beats) - 1).end.tickets[-1] == "Kim"
-    assert show.beats[-2].sentence == "n4 commits Kim's entry, too."
+    assert show.beats[-2].sentence == "Kim has asked for a ticket. n4 commits Kim's entry, too."
 
 
 def test_a_split_vote_names_the_nodes_that_refuse_because_of_their_logs() -> None:
@@ -978,7 +979,7 @@ def test_the_first_page_up_closes_the_list_of_rules_after_a_live_scene() -> None
 
 def test_an_entry_that_is_committed_together_with_the_previous_entry_does_not_wait_again() -> None:
     show = acted(5, 1, ".1c../Lw..x").player.show
-    number = [it.sentence for it in show.beats].index("n3 commits Eva's entry, too.")
+    number = [it.sentence for it in show.beats].index("Eva has asked for a ticket. n3 commits Eva's entry, too.")
 
     assert show.lead_in(number) == ""
     assert show.act(number).start == show.act(number).end
@@ -1034,3 +1035,31 @@ def test_the_picture_and_the_sentence_name_the_nodes_in_both_majorities() -> Non
 
     assert view.scene.sentence == "n2 and n3 are in both majorities."
     assert labels == ["n2 is in both groups.", "n3 is in both groups."]
+
+
+def test_a_new_buyer_asks_before_the_leader_commits_the_entry() -> None:
+    it = at_first("crash-any-node", "own")
+    press(it, "2", "c", "3", "c", "4", "c", "w", "2", "r")
+
+    about_eva = [beat.sentence for beat in it.player.show.beats if "Eva" in beat.sentence]
+    assert about_eva == ["Eva has asked for a ticket. n1 commits Eva's entry, too."]
+
+
+def lines_at(scene: str, step: int) -> dict[str, Path]:
+    frame = Hall(DARK).frame(at_step(parts()[scene], step - 1).view())
+    return {it.key: it for it in (*frame.still, *frame.moving) if isinstance(it, Path)}
+
+
+def test_a_request_and_its_refusal_are_two_separate_arrows() -> None:
+    request, answer = (
+        it for key, it in lines_at("9-new-entry-saves", 11).items() if key.endswith(" way") and key != "n2 way"
+    )
+
+    assert request.line != answer.line
+    assert abs(request.points[1] - answer.points[-1]) >= 40
+    assert abs(request.points[-1] - answer.points[1]) >= 40
+
+
+@pytest.mark.parametrize("step", [3, 5])
+def test_the_partition_line_begins_at_the_margin_if_no_bar_is_in_its_way(step: int) -> None:
+    assert lines_at("6-two-leaders", step)["cut 2"].points[0] == 72

@@ -142,7 +142,11 @@ def name_other_client(timeline: Timeline, beats: list[Beat], own: list[str], see
     sent = {it.text for it in requests if isinstance(it, ClientAsked) and it.client in writers} - set(own)
     strange = {it for it in sent if not is_person(it)}  # `name_buyers` explains a command that is a name.
     unnamed = {it for it in strange if not any(f"`{it}`" in beat.facts.get("whose", "") for beat in seen)}
-    for beat in beats:
+    for number, beat in enumerate(beats):
+        if beat.kind == "entry.more" and beat.facts["count"] == 1:
+            person = beat.facts["what"].strip("`")
+            if person in sent - strange and not any(person in it.sentence + it.reason for it in seen + beats[:number]):
+                beat.sentence = sentences(tr("{person} has asked for a ticket.", person=person), beat.sentence)
         if new := [it for it in dict.fromkeys(f"{beat.sentence} {beat.reason}".split("`")[1::2]) if it in unnamed]:
             unnamed -= set(new)
             beat.facts["whose"] = tr("An automatic client sent {what}.", what=listed([f"`{it}`" for it in new]))
