@@ -69,6 +69,9 @@ _NO_END: Final = tr("raftlab found no sign that this trouble has ended.")
 _END_UNKNOWN: Final = tr("raftlab can't tell whether that ended the trouble.")
 _WRITES_UNKNOWN: Final = tr("raftlab can't tell whether writes succeed.")
 _WRITE_TEST: Final = tr("To test this now, run `etcdctl lease grant 10`. It writes a lease that expires by itself.")
+_WRITES_ALONE: Final = tr(
+    "{leader} is the only voter in its cluster, and can accept writes that {gone} <gone:doesn't|don't> have."
+)
 _QUIET: Final = tr(
     "{quiet}'s log file has no important line after {quiet.time}. "
     "Perhaps the node or its machine hangs, or the file is incomplete."
@@ -149,7 +152,12 @@ def history_of(timeline: Timeline, broken: Sequence[Broken] = ()) -> History:
 
 
 def diagnose(
-    timeline: Timeline, name: str = "trace", broken: Sequence[Broken] = (), history: History | None = None
+    timeline: Timeline,
+    name: str = "trace",
+    broken: Sequence[Broken] = (),
+    history: History | None = None,
+    *,
+    has_picture: bool = False,
 ) -> Diagnosis:
     """Return what went wrong in a trace, and what to do about it.
 
@@ -158,6 +166,7 @@ def diagnose(
         name: A step shows this file name if its event doesn't come from a log file.
         broken: The checker has found these broken rules.
         history: Pass the result of `history_of` if you already have it.
+        has_picture: The answer appears next to a picture, which uses names such as "unnamed-1".
     """
     if timeline.header.source == OWN_RAFT:
         from raftlab.diagnose.own_raft import diagnose_recording
@@ -179,8 +188,8 @@ def diagnose(
     findings = tuple(writer.with_changes(writer.joined(groups), groups[0][-1]) for groups in alike.values())
     findings = tuple(map(writer.with_lost_majority, findings))
     if timeline.header.has_unreliable_times:
-        return _with_time_warning(findings, writer)
-    findings = _with_name_notes(findings, writer)
+        return _with_time_warning(findings, writer, has_picture=has_picture)
+    findings = _with_name_notes(findings, writer, has_picture=has_picture)
     group = _group_note(timeline.header.group, findings)
     if findings:
         findings = writer.adviser.completed(findings, writer.missing, writer.surely_missing())
@@ -206,7 +215,7 @@ def _group_note(group: str, findings: Sequence[Finding]) -> str:
     return fill(tr('In this answer, "the cluster" means only one Raft group: {group}.'), {"group": group})
 
 
-def _with_time_warning(findings: tuple[Finding, ...], writer: _Writer) -> Diagnosis:
+def _with_time_warning(findings: tuple[Finding, ...], writer: _Writer, *, has_picture: bool) -> Diagnosis:
     """Return a diagnosis that begins with a warning about the times. Leave out the effects: they have durations.
 
     The only advice is to check the clocks, because the advice for a wrong finding can destroy data.
@@ -218,19 +227,20 @@ def _with_time_warning(findings: tuple[Finding, ...], writer: _Writer) -> Diagno
     effect = tr("Some times in the files can be wrong, so this finding can be wrong, too.")
     advice = tuple(filled(it, {}) for it in system_of("etcd-log").advice["clock-difference"])
     findings = tuple(replace(it, effect=effect, do_first=advice) for it in findings)
-    first, *rest = _with_name_notes(findings, writer)
+    first, *rest = _with_name_notes(findings, writer, has_picture=has_picture)
     first = replace(first, headline=sentences(warning, first.headline))
     return Diagnosis(False, first.headline, (first, *rest), writer.remarks(), writer.surely_missing())
 
 
-def _with_name_notes(findings: tuple[Finding, ...], writer: _Writer) -> tuple[Finding, ...]:
-    """Explain each name such as "n1+" or "unnamed-1" in the first finding that speaks of this node."""
+def _with_name_notes(findings: tuple[Finding, ...], writer: _Writer, *, has_picture: bool) -> tuple[Finding, ...]:
+    """Explain each name such as "n1+" or "unnamed-1" in the first finding that uses it, or whose picture uses it."""
     found = list(findings)
     for node in writer.history.files:
         line = writer.history.first("line", node) if node.startswith(UNNAMED) else None
         if line and (name := writer.timeline.event(line.position).node):
-            word = node.removeprefix(UNNAMED)
-            note = tr("{name} is raftlab's name for the node in {file}.", name=name, file=word)
+            file = node.removeprefix(UNNAMED)
+            word = file if has_picture else name
+            note = tr("{name} is raftlab's name for the node in {file}.", name=name, file=file)
         elif node.endswith("+"):
             text = tr("raftlab writes {node} for another node that has the same name as {name}, but a different ID.")
             word, note = node, text.format(node=node, name=original_name(node))
@@ -575,6 +585,16 @@ class _Writer:
         old = (self.history.voters(node, at_us - 1) for node in stopped for at_us in starts_us)
         return any(is_majority(stopped, voters) for voters in old)
 
+    def _left_behind(self) -> list[str]:
+        """Return the nodes that the last leader has forced out, if it still runs as the only voter."""
+        history, leader = self.history, self.ending["leader"]
+        forced = history.last("forced-new-cluster", leader) if leader and not history.shutdown else None
+        if not forced or history.voters(leader) != [leader]:
+            return []
+        return sorted(
+            it for it in stopped_by_removal(history) if history.first("removed-still-running", it, forced.at_us)
+        )
+
     def _seems_over(self) -> bool:
         """Return whether all voters follow one leader at the end, and the files show the end of each trouble."""
         lasts = {(it.kind, *it.nodes): it for it in self.outcomes}.values()
@@ -598,6 +618,8 @@ class _Writer:
             writes = tr("Nobody can write, because an alarm is on.")
         elif self.lacks_old_data():
             writes = tr("The cluster still seems to lack its old data.")
+        elif gone := self._left_behind():
+            writes = fill(_WRITES_ALONE, {"leader": ending["leader"], "gone": gone})
         elif ending["has_majority"] and self._seems_over():
             writes = tr("The trouble seems to be over.")
         elif ending["shutdown"] and ending["leader"] and self._seems_over():
@@ -614,6 +636,9 @@ class _Writer:
     def time_without_leader(self, findings: Sequence[Finding]) -> str:
         """Return when and for how long there was no leader. Only the files of a majority can show this."""
         if not is_majority(self.history.files, self.voters) or findings[0].kind == "many-groups":
+            return ""
+        # The forced node's cluster can have a leader while the old cluster is down. So the gaps hide the real outage.
+        if any(it.kind == "forced-new-cluster" for it in findings):
             return ""
         times = periods(self.history, findings, self.timeline.end_us)
         gaps = [it for it in times if it.kind == "gap" and it.to_us - it.from_us >= SECOND]

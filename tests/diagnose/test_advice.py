@@ -135,7 +135,7 @@ def test_each_wiping_action_of_a_repair_has_its_own_mark() -> None:
         ("emptyrepair-35", "Do this first: If n2 still runs, stop it at once."),
         ("forcenew-35", "to its cluster one by one. The command below adds the first node.\n"),
         ("forcenew-35", "etcdctl member add n1 --peer-urls=http://"),
-        ("forcenew-35", "before you add the next one.\n  4b. Or, if you choose the old cluster"),
+        ("forcenew-35", "before you add the next one.\n  5b. Or, if you choose the old cluster"),
         ("forcenew-35", "When the old cluster has a leader, remove n3"),
         ("addwrongport-34", "Do this first: Correct the address in n2's `--initial-cluster`"),
         ("forcenew-35", "Risk: you lose the changes that only the other cluster has"),
@@ -209,6 +209,31 @@ def test_trouble_has_ended_if_the_node_is_back_in_the_cluster(outage: str, past:
 )
 def test_trouble_has_not_ended_if_a_node_is_still_apart(outage: str, tmp_path: Path) -> None:
     assert "The trouble has ended" not in text_of(outage, tmp_path)
+
+
+def test_the_times_without_a_leader_of_two_clusters_are_not_added_up() -> None:
+    assert "without a leader" not in diagnosed(OUTAGES / "forcereadd-35").remarks
+
+
+@pytest.mark.parametrize(
+    ("outage", "warns"),
+    [(FORCED, True), (f"{FORCED}; 20 c stops", False), (OLD_SIDE, False), (NEW_SIDE + "; 61 c voters 10 12", False)],
+)
+def test_the_ending_warns_while_the_forced_node_leads_alone(outage: str, warns: bool, tmp_path: Path) -> None:
+    write_logs(outage, tmp_path / "x")
+
+    assert ("c is the only voter in its cluster, and can accept writes" in diagnosed(tmp_path / "x").ending) == warns
+
+
+def test_the_answer_does_not_explain_a_name_that_it_does_not_use(tmp_path: Path) -> None:
+    (tmp_path / "a.log").write_text(
+        "2026-03-09T02:14:00Z [WARN] raft: failed to contact quorum of nodes, stepping down\n"
+    )
+
+    text = as_text(diagnosed(tmp_path / "a.log"), 500)
+
+    assert "node in a.log" in text
+    assert "unnamed-1" not in text
 
 
 @pytest.mark.parametrize("source", ["etcd", "hashicorp", "raft-rs", "kafka", "rabbitmq", "dragonboat"])
@@ -375,7 +400,8 @@ def test_the_check_for_a_leader_needs_no_leader(kind: str) -> None:
     ("name", "pattern"),
     [
         ("addstop-35", r"2\. If the cluster has a leader again.*3\. If there is still no leader.*4\. Do this only if"),
-        ("nofile-34", r"\d\. When \w+ has run again for a few minutes, find the client"),
+        ("forcenew-35", r'3\. If n3 is still running, save its keys.* get "" --prefix.*4\. Choose whose data'),
+        ("nofile-34", r"\d\. Find the client with the most connections now.*when \w+ has run again for a few minutes"),
     ],
 )
 def test_an_action_says_when_to_do_it(name: str, pattern: str) -> None:
@@ -452,7 +478,7 @@ def test_the_main_advice_removes_a_voter_that_never_answers(outage: str, is_advi
 
 @pytest.mark.parametrize(
     ("name", "numbers"),
-    [("forcenew-35", "1 2 3 4a 4b"), ("torn-35", "1 2 3a 3b 4 5"), ("addstop-35", "1 2 3 4")],
+    [("forcenew-35", "1 2 3 4 5a 5b"), ("torn-35", "1 2 3a 3b 4 5"), ("addstop-35", "1 2 3 4")],
 )
 def test_alternatives_share_one_number(name: str, numbers: str) -> None:
     found = diagnosed(OUTAGES / name)

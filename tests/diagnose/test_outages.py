@@ -58,7 +58,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("tls-35", "Later, at 07:25:28, n3 starts again."),
         ("update-35", "The files show no later change of this address."),
         ("corrupt-35", "etcdctl member remove ID"),
-        ("forcenew-35", "3. Choose whose data you keep: the old cluster or n3's cluster.\n"),
+        ("forcenew-35", "4. Choose whose data you keep: the old cluster or n3's cluster.\n"),
         ("forcenew-35", "If the flag was a mistake, the usual choice is the old cluster"),
         ("copycounts-35", "The majority includes n1. n1 answers with n3's ID, so n2 counts it as n3."),
         ("copycounts-35", "etcdctl --endpoints=EACH_NODE endpoint status"),

@@ -1676,8 +1676,8 @@ def test_a_step_down_shows_the_message_of_its_line_and_no_bar_has_a_bare_number(
 def test_alternatives_in_the_advice_share_one_number():
     advice = dropped(*(OUTAGES / "forcenew-35").glob("*.gz")).view.text
 
-    assert "4a. " in advice
-    assert "4b. Or, if" in advice
+    assert "5a. " in advice
+    assert "5b. Or, if" in advice
 
 
 def test_a_link_to_a_finding_about_several_nodes_has_the_times_of_the_first_and_the_last_node():

@@ -465,10 +465,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: With this flag, the node removes all other nodes from its cluster at each restart.
     - text: "{?only_one}{?some_left}Remove `--force-new-cluster`. If other nodes still run with their old data, stop {node} at once."
       reason: While both clusters accept requests, their data becomes more and more different.
+    - text: "{?only_one}{?no_side_chosen}If {node} is still running, save its keys in a file."
+      command: etcdctl --endpoints=CLIENT_URL get "" --prefix -w json > keys.json
+      reason: "Perhaps clients have written to {node} since {time}. If you choose the old cluster, you can copy the missing keys from `keys.json`. This file has the keys and values in Base64."
     - text: "{?only_one}{?no_side_chosen}Choose whose data you keep: the old cluster or {node}'s cluster."
       wipes: true
       command: etcdutl snapshot status DATA_DIR/member/snap/db -w table
-      reason: "To compare, run this command on a stopped node of each cluster. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`. A higher `REVISION` means more writes. But each cluster can have writes that the other one lacks. If the flag was a mistake, the usual choice is the old cluster, because {node} can lack writes from before {time}. If clients have written important data to {node} since then, save this data first with `etcdctl get`."
+      reason: "To compare, run this command on a stopped node of each cluster. If your etcd is older than 3.5, use `etcdctl` instead of `etcdutl`. A higher `REVISION` means more writes. But each cluster can have writes that the other one lacks. If the flag was a mistake, the usual choice is the old cluster, because {node} can lack writes from before {time}."
       risk: "Risk: you lose the changes that only the other cluster has, even if it confirmed them to a client."
     - text: "{?only_one}{?no_side_chosen}If you choose {node}'s cluster, stop the other nodes, and keep a copy of their data. Make sure that {node} runs, and add the other nodes to its cluster one by one. The command below adds the first node."
       wipes: true
@@ -669,7 +672,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: ss -tnp | grep etcd | tr -s ' ' | cut -d ' ' -f 5 | sed 's/:[0-9]*$//' | sort | uniq -c | sort -rn
       reason: Run this command as root on the node's machine. It counts etcd's connections for each address.
     - <<: *count-connections
-      text: "{?ends}When {node} has run again for a few minutes, find the client with the most connections."
+      text: "{?ends}Find the client with the most connections now, on each node that is running. One client can use up the open files of several nodes."
+      reason: "Run this command as root on the node's machine. It counts etcd's connections for each address. If no client has many connections, repeat this step when {node} has run again for a few minutes."
   restored: [*watchers]
   revision-back: [*watchers]
   slow-disk:

@@ -175,7 +175,7 @@ class DebugScreen(Screen[None]):
         """Diagnose the run. With `show`, open the diagnosis at once if the run comes from log files."""
         history = history_of(opened.timeline, opened.broken) if opened.files else None
         self._down = down_ranges(history, opened.timeline) if history else []
-        self._diagnosis = diagnose(opened.timeline, self._title, opened.broken, history)
+        self._diagnosis = diagnose(opened.timeline, self._title, opened.broken, history, has_picture=True)
         if history:
             times = periods(history, self._diagnosis.findings, opened.timeline.end_us)
             self.workbench.breakpoints.set_losses(hidden_losses(times, opened.timeline))

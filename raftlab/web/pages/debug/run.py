@@ -73,7 +73,7 @@ class RunView:
     def _diagnose(self) -> None:
         timeline = self.stepper.lane.timeline
         history = history_of(timeline, self.opened.broken)
-        found = diagnose(timeline, history=history)
+        found = diagnose(timeline, history=history, has_picture=True)
         self.lacks_files = bool(self.opened.files) and (bool(found.missing) or len(history.files) == 1)
         self.can_use_more_files = self.lacks_files or (bool(self.opened.files) and not history.voters())
         # A removed voter needs no log file any more, but it can have caused the trouble.
