@@ -29,6 +29,7 @@ _DASHED: Final = tr(
     "In the pictures, an entry is dashed if its index is above the node's commit index. A crashed node is drawn with "
     "its last commit index. A restart can reset the commit index."
 )
+_GREY_CROWN: Final = tr("A grey crown with a dotted ring marks an old leader. Another node has won a later election.")
 
 
 def _test_words(runs: list[Run]) -> str:
@@ -44,15 +45,22 @@ def _test_words(runs: list[Run]) -> str:
     )
 
 
-def _rule_words(runs: list[Run]) -> str:
-    if first := min(runs, key=Run.rank).first:
-        rule, total = first.invariant, len(runs)
+def _broken_rules(runs: list[Run]) -> list[str]:
+    """Return a text for each rule that breaks first in some run. Different first rules can mean different bugs."""
+    texts, total = [], len(runs)
+    for rule in dict.fromkeys(it.first.invariant for it in sorted(runs, key=Run.rank) if it.first):
         count = sum(any(it.invariant == rule for it in run.answer.broken) for run in runs if run.answer)
-        return (
+        texts.append(
             tr("{rule} broken in {count} of {total} runs", rule=shown(rule), count=count, total=total)
             if total > 1
             else tr("{rule} broken", rule=shown(rule))
         )
+    return texts
+
+
+def _rule_words(runs: list[Run]) -> str:
+    if rules := _broken_rules(runs):
+        return tr_as("list", ", ").join(rules)
     if any(it.error for it in runs):
         return tr("can't read the recording")
     if any(it.restarts_empty for it in runs):
@@ -70,8 +78,10 @@ def print_groups(groups: dict[str, list[Run]]) -> None:
     say()
     for name, runs in groups.items():
         start = screen_text(f"  {padded(name, names)}   " + padded(_test_words(runs), results and results + 3))
-        if any(it.first for it in runs):
-            say_styled(start + styled(_rule_words(runs), fg=203, bold=True))
+        if rules := _broken_rules(runs):
+            for rule in rules:
+                say_styled(start + styled(rule, fg=203, bold=True))
+                start = " " * cells(start)
         else:
             say_styled(styled(start + _rule_words(runs), dim=not any(it.went_wrong for it in runs)))
     say()
@@ -153,6 +163,7 @@ def write_pages(path: Path, students: dict[str, list[Run]], jobs: int) -> str:
 def _write_page(task: tuple[Path, str, list[Run]]) -> None:
     from raftlab.exports.html import page, text_page
     from raftlab.scene.scene import Show
+    from raftlab.scene.story.words import RING
     from raftlab.session import open_traces
 
     path, student, runs = task
@@ -172,8 +183,8 @@ def _write_page(task: tuple[Path, str, list[Run]]) -> None:
         timeline = open_traces(run.answer.files).timeline
         stop = run.first.event + 1 if run.first else run.answer.events
         show = Show(timeline, start=max(0, stop - _EVENTS_BEFORE), stop=stop)
-        if any(it.log.last_index for it in timeline.state(stop - 1).nodes.values()):
-            text += f"<p><small>{_DASHED}</small></p>"
+        has_entries = any(it.log.last_index for it in timeline.state(stop - 1).nodes.values())
+        text += f"<p><small>{sentences(_DASHED if has_entries else '', RING, _GREY_CROWN)}</small></p>"
         text = page(show, student, report=text, opens_at_end=bool(run.first))
     else:
         text = text_page(student, text)

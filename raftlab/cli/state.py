@@ -17,6 +17,7 @@ from raftlab.exports.json_ import broken_documents
 from raftlab.language import tr, tr_as
 from raftlab.session import Opened
 from raftlab.session.time_of_day import parse_time
+from raftlab.view.node_words import without_guesses
 
 _MOST_OF_A_LINE = 200
 """Read at most this many characters of a line in `--times`. Otherwise /dev/zero would be one endless line."""
@@ -112,7 +113,7 @@ def show(opened: Opened, position: int, log: int | None, form: str, more: dict[s
 def document(opened: Opened, position: int, log: int | None) -> dict[str, Any]:
     """Return the state after an event as a dict for JSON. With `log`, list only that many entries of each log."""
     timeline = opened.timeline
-    cluster = timeline.state(position)
+    cluster = without_guesses(timeline.state(position), timeline.header)
     knows = timeline.header.knows
     found: dict[str, Any] = {"event": position}
     time = json_time(timeline.time_of(position), timeline.header.unit) if position >= 0 else None

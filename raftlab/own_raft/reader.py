@@ -75,8 +75,9 @@ def trace_of(recording: Recording) -> Imported:
         else:
             report.skip(stored("from a killed process") if state.dead else stored("nothing new"))
     unit = "clock" if recording.has_clock else "step"
+    knows = tuple(it for it in KNOWS if it != "votes" or Claim.VOTES in recording.claims)
     return Imported(
-        events, origins, KNOWS, recording.nodes, unit, recording.files, cut_short=recording.cut_short, checked=True
+        events, origins, knows, recording.nodes, unit, recording.files, cut_short=recording.cut_short, checked=True
     )
 
 

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from copy import copy
 from typing import TYPE_CHECKING, Final
 
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import CRASHED, LEADER, PRE_CANDIDATE, REMOVED, is_etcd_id
+from raftlab.core.origin import OWN_RAFT
 from raftlab.core.times import format_span, format_us
 from raftlab.language import tr, tr_as, tr_count
 from raftlab.view.clauses import (
@@ -20,7 +22,8 @@ from raftlab.view.quorum import need_words
 
 if TYPE_CHECKING:
     from raftlab.core.machine import Machine
-    from raftlab.core.model import Node, Progress
+    from raftlab.core.model import Cluster, Node, Progress
+    from raftlab.trace import TraceHeader
 
 Facts = dict[str, str]
 
@@ -28,6 +31,23 @@ _MOST_KEYS: Final = 8
 """The description of a state machine shows at most this many keys."""
 _LARGE: Final = 2_000
 """If a state machine has more keys than this, the description only counts them. Sorting would take too long."""
+
+
+def without_guesses(cluster: Cluster, header: TraceHeader) -> Cluster:
+    """Return a state without the values that the events imply, but that a recording doesn't show."""
+    if header.source != OWN_RAFT:
+        return cluster
+    cluster = copy(cluster)
+    cluster.nodes = copy(cluster.nodes)
+    for name, original in cluster.nodes.items():
+        node = cluster.nodes[name] = copy(original)
+        node.leader = node.last_applied = UNKNOWN
+        node.votes = {}
+        if "votes" not in header.knows:
+            node.voted_for = UNKNOWN
+        if node.status is CRASHED:
+            node.commit_index = UNKNOWN
+    return cluster
 
 
 def node_facts(node: Node, now_us: int | None = None) -> Facts:

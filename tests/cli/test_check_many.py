@@ -14,7 +14,7 @@ from click.testing import CliRunner
 from raftlab.cli import main
 from raftlab.own_raft.suites import can_run_together, find_tests
 from tests.cli.test_adapter import PROGRAMS
-from tests.own_raft.lines import AGAIN, STORED, UNREST, recording
+from tests.own_raft.lines import AGAIN, DOUBLE_VOTE, STORED, UNREST, recording
 
 START_S = 1_800_000_000
 
@@ -336,3 +336,25 @@ def test_a_failed_test_is_explained_although_another_test_breaks_a_rule() -> Non
     ran = raftlab("check --test bug --test fails -- sh -c", 'cp {} "$RAFTLAB"; echo output of {}; test {} = bug')
 
     assert 0 < ran.stdout.find("output of fails") < ran.stdout.find("S3 votes twice")
+
+
+def test_the_summary_names_each_rule_that_breaks_first_in_a_run() -> None:
+    Path("one").write_text(recording(f"{STORED}; b log="))
+    Path("two").write_text(recording(DOUBLE_VOTE))
+
+    ran = raftlab("check -n 2 -j 1 --html page.html -- sh -c", 'cp one "$RAFTLAB"; cp two one')
+
+    for text in (ran.stdout, Path("page.html").read_text()):
+        assert "Needless Truncation broken in 1 of 2 runs" in text
+        assert "Vote Once broken in 1 of 2 runs" in text
+    assert "A ring without a crown marks a candidate" in text
+    assert "A grey crown" in text
+
+
+def test_the_state_of_a_recording_has_only_recorded_fields() -> None:
+    Path("run.jsonl").write_text(recording("a term=1; a boot=2"))
+
+    node = json.loads(raftlab("state run.jsonl --format json").stdout)["nodes"]["a"]
+
+    assert node["term"] == 1
+    assert not {"leader", "applied", "vote"} & set(node)

@@ -15,6 +15,7 @@ from raftlab.scene.colours import DARK
 from raftlab.scene.moment import Moments
 from raftlab.scene.scene import Show
 from raftlab.session.opening import open_traces
+from raftlab.trace.why import explain
 from raftlab.view.describe import describe
 from tests.own_raft.lines import SECOND, STORED, recording
 from tests.own_raft.recordings import write
@@ -212,3 +213,11 @@ def test_the_bar_for_a_commit_without_a_majority_counts_only_the_entry_of_the_le
     proofs = [show.act(number).end for number, it in enumerate(show.beats) if it.kind == "proof"]
 
     assert {(bar.node, bar.counted) for it in proofs for bar in it.bars} == {("b", ("b",))}
+
+
+def test_an_old_leadership_does_not_explain_a_later_election(tmp_path):
+    changes = f"{SECOND}; a term=2 role=follower vote=none; a term=3 role=candidate vote=a"
+    (tmp_path / "run.jsonl").write_text(recording(changes))
+    timeline = open_traces([str(tmp_path / "run.jsonl")]).timeline
+    election = timeline.postings("BecameCandidate")[-1]
+    assert [it.position for it in explain(timeline, election)] == [election]

@@ -17,6 +17,7 @@ from raftlab.trace.codec import VERSION
 from raftlab.trace.writer import TraceWriter
 from raftlab.tui.app import TooSmall
 from raftlab.tui.debug import DebugScreen
+from raftlab.tui.debug.details import DETAILS
 from raftlab.tui.debug.event_list import EventList
 from raftlab.tui.debug.time_scale import TimeScale
 from raftlab.tui.help import KeyHelp
@@ -404,3 +405,19 @@ async def test_the_title_calls_the_other_lines_of_a_recording_print_lines(tmp_pa
     opened = open_traces([str(tmp_path / "run.jsonl")])
     async with showing(lambda: debugger(opened.timeline, opened)) as (app, _):
         assert "1 print line in the file" in words_in(app, "#title")
+
+
+async def test_a_recording_shows_no_guessed_fields_and_leads_to_its_broken_rule(tmp_path) -> None:
+    (tmp_path / "run.jsonl").write_text(recording(f"{ELECTED}; a log=11; b boot=2 log=11; b log=1 commit=1"))
+    opened = open_traces([str(tmp_path / "run.jsonl")])
+    async with showing(lambda: debugger(opened.timeline, opened)) as (app, pilot):
+        await pilot.press("home", "i")
+        view = app.screen.view
+        node, diff = (" ".join(it.text for line in DETAILS[tab](view) for it in line) for tab in ("node", "diff"))
+
+        assert "i broken rule" in words_in(app, "#keys")
+        assert "f fault" not in words_in(app, "#keys")
+        assert "voted for" in node
+        assert "nobody" not in node
+        assert "last applied" not in node
+        assert "log[2]" in diff

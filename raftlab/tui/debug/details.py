@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 import msgspec
 from rich.cells import cell_len
 
-from raftlab.core.events import CommandGiven
+from raftlab.core.events import CommandGiven, InvariantBroken
 from raftlab.core.log import UNKNOWN
 from raftlab.core.widths import padded
 from raftlab.diagnose.answer import id_warning
@@ -23,7 +23,7 @@ from raftlab.tui.debug.tools import break_options, detail, note_lines, watch_opt
 from raftlab.tui.pane import Line, Said
 from raftlab.tui.state_diff import cluster_lines
 from raftlab.view.describe import section
-from raftlab.view.node_words import log_words, node_facts
+from raftlab.view.node_words import log_words, node_facts, without_guesses
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -114,7 +114,7 @@ def _event(timeline: Timeline, position: int, words: str = "", *, is_here: bool 
 def node(view: View) -> list[Line]:
     """Return lines with the fields and the log of one node."""
     name = view.node or (view.event.node if view.event is not None else None) or next(iter(view.cluster.nodes), None)
-    found = view.cluster.nodes.get(name or "")
+    found = without_guesses(view.cluster, view.timeline.header).nodes.get(name or "")
     if found is None:
         return _muted(tr("There is no node yet."))
     facts = node_facts(found, view.now_us)
@@ -145,14 +145,30 @@ def diff(view: View) -> list[Line]:
         else:
             title = tr("from event {first:,} (here) to event {last:,} (the mark)", first=first, last=last)
         head: list[Line] = [(Said(title, "ink", BOLD),), ()]
-        return head + (
-            cluster_lines(timeline.state(first), timeline.state(last)) or _muted(tr("Nothing is different."))
-        )
+        return head + (_changes(timeline, first, last) or _muted(tr("Nothing is different.")))
     if position < 0:
         return _muted(tr("Nothing has changed yet."))
-    lines = cluster_lines(timeline.state(position - 1), timeline.state(position))
+    if isinstance(view.event, InvariantBroken):
+        lines = _before_broken_rule(timeline, position)
+    else:
+        lines = _changes(timeline, position - 1, position)
     hint = tr("Press m to mark this event. Then go to another event to see what changes between the two events.")
     return [*(lines or _muted(tr("This event changes nothing."))), (), *_muted(hint)]
+
+
+def _changes(timeline: Timeline, first: int, last: int) -> list[Line]:
+    return cluster_lines(*(without_guesses(timeline.state(it), timeline.header) for it in (first, last)))
+
+
+def _before_broken_rule(timeline: Timeline, position: int) -> list[Line]:
+    """Return lines with the changes since the cause of a broken rule. For a recording, show its whole line."""
+    cause, origin = timeline.event(position).cause, timeline.origin(position)
+    first = position if cause is None else cause
+    while first > 0 and origin is not None and timeline.origin(first - 1) == origin:
+        first -= 1
+    if lines := _changes(timeline, first - 1, position):
+        return [*_muted(tr("This event reports a broken rule. These changes came just before it:")), *lines]
+    return _muted(tr("This event only reports a broken rule."))
 
 
 # -- the line in the file -----------------------------------------------------------------------------------------

@@ -48,7 +48,7 @@ DEBUG_KEYS: list[BindingType] = [
         hidden("P,left_square_bracket", "jump('important', -1)", tr("previous important event"), display="P ["),
         hidden("o", "jump('conflict', 1)", tr("next conflict between a node's log and the leader's log")),
         hidden("O", "jump('conflict', -1)", tr("previous conflict")),
-        hidden("i", "jump('broken', 1)", tr("next broken rule")),
+        shown("i", "jump('broken', 1)", tr_as("key", "broken rule"), tr("next broken rule")),
         hidden("I", "jump('broken', -1)", tr("previous broken rule")),
     ),
     *group(

@@ -155,11 +155,15 @@ class DebugScreen(Screen[None]):
         self.session.playing = False
         self.playing.follow()
 
-    def key_words(self, action: str) -> str:
-        """Return the label "back" for `q` if another screen opened the debugger.
+    def key_words(self, action: str) -> str | None:
+        """Return the label of a key in the last line, "" for the default label, or None to hide the key.
 
-        Otherwise return "" for the default.
+        If a rule is broken, `i` takes the place of `f`. If another screen opened the debugger, `q` says "back".
         """
+        if action in ("jump('fault', 1)", "jump('broken', 1)"):
+            marks = self.scan.overview.marks
+            is_broken = bool(self._opened and self._opened.broken) or any(it.kind == "broken" for it in marks)
+            return "" if is_broken == ("broken" in action) else None
         return tr_as("key", "back") if action == "app.go_back" and len(self.app.screen_stack) > 2 else ""
 
     def _load(self) -> None:

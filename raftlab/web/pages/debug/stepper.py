@@ -47,7 +47,7 @@ from raftlab.session.search import Search
 from raftlab.session.time_of_day import typed_time_us
 from raftlab.session.workbench import Workbench
 from raftlab.trace import Timeline
-from raftlab.view.node_words import log_words, node_facts, unknown_fields
+from raftlab.view.node_words import log_words, node_facts, unknown_fields, without_guesses
 from raftlab.view.quorum import majority
 from raftlab.web.elements import Child, Element, button, highlighted, marked, tag
 from raftlab.web.page import Browser
@@ -556,12 +556,13 @@ class Stepper:
 
     def _nodes(self) -> Child:
         now, previous = self._now, self.lane.position - 1
-        before = self._with_missing(with_ends(self.lane.timeline.state(previous), previous, self.down)).nodes
-        nodes = dict(sorted(now.cluster.nodes.items()))
+        before = self._with_missing(with_ends(self.lane.timeline.state(previous), previous, self.down))
+        header = self.lane.timeline.header
+        nodes = dict(sorted(without_guesses(now.cluster, header).nodes.items()))
         if not nodes:
             return tag("p.muted", tr("There is no node yet."))
         facts = {name: node_facts(it, now.now_us) for name, it in nodes.items()}
-        old = {name: node_facts(it, now.now_us) for name, it in before.items()}
+        old = {name: node_facts(it, now.now_us) for name, it in without_guesses(before, header).nodes.items()}
 
         def cell(name: str, field: str) -> Child:
             value, was = facts[name].get(field, ""), old.get(name, {}).get(field, "")
@@ -571,7 +572,7 @@ class Stepper:
         fullest_first = sorted(facts.values(), key=len, reverse=True)
         fields = sorted(dict.fromkeys(field for it in fullest_first for field in it), key=lambda it: it == "id")
         # A process with a copy of another node's data has another ID than the cluster expects.
-        labels = {"id": tr("ID in the member list")} if self.lane.timeline.header.source == "etcd-log" else {}
+        labels = {"id": tr("ID in the member list")} if header.source == "etcd-log" else {}
         rows = [[labels.get(field, field), *(cell(name, field) for name in nodes)] for field in fields]
         if any(len(it.log) for it in nodes.values()):
             rows.append(
