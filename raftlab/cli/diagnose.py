@@ -97,7 +97,7 @@ def _used_lines(opened: Opened) -> str:
     if used == lines:
         return ""
     return tr(
-        "raftlab used only {used:,} of the {lines:,} lines. These lines give no event: {reasons}.",
+        "raftlab used only {used:,} of the {lines:,} lines. It skipped {reasons}.",
         used=used,
         lines=lines,
         reasons=listed([skipped_lines(*it) for it in opened.timeline.header.skipped.items()]),

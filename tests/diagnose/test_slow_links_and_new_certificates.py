@@ -33,7 +33,7 @@ def test_a_pre_vote_answer_is_late_only_if_the_term_has_changed_since_the_reques
         found[name] = as_text(diagnosed(tmp_path / name), 500)
 
     assert "answers came too late" in found["late"]
-    assert "The answer took at least 1.4 s." in found["late"]
+    assert "The answer came at least 1.4 s after the request." in found["late"]
     assert "a refuses to vote" in found["at-once"]
     assert "works" not in found["at-once"]
 
@@ -42,7 +42,7 @@ def test_the_delay_of_a_late_vote_counts_from_the_election_of_its_term(tmp_path:
     tries = "; ".join(f"{20 + at} b asks {3 + at}; {20 + at}.4 b hears-late c {3 + at}" for at in (1, 2, 3))
     write_logs(f"0 b voters 10 11 12; 1 b follows a 2; 20 b asks 3; {tries}; 24 b asks 7", tmp_path / "logs")
 
-    assert "The answer took at least 3.4 s." in as_text(diagnosed(tmp_path / "logs"), 500)
+    assert "The answer came at least 3.4 s after the request." in as_text(diagnosed(tmp_path / "logs"), 500)
 
 
 def test_after_a_swap_the_answer_names_the_last_leader_and_the_risk_of_the_repair(tmp_path: Path) -> None:

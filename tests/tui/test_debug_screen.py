@@ -404,7 +404,7 @@ async def test_the_title_calls_the_other_lines_of_a_recording_print_lines(tmp_pa
     (tmp_path / "run.jsonl").write_text(f"hello\n{recording(f'{ELECTED}; a')}")
     opened = open_traces([str(tmp_path / "run.jsonl")])
     async with showing(lambda: debugger(opened.timeline, opened)) as (app, _):
-        assert "1 print line in the file" in words_in(app, "#title")
+        assert "1 line of other output" in words_in(app, "#title")
 
 
 async def test_a_recording_shows_no_guessed_fields_and_leads_to_its_broken_rule(tmp_path) -> None:

@@ -943,7 +943,7 @@ late-answers:
     - "From {time} until at least {end}, {node} finds no leader."
   steps:
     late:
-      - "{node} ignores {late.peer}'s answer: {node} is already in a higher term. The answer took at least {wait}."
+      - "{node} ignores {late.peer}'s answer: {node} is already in a higher term. The answer came at least {wait} after the request."
       - "{node} ignores {late.peer}'s answer: {node} is already in a higher term."
     last_step_down: "{last_step_down} steps down, because no majority answers."
     first_try: "From this time on, {node} asks for votes at least {tries}."

@@ -710,6 +710,6 @@ def _skipped_note(header: TraceHeader) -> str:
         from raftlab.own_raft.recording import OTHER_OUTPUT  # Other traces open faster without the importers.
 
         count = header.skipped.get(OTHER_OUTPUT, 0)
-        return tr_count("{count:,} print line in the file", "{count:,} print lines in the file", count) if count else ""
+        return tr_count("{count:,} line of other output", "{count:,} lines of other output", count) if count else ""
     count = sum(header.skipped.values())
     return tr_count("{count:,} line skipped", "{count:,} lines skipped", count) if count else ""
