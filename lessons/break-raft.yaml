@@ -206,6 +206,9 @@ rules:
     protects: Liveness
     why: "A node that can't hear the leader starts elections. Its higher term makes the leader step down. With PreVote, it keeps its term. These nodes lack a second rule that would help: ignore vote requests while you hear a leader."
     with_rule: n3 first asks whether it could win. No answer arrives, because neither n1 nor n2 can reach n3. So n3 stays in term 1, and n1 stays the leader. n1 commits all 30 commands.
+    failure: 12 commands find no leader. For 3 more, n2 steps down before it can answer.
+    asides:
+      12: Without a leader, the client doesn't know where to send a command. Later, n2 commits 2 of the 3 other commands, but never tells the client. So 17 entries are committed.
 
 famous:
   double-vote:

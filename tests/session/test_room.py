@@ -1711,3 +1711,42 @@ def test_the_first_hint_needs_no_own_experiment() -> None:
 def test_experiment_6_ends_with_the_entries_of_n3_and_its_leader() -> None:
     last = after_experiment("append-without-comparing", "6").game.run.player.show.beats[-1]
     assert "`x=1` on n3 and `y=2` on n2" in last.sentence
+
+
+def test_with_the_rule_on_a_voter_saves_its_vote_before_it_answers() -> None:
+    room = at_the_end("acknowledge-before-fsync", "1")
+    assert "answer waits" not in str(story_of(room))
+
+    press(room, "enter", "enter")
+
+    story = story_of(room)
+    assert "n2 votes for n1. n2's answer waits for the disk." in story[1]
+    assert story[2] == "n2 finishes saving its term and vote. Only now does n2 send its vote to n1."
+
+
+def test_the_partition_of_2020_says_why_commands_fail() -> None:
+    room = at_the_end("partition-2020", "1")
+    press(room, "left")
+    panel, story = room.panel(), story_of(room)
+    assert panel.player is not None
+    timeline = panel.player.show.timeline
+    outcomes = [timeline.event(it).outcome for it in timeline.postings("ClientAnswered")]
+
+    assert [outcomes.count(it) for it in ("ok", "nobody", "unknown")] == [15, 12, 3]
+    assert max(it.commit_index for it in timeline.state(len(timeline) - 1).nodes.values()) == 17
+    assert "15 of 30 commands. 12 commands find no leader. For 3 more" in story[-2]
+    assert "17 entries" in panel.note
+    assert "elect a leader 4 more times" in story[-3]
+
+
+def test_a_search_of_short_runs_names_its_steps_and_commands(monkeypatch: pytest.MonkeyPatch) -> None:
+    room = at_the_end("membership-2015", "1")
+    while room.panel().buttons[0].label != "Search with the rule on":
+        press(room, "enter")
+    monkeypatch.setattr(AllRuns, "done", True, raising=False)  # The whole search is slow.
+    monkeypatch.setattr(AllRuns, "advance", lambda *_: None)
+
+    press(room, "enter")
+    room.tick(0)
+
+    assert "at most 6 steps and 1 command." in room.panel().news

@@ -459,6 +459,11 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
             else tr("{name} finishes saving its term and vote.", name=name),
             *([not_saved.format(name=name, entries=_named(later))] if later else []),
             *([tr("Only now does {name} count its own vote.", name=name)] if step.all(e.BecameLeader) else []),
+            *(
+                tr("Only now does {name} send its vote to {candidate}.", name=name, candidate=it.to)
+                for it in step.all(e.MessageSent)
+                if isinstance(it.message, m.RequestVoteReply) and it.message.granted
+            ),
         )
     return tuple(_sent(step)) if isinstance(step.events[0], e.TimerFired) else ()
 
@@ -593,6 +598,8 @@ def _effects(step: NodeStep, *, tells_applying: bool = True) -> Iterator[str]:
             if is_unsaved and step.all(e.MessageSent)
             else tr("{name} votes for {candidate}.", name=name, candidate=vote.candidate)
         )
+        if step.all(e.MessageHeld):
+            yield tr("{name}'s answer waits for the disk.", name=name)
         if isinstance(message, m.RequestVote) and _wins_by_term(message, old.log):
             yield tr("{candidate}'s last entry has a higher term than {name}'s.", name=name, candidate=vote.candidate)
     for refusal in step.all(e.VoteRefused):

@@ -14,8 +14,8 @@ from raftlab.language import sentences, tr
 class Switch(Struct, frozen=True):
     """A switch turns one rule off. Then the search finds a run that breaks the guarantee in `protects`.
 
-    `mistake` can replace the general reason of the picture with the mistake. With `goes_on`, the run continues after
-    the last election, and this text says why.
+    `mistake` can replace the general reason of the picture with the mistake. `failure` does the same for the picture
+    in which the guarantee breaks. With `goes_on`, the run continues after the last election, and this text says why.
     `with_rule` says what the rule does in the same run. `remarks` replaces the reasons of some
     beats in the run with the rule on, because a story can't tell what a node doesn't do. Beats count from 0.
     `asides` has a text below some beats of the bad run, for example to compare this run with the Raft paper.
@@ -30,6 +30,7 @@ class Switch(Struct, frozen=True):
     why: str
     with_rule: str
     mistake: str = ""
+    failure: str = ""
     goes_on: str = ""
     remarks: dict[int, str] = {}
     asides: dict[int, str] = {}

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from raftlab.explore import AllRuns, Exploration, Result, default_limits, explore, needs_clocks
 from raftlab.explore.result import ABOUT_STATES
 from raftlab.explore.two_runs import two_runs, without_mistake
-from raftlab.language import sentences, shown, tr
+from raftlab.language import sentences, shown, tr, tr_count
 from raftlab.scene.acts import Act
 from raftlab.scene.picture import Picture
 from raftlab.scene.scene import Show
@@ -67,7 +67,11 @@ class Trial:
         assert self._search is not None
         self._broken = self.result.property or ""
         runs = two_runs(self._search, goes_on=bool(self._rule.goes_on))
-        bad, good = self._players = [Player(Lane(it), Show(it)) for it in runs]
+        shows = [Show(it) for it in runs]
+        if self._broken == "Liveness":  # not for people
+            # This story is about the commands that fail. One successful command explains nothing.
+            shows[0] = Show(runs[0], beats=[it for it in shows[0].beats if it.kind != "entry.can"])
+        bad, good = self._players = [Player(Lane(it.timeline), it) for it in shows]
         for player in self._players:
             player.show.add_detail(_with_links_between_followers)
         if self._rule.goes_on:
@@ -77,6 +81,8 @@ class Trial:
         for beat in bad.show.beats:
             if beat.kind == "found.mistake":
                 beat.reason = self._rule.mistake or beat.reason
+            elif beat.kind == "broken":
+                beat.reason = self._rule.failure or beat.reason
         for number, remark in self._rule.remarks.items():
             good.show.beats[number].reason = remark
         bad.start()
@@ -239,6 +245,15 @@ def _not_tried(search: Exploration) -> str:
     """Say why the nodes can still go wrong, although the search has found no bad run."""
     if not search.done:
         return tr("But the search stopped early, because there are too many runs. So this is not a proof.")
+    if isinstance(search, AllRuns) and search.limits.depth:
+        return tr_count(
+            "But the search had limits. For example, a run had at most {steps} steps and {count} command. "
+            "So this is not a proof.",
+            "But the search had limits. For example, a run had at most {steps} steps and {count} commands. "
+            "So this is not a proof.",
+            search.limits.commands,
+            steps=search.limits.depth,
+        )
     if isinstance(search, AllRuns):
         return tr(
             "But the search had limits. For example, it tried no term higher than {term}. So this is not a proof.",
