@@ -198,7 +198,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: &add-again |-
         etcdctl member remove {id} &&
         etcdctl member add {name} --peer-urls={peer_url}
-      reason: &start-again "Then start {node} with `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
+      reason: &start-again "If etcd answers `unhealthy cluster`, wait 10 s and repeat only the failed command. Then start {node} with `--initial-cluster-state=existing`. Set `--initial-cluster` to the value that `etcdctl member add` printed."
   unexpected-commit:
     - text: "Check whether a process on another machine has {node}'s ID. Don't remove {node}, and don't delete its data."
       command: etcdctl --endpoints=EACH_NODE endpoint status -w table
@@ -235,7 +235,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         reason: "With this data, the cluster can have a majority again. This step deletes nothing."
       - text: "{?too_few}Without {to_repair}, the cluster has no majority. So repair {to_repair} first: this report has separate advice for that."
       - text: &start-others "{?too_few}The cluster needs a majority. If {to_start} <to_start:is|are> down and <to_start:has|have> good data, start <to_start:it|them>."
-        reason: &needs-majority "Without a majority, you can't remove or add a node."
+        reason: &needs-majority "Without a majority, you can't remove or add a node. A node has good data if nobody has changed its data directory, and etcd reports no damaged file."
       - text: "{?too_few}{?voters_unknown}The cluster needs a majority. Start each node that is down and has good data."
         reason: *needs-majority
       - text: "{?too_few}The cluster needs a majority, but {hanging} didn't answer. Check that its machine and its process are running."
