@@ -643,7 +643,7 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
     ("lesson", "fact", "before"),
     [
         ("01-why-logs", "**pale**", "## two-people"),
-        ("01-why-logs", "its price (see the table)", "## break-one"),
+        ("01-why-logs", "to its price: see the table", "## break-one"),
         ("02-quorum-math", "`x=2` sets the value `x` to 2", "Both entries are committed"),
         ("04-elections", "The candidate will get a ring", "## two-candidates"),
         ("04-elections", "restarts its timer only when", "When does n2 start its own election?"),
