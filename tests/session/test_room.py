@@ -1750,3 +1750,9 @@ def test_a_search_of_short_runs_names_its_steps_and_commands(monkeypatch: pytest
     room.tick(0)
 
     assert "at most 6 steps and 1 command." in room.panel().news
+
+
+def test_the_game_says_that_one_message_brings_several_entries() -> None:
+    run = run_after("vote-twice", "elect n1, write n1, cut n1, elect n2, write n2, heal all, write n2")
+
+    assert any("It sends several entries at once. n1 stores" in it.reason for it in run.player.show.beats)

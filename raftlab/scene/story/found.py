@@ -315,6 +315,8 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
         elif style.stresses_step_down and step.steps_down() and isinstance(first.message, m.AppendEntries):
             sentence = tr("{sender}'s message makes {name} step down.", sender=first.sender, name=step.name)
             why = tr("{name} has a higher term.", name=first.sender)
+            if len(list(step.new_entries())) > 1:
+                why = sentences(why, tr("It sends several entries at once."))
             beats.append(step.beat(sentence, why, *notes[1:], arrivals=[step.start]))  # Note 0 is the step-down.
         elif beats and cause in beats[-1].facts.get("sends", ()) and not is_copy and not step.leads_on():
             beats[-1].position, beats[-1].at_us = step.last, step.at_us
