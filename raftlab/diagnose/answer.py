@@ -325,7 +325,8 @@ class _Writer:
 
     def joined(self, groups: list[list[Case]]) -> Finding:
         """Return one finding for several nodes that have the same trouble. Each group has the cases of one node."""
-        found = [self.finding(cases) for cases in groups]
+        together = {cases[-1].node for cases in groups}
+        found = [self.finding(cases, together) for cases in groups]
         first, nodes = found[0], sorted({node for it in found for node in it.nodes})
         if len(found) == 1 or len(nodes) == 1:
             return first
@@ -342,10 +343,11 @@ class _Writer:
             do_first=for_all_nodes(first, nodes, groups[0][-1].node), named_times=(), leaderless_us=(),
         )  # fmt: skip
 
-    def finding(self, cases: list[Case]) -> Finding:
+    def finding(self, cases: list[Case], together: Collection[str]) -> Finding:
         """Return one finding for trouble that can repeat. Describe the last case if it hasn't ended.
 
         Otherwise prefer a case in which the leader changed, and then the longest case.
+        The nodes in `together` will share this finding.
         """
         ended = [it for it in cases if "back" in it.marks or self.outcomes[it].works_again]
         possible = [cases[-1]] if ended and cases[-1] not in ended else cases
@@ -353,6 +355,8 @@ class _Writer:
             possible = ended
         case = max(possible, key=lambda it: ("new_leader" in it.marks, it.end_us - it.start_us))
         kind, values = kinds()[case.kind], self._values(case)
+        if case.kind in ("wiped", "files-gone", "already-bootstrapped"):  # Their first action looks for the data.
+            values["misplaced"] = [it for it in values["misplaced"] if it not in together]
         steps: dict[int, Step] = {}
         for mark, choices in kind.steps.items():
             sign = case.marks.get(mark.removesuffix("_begins"))
@@ -462,6 +466,8 @@ class _Writer:
             changes = []
         if finding.kind in ("overloaded", "heartbeat-late", "killed", "stopped"):  # Only the node's own changes matter.
             changes = [it for it in changes if it.values.get("node") in finding.nodes]
+        if finding.kind in ("updated-address", "unused-address", "other-address"):
+            changes = [it for it in changes if it.node in ("", *finding.nodes)]
         if finding.kind == "killed" and finding.can_be_earlier:
             # After the node's last line, a membership change can be the repair. But a step looks like a cause.
             alive = self.history.last("line", finding.nodes[0], end_us=finding.from_us - MOMENT)

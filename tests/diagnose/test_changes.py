@@ -15,6 +15,7 @@ from raftlab.importers.etcd.log.server_texts import settings
 from raftlab.session import open_traces
 from tests.diagnose.test_outages import diagnosed
 from tests.diagnose.test_short_outages import write_logs
+from tests.importers.test_short_clusters import write_files
 
 LISTENS = "c warns listening for peers on"
 UPGRADE = (
@@ -302,3 +303,34 @@ def test_a_restart_with_a_short_timeout_is_no_lost_contact(tmp_path: Path) -> No
     assert "Also found" not in text
     assert "c's higher term made leader a step down" in text
     assert "Before, the timeout was 5000 ms." in text
+
+
+@pytest.mark.parametrize(("earlier", "kind"), [(2, "updated-address"), (3, "other-address")])
+def test_an_update_is_blamed_if_the_node_never_had_this_address(earlier: int, kind: str, tmp_path: Path) -> None:
+    start = "b zap info starting an etcd server name=b data-dir=d initial-advertise-peer-urls=http://10.0.0.%d:1"
+    update = "@2000 a I updated member b [http://10.0.0.3:1] in cluster f"
+    refused = "@30000 a W health check for peer b could not connect: dial tcp 10.0.0.3:1: connection refused"
+    starts = f"@3000 {start % earlier}; @9000 {start % 2}; b starts 1 1 1 1; @12000 a learns b 2"
+    write_files(f"b follower 1; a follower 1; {update}; {starts}; {refused}", tmp_path)
+
+    assert diagnosed(tmp_path).findings[0].kind == kind
+
+
+def test_the_steps_for_a_changed_address_are_about_one_node(tmp_path: Path) -> None:
+    errors = "9 a gets-error b dial tcp x:1: connection refused; 9 a gets-error c dial tcp y:1: connection refused"
+    write_logs(f"healthy; 5 a updates b x; 7 a updates c y; {errors}; 20 a connects d", tmp_path / "logs")
+
+    steps = {it.nodes: " ".join(step.text for step in it.steps) for it in diagnosed(tmp_path / "logs").findings}
+
+    assert "y:1" in steps["c",]
+    assert "x:1" not in steps["c",]
+
+
+def test_missing_data_on_a_node_of_the_same_finding_is_not_another_problem(tmp_path: Path) -> None:
+    error = "fails member b has already been bootstrapped"
+    write_logs(f"healthy; 5 bc stops; 9 b {error}; 9 c {error.replace(' b ', ' c ')}; 20 a asks 3", tmp_path / "logs")
+
+    found = diagnosed(tmp_path / "logs")
+
+    assert found.findings[0].nodes == ("b", "c")
+    assert "another problem" not in as_text(found, 500)

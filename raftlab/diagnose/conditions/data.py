@@ -465,20 +465,24 @@ def was_added_again(case: Case) -> bool:
 
 
 def address_was_updated(case: Case) -> bool:
-    """Check that somebody has just set the peer URL that fails, and that the node's flags don't name this URL.
+    """Check that somebody has just set the peer URL that fails, and that the node's flags don't name this URL."""
+    if not (update := _failing_update(case)):
+        return False
+    history, url = case.history, update.values["url"]
+    flags = history.last("flags", case.node, end_us=case.marks["first"].at_us)
+    urls = {it.values["url"] for it in history.all("address-updated", "", update.at_us) if it.peer == case.node}
+    case.values |= _new_address(case, url) | {"is_last_update": urls == {url}}
+    return case.mark("update", update) and not (flags and flags.values["url"] == url)
 
-    Ignore the old updates that a node logs again when it restarts.
-    """
+
+def _failing_update(case: Case) -> Sign | None:
+    """Return the recent update that set the address which fails. Skip the updates that a restart logs again."""
     history, at_us = case.history, case.marks["first"].at_us
-    flags = history.last("flags", case.node, end_us=at_us)
     for update in history.all("address-updated", "", at_us - 600 * SECOND, at_us):
         is_repeated = history.last("restarted", update.node, update.at_us - OLD_NEWS, update.at_us)
         if update.peer == case.node and update.values["address"] in case.values["error"] and not is_repeated:
-            url = update.values["url"]
-            urls = {it.values["url"] for it in history.all("address-updated", "", update.at_us) if it.peer == case.node}
-            case.values |= _new_address(case, url) | {"is_last_update": urls == {url}}
-            return case.mark("update", update) and not (flags and flags.values["url"] == url)
-    return False
+            return update
+    return None
 
 
 def _new_address(case: Case, url: str) -> dict[str, str | bool]:
@@ -554,6 +558,10 @@ def has_another_address(case: Case) -> bool:
     if own[1] == tried[1]:
         return False
     case.values["not_corrected"] = not case.mark("corrected", _address_correction(case, own[0]))
+    # If the node never had the address from `member update`, this command is the cause, and not the node's start.
+    urls = {it.values["url"] for it in case.history.all("flags", case.node, end_us=case.marks["first"].at_us)}
+    if case.values["not_corrected"] and (update := _failing_update(case)) and update.values["url"] not in urls:
+        return False
     return case.mark("flags", flags)
 
 

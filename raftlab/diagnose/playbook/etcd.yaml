@@ -570,6 +570,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?no_other_url}Check that {new_url} is {node}'s address for other nodes, not its address for clients. If the address is wrong, correct it."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: "To find the right port, search {node}'s log file for `listening for peers` or `listen-peer-urls`. `etcdctl member update` needs a majority. Don't delete any data."
+    - text: "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
   unused-address: *correct-address
   removed-still-running:
     - text: "If somebody removed {node} on purpose, turn off the etcd service on its machine."
@@ -596,11 +597,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?enough}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
   other-addresses:
     - text: "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
-    - text: "If the cluster has no leader, restart {nodes} at their old addresses. Don't delete any data."
+    - text: "If the cluster has no leader, restart {nodes} at the addresses that the cluster has stored. Don't delete any data."
       reason: *address-flags
-    - text: If the cluster has a leader and you want the new addresses, move one node at a time. Store the node's new address with this command. Then restart the node at this address, and wait until it is healthy.
+    - text: If the cluster has a leader and the addresses in the flags are right, correct one node at a time. Store the node's address with this command. Then restart the node at this address, and wait until it is healthy.
       command: etcdctl member update ID --peer-urls=PEER_URL
-    - text: If there is no leader after 5 minutes, stop all nodes. Restore each node from the same snapshot, with the new addresses.
+    - text: If there is no leader after 5 minutes, stop all nodes. Restore each node from the same snapshot, with the addresses that you want to use.
       is_fallback: true
       wipes: true
       command: *restore
