@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gc
 import os
+import signal
 from uuid import uuid4
 
 import pytest
@@ -21,6 +22,9 @@ os.environ["TEXTUAL_ANIMATIONS"] = "none"
 os.environ["SDL_VIDEODRIVER"] = "dummy"
 os.environ["SDL_AUDIODRIVER"] = "dummy"
 os.environ["PYGAME_HIDE_SUPPORT_PROMPT"] = "1"
+
+# A script's background job ignores Ctrl+C, but some tests press it.
+signal.signal(signal.SIGINT, signal.default_int_handler)
 
 # The tests keep many recorded runs. With its normal settings, the garbage collector looks at them again and again.
 gc.set_threshold(100_000, 10, 50)
