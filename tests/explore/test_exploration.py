@@ -466,7 +466,7 @@ def test_a_found_run_can_go_on_from_each_event() -> None:
         (
             "--off stand-without-raising-term --property state-machine-safety --limit commands=2",
             1,
-            "confuses `x=2` with `x=1`, so it keeps `x=1`",
+            "confuses `x=2` with `x=1`: both are entry 1 of term 0",
         ),
         ("--off no-check-quorum --off no-pre-vote", 1, "`no-pre-vote` means: "),
         ("--off learner-refuses-vote", 1, "it isn't a voter. The list of voters is: n1, n2.\n  n1 becomes"),

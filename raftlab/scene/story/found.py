@@ -366,8 +366,8 @@ def _unnoticed_conflict(step: NodeStep, message: m.Message | None) -> tuple[str,
     own = step.after.log.entry(sent.index)
     if step.after.role is LEADER or own is None or own == sent or own.term != sent.term:
         return None
-    sentence = tr("{name} confuses {what} with {own}, so it keeps {own}.")
-    why = tr("Both entries have index {index} and term {term}. Raft compares only these two numbers.")
+    sentence = tr("{name} confuses {what} with {own}: both are entry {index} of term {term}.")
+    why = tr("Raft compares only these two numbers. So {name} keeps {own}.")
     values = {"name": step.name, "what": _content(sent), "own": _content(own), "index": sent.index, "term": sent.term}
     return sentence.format(**values), why.format(**values)
 

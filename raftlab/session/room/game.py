@@ -413,7 +413,10 @@ class Game:
         if self.run.commands == _commands(experiment):
             picture = tr("The picture shows experiment {number}.", number=number)
         elif shows_damage:
-            picture = tr("Experiment {number} goes on. To **apply** an entry means to run its command.", number=number)
+            picture = tr(
+                "The picture now continues experiment {number}. To **apply** an entry means to run its command.",
+                number=number,
+            )
         else:
             picture = tr("The picture shows the last run in which something went wrong.")
         return Panel(
