@@ -631,7 +631,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   already-running:
     - {text: "Find the other process on {node}'s machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process until you know whether it is a working node.}
     - text: "{?address}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."
-      reason: If you change the port that other nodes connect to, also run `etcdctl member update`.
+      reason: If you change the port that other nodes connect to, the cluster must store the new URL. This needs a leader. Look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`.
   version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: "Upgrade only one minor version at a time. To return to an older minor version, it isn't enough to replace the program."}]
   no-access:
     - text: Check that the directory and its files belong to the user who runs etcd.
