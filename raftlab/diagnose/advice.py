@@ -29,6 +29,7 @@ _NEED_NO_FLAG: Final = ("rolling-restart", "forced-new-cluster", "plain-http", "
 """These kinds of trouble already have an explanation, so the advice doesn't suspect a new flag."""
 _NEED_ONLY_A_START: Final = ("majority-lost", "stopped", "killed", "heartbeat-late", "overloaded", "unreachable")
 """After these kinds of trouble, a node can start with its old data."""
+_NODES_TO_START: Final = ("to_start", "to_restart", "also_down", "also", "down")
 REFUSALS: Final = ("certificate-expired", "certificate-early", "trusts-nobody", "tls-rejected", "own-certificate")
 """These kinds of trouble can cost the majority, and then no other finding reports this loss."""
 _TLS_FLAG: Final = re.compile("cert-|ca-file|key-file")
@@ -79,11 +80,18 @@ class Adviser:
         self, history: History, system: System, voters: set[str], ending: dict[str, Any], outcomes: dict[Case, Outcome]
     ) -> None:
         self.history, self.system, self.voters, self.ending, self.outcomes = history, system, voters, ending, outcomes
+        self._starts: dict[str, set[str]] = {}
+        """For the text of each action that starts other nodes, this has these nodes."""
 
     def actions(self, case: Case, values: dict[str, Any]) -> tuple[Action, ...]:
         """Return the playbook's actions for a case, with these values."""
         values = values | self._other_repairs(values["to_start"]) | self._other_faults(case)
         advice = _advice_for(case, self.outcomes[case], self.system, lambda it: fill(it.text, values))
+        for it in advice:
+            named = {
+                node for key in _NODES_TO_START if f"{{{key}}}" in it.text for node in _as_list(values.get(key) or ())
+            }
+            self._starts[fill(it.text, values)] = self.voters if it.starts_all else named
         return _with_endpoints_note([filled(it, values) for it in advice])
 
     def _other_repairs(self, to_start: list[str]) -> dict[str, Any]:
@@ -188,7 +196,37 @@ class Adviser:
             elif is_new:
                 reason = tr("A membership change works only if the cluster has a majority.")
                 main = _with_action(main, 0, replace(start, reason=reason))
+        elif not quick and (nodes := self._enough_to_start(findings, missing)):
+            main = self._with_early_start(main, nodes)
         return (main, *rest)
+
+    def _enough_to_start(self, findings: tuple[Finding, ...], missing: list[str]) -> list[str]:
+        """Return the nodes that only need a start, if they give a majority without the nodes that have trouble."""
+        history = self.history
+        harmless = (*_NEED_ONLY_A_START, "no-majority")  # A node that finds no majority only waits for the others.
+        troubled = {node for it in findings if it.kind not in harmless for node in it.nodes}
+        troubled |= _still_without_data(history, _DATA_IS_GONE + _DATA_IS_DAMAGED)
+        good = self.voters.difference(troubled, missing)
+        stops = (it for node in sorted(good.intersection(self.ending["down"])) if (it := history.last("down", node)))
+        nodes = [
+            it.node for it in stops if it.values["how"] != "fatal" and not history.first("flags", it.node, it.at_us)
+        ]
+        running = good.difference(self.ending["down"], self.ending["unreached"])
+        return nodes if is_majority(running.union(nodes), self.voters) else []
+
+    def _with_early_start(self, main: Finding, nodes: list[str]) -> Finding:
+        """Advise to start `nodes` first, unless one of the first two actions already starts them."""
+        text = tr(
+            "If {also_down} <also_down:is|are> still down, "
+            "start <also_down:it|them> with <also_down:its|their> old data."
+        )
+        reason = tr("With {nodes}, a majority is running again.")
+        start = filled(Action(text, "", reason), {"also_down": nodes, "nodes": nodes})
+        own = main.nodes if main.kind in ("majority-lost", "stopped", "killed") else ()
+        if not set(nodes).difference(own, *(self._starts.get(it.text, ()) for it in main.do_first[:2])):
+            return main
+        main = replace(main, do_first=tuple(it for it in main.do_first if it.text != start.text))
+        return _with_action(main, self._first_place_for_a_restart(main), start)
 
     def _quick_repair(self, findings: tuple[Finding, ...], missing: list[str]) -> dict[str, list[str]]:
         """Return the stopped `nodes` whose start gives a majority without the `troubled` nodes, or {}."""
@@ -244,6 +282,10 @@ def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, 
         )
     repeat = Action(fill(tr("The steps above are for {node}. Repeat them for {rest}."), values))
     return (*first.do_first, repeat) if own else first.do_first
+
+
+def _as_list(nodes: str | Iterable[str]) -> list[str]:
+    return [nodes] if isinstance(nodes, str) else list(nodes)
 
 
 def _with_action(finding: Finding, place: int, action: Action) -> Finding:

@@ -44,7 +44,7 @@ from raftlab.diagnose.filling import fill, shown_keys
 from raftlab.diagnose.finding import Finding, Step
 from raftlab.diagnose.history import MOMENT, OLD_NEWS, UNNAMED, History, is_majority
 from raftlab.diagnose.outcome import Outcome, State, later_start, outcome_of
-from raftlab.diagnose.periods import has_known_start, periods
+from raftlab.diagnose.periods import Period, has_known_start, periods
 from raftlab.diagnose.playbook import Action, System, kinds, system_of
 from raftlab.diagnose.signs import SECOND, Sign, read_signs
 from raftlab.language import sentences, tr, tr_count
@@ -670,7 +670,18 @@ class _Writer:
         if len(gaps) == 1 and (is_said or length in map(self._span, main.leaderless_us)):
             return ""  # The main finding already says it.
         values = {"count": len(gaps), "length": length, "time": time, "last": last, "end": end}
-        return fill(several if len(gaps) > 1 else one, values)
+        return sentences(fill(several if len(gaps) > 1 else one, values), self._other_stop(main, gaps))
+
+    def _other_stop(self, main: Finding, gaps: list[Period]) -> str:
+        """If the only gap begins when the leader stops, and the main finding is about other nodes, name the leader."""
+        at_us = gaps[0].from_us
+        leader = self.history.last("new-leader", end_us=at_us)
+        if len(gaps) > 1 or not leader or not main.nodes or leader.node in main.nodes:
+            return ""
+        stop = self.history.last("down", leader.node, at_us - SECOND // 2, at_us + SECOND // 2)
+        if not stop or "unseen" in stop.values:
+            return ""
+        return fill(tr("This period begins when leader {node} stops."), {"node": leader.node})
 
     def side_facts(self, findings: Sequence[Finding]) -> str:
         """Return sentences about events that are no finding, such as a leadership transfer or a removed node."""

@@ -609,3 +609,14 @@ def test_the_terminal_and_the_report_name_the_same_test_for_writes_as_the_site()
     assert "etcdctl lease grant" in found.write_test
     assert found.write_test in as_text(found, 500)
     assert found.write_test in as_markdown(found)
+
+
+def test_the_advice_begins_with_the_start_that_restores_the_majority(tmp_path: Path) -> None:
+    port = "9 b stops; 10 b fails listen tcp 10.0.0.2:2380: bind: address already in use"
+    write_logs(f"healthy; {port}; 20 c reads-eof a; 21 c is-refused a; 23 c asks 3; 40 c asks 4", tmp_path / "logs")
+
+    found = diagnosed(tmp_path / "logs")
+
+    assert found.findings[0].nodes == ("b",)
+    assert found.findings[0].do_first[0].text == "If a is still down, start it with its old data."
+    assert "This period begins when leader a stops." in found.remarks

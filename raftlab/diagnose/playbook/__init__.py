@@ -45,10 +45,12 @@ class Advice(Action, frozen=True):
     If this node works again later, the diagnosis leaves out such an action and all actions before it.
     If the files come from one of the system's `programs`, its entry in `commands` replaces `command`.
     If an action has `forbids_restart`, no advice to restart a node comes before it.
+    An action with `starts_all` tells the user to start each node that is down.
     """
 
     wipes: bool = False
     forbids_restart: bool = False
+    starts_all: bool = False
     commands: dict[str, str] = {}
 
 

@@ -237,6 +237,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       - text: &start-others "{?too_few}The cluster needs a majority. If {to_start} <to_start:is|are> down and <to_start:has|have> good data, start <to_start:it|them>."
         reason: &needs-majority "Without a majority, you can't remove or add a node. A node has good data if nobody has changed its data directory, and etcd reports no damaged file."
       - text: "{?too_few}{?voters_unknown}The cluster needs a majority. Start each node that is down and has good data."
+        starts_all: true
         reason: *needs-majority
       - text: "{?too_few}The cluster needs a majority, but {hanging} didn't answer. Check that its machine and its process are running."
         command: ps -eo pid,stat,comm
@@ -502,6 +503,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: openssl x509 -noout -dates -in PEER.crt
       reason: A restart closes the connections that still work. With kubeadm, `kubeadm certs renew all` replaces the certificates. If no certificate has expired, check the dates of the CA file and the clock of every node.
     - text: "{?can_be_down}Start each node that is still down."
+      starts_all: true
     - text: If the errors continue, restart the nodes one by one. Wait until each node is healthy before you restart the next node.
   trusts-nobody: &certificates
     - text: Check the certificate, the CA file and the clock of every node.
@@ -586,6 +588,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?corrected}Check that all nodes are healthy. The cluster already has the address {address} for {node}."
       command: etcdctl endpoint health --cluster
     - text: "{?not_corrected}{?too_few}{?can_be_down}The cluster needs a majority. Start each node that is down."
+      starts_all: true
     - text: "{?not_corrected}If {node} should have the address {address}, store this address in the cluster."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: This command needs a majority. Don't delete any data.
@@ -717,6 +720,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
   not-listening:
     - text: "{?too_few}{?new_address}The cluster needs a leader. Start the nodes that are down. If a node has moved, start it at its old address."
+      starts_all: true
     - text: "Compare {node}'s `--listen-peer-urls` with {node}'s peer URL in the output of this command."
       command: etcdctl member list -w table
       reason: If the node has moved, run `etcdctl member update`. If the addresses match, look for a firewall or a proxy.

@@ -114,7 +114,7 @@ advice:
     - text: "{?none_is_new}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
     - text: "{?none_is_new}Check that the other nodes are running. If a node has stopped, start it with its old data."
       reason: &others-can-lead "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader."
-    - {text: "Check that {old} <old:is|are> running. If a node has stopped, start it with its old data.", reason: *others-can-lead}
+    - {text: "Check that {old} <old:is|are> running. If a node has stopped, start it with its old data.", reason: *others-can-lead, starts_all: true}
     - text: "If {new} has never run, start it with `--initial-cluster-state=existing`."
       reason: "Somebody added node {new} at {added.time}. The files show no successful connection to this node."
     - text: "{silent_node} didn't answer. If it is running, test the connection from {node} to {silent_node}."
