@@ -354,7 +354,7 @@ class Player:
             beats = with_late_entries(lane.timeline, self.show.beats)
             if isinstance(command, Propose) and f"`{command.text}`" not in beats[0].sentence:
                 # Something else happens first. Without a beat for the request, an entry would appear without a word.
-                given = lane.timeline.postings("CommandGiven")[-1]
+                given = next(at for at in lane.timeline.postings("CommandGiven") if at > position)
                 asked = next(at for at in lane.timeline.postings("ClientAsked") if at > given)
                 if node := lane.timeline.event(asked).node:
                     say = tr("You send `{command}` to {node}.", command=command.text, node=node)
