@@ -1722,7 +1722,7 @@ def test_with_the_rule_on_a_voter_saves_its_vote_before_it_answers() -> None:
 
     story = story_of(room)
     assert "n2 votes for n1. n2's answer waits for the disk." in story[1]
-    assert story[2] == "n2 finishes saving its term and vote. Only now does n2 send its vote to n1."
+    assert story[2] == "n2 finishes saving its term and vote. Now n2 sends its vote to n1."
 
 
 def test_the_partition_of_2020_says_why_commands_fail() -> None:

@@ -462,7 +462,7 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
             *([not_saved.format(name=name, entries=_named(later))] if later else []),
             *([tr("Only now does {name} count its own vote.", name=name)] if step.all(e.BecameLeader) else []),
             *(
-                tr("Only now does {name} send its vote to {candidate}.", name=name, candidate=it.to)
+                tr("Now {name} sends its vote to {candidate}.", name=name, candidate=it.to)
                 for it in step.all(e.MessageSent)
                 if isinstance(it.message, m.RequestVoteReply) and it.message.granted
             ),
