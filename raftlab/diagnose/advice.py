@@ -29,11 +29,13 @@ _NEED_NO_FLAG: Final = ("rolling-restart", "forced-new-cluster", "plain-http", "
 """These kinds of trouble already have an explanation, so the advice doesn't suspect a new flag."""
 _NEED_ONLY_A_START: Final = ("majority-lost", "stopped", "killed", "heartbeat-late", "overloaded", "unreachable")
 """After these kinds of trouble, a node can start with its old data."""
-_NODES_TO_START: Final = ("to_start", "to_restart", "also_down", "also", "down")
 REFUSALS: Final = ("certificate-expired", "certificate-early", "trusts-nobody", "tls-rejected", "own-certificate")
 """These kinds of trouble can cost the majority, and then no other finding reports this loss."""
 _TLS_FLAG: Final = re.compile("cert-|ca-file|key-file")
 """It is safe to undo a change of such a flag. Another flag, such as `--force-new-cluster`, can destroy data."""
+_ADDS: Final = "member add"  # not for people
+_SAVES: Final = "snapshot save"  # not for people
+_NEW_CLUSTER: Final = re.compile("--force-new-cluster|snapshot restore")
 _RIGHT_AFTER: Final = 60 * SECOND
 _PLACEHOLDERS: Final = {
     "ALL": tr("ALL lists the name and peer URL of each node, as in `n1=http://10.0.0.1:2380,n2=…`."),
@@ -80,28 +82,22 @@ class Adviser:
         self, history: History, system: System, voters: set[str], ending: dict[str, Any], outcomes: dict[Case, Outcome]
     ) -> None:
         self.history, self.system, self.voters, self.ending, self.outcomes = history, system, voters, ending, outcomes
-        self._starts: dict[str, set[str]] = {}
-        """For the text of each action that starts other nodes, this has these nodes."""
 
     def actions(self, case: Case, values: dict[str, Any]) -> tuple[Action, ...]:
         """Return the playbook's actions for a case, with these values."""
         values = values | self._other_repairs(values["to_start"]) | self._other_faults(case)
         advice = _advice_for(case, self.outcomes[case], self.system, lambda it: fill(it.text, values))
-        for it in advice:
-            named = {
-                node for key in _NODES_TO_START if f"{{{key}}}" in it.text for node in _as_list(values.get(key) or ())
-            }
-            self._starts[fill(it.text, values)] = self.voters if it.starts_all else named
-        return _with_endpoints_note([filled(it, values) for it in advice])
+        values["voters"] = sorted(self.voters)
+        actions = [replace(filled(it, values), starts=_nodes_in(values, it.starts)) for it in advice]
+        return _with_endpoints_note(actions)
 
     def _other_repairs(self, to_start: list[str]) -> dict[str, Any]:
         """Return the values that separate the nodes which need a repair from the nodes which only need a start."""
         failed = set()
         for it, outcome in self.outcomes.items():
-            is_down = "ends" in it.marks and not self.history.first("started", it.node, it.last.at_us + 1)
             # If both repairs delete data, each finding could tell the reader to follow the other one first.
             wipes = any(action.wipes for action in self.system.advice.get(it.kind, ()))
-            if it.node in to_start and is_down and not wipes and not outcome.works_again:
+            if it.node in to_start and _stays_down(it) and not wipes and not outcome.works_again:
                 failed.add(it.node)
         return {"to_start": [it for it in to_start if it not in failed], "to_repair": sorted(failed)}
 
@@ -177,7 +173,49 @@ class Adviser:
         if self.ending["too_few"] and not self.history.shutdown:
             findings = self._with_starts(findings, missing)
         main = self._with_removals(findings[0], surely_missing)
-        return (self._with_leader_check(main), *findings[1:])
+        findings = (self._with_leader_check(main), *findings[1:])
+        return tuple(self._with_order(it, findings) for it in findings)
+
+    def still_troubled(self, finding: Finding) -> set[str]:
+        """Return the voters of a finding whose trouble needs a repair, if the files show no such repair."""
+        lasts = {tuple(it.nodes): it for it in self.outcomes if it.kind == finding.kind}.values()
+        nodes = set()
+        for case in (it for it in lasts if it.first.name != "search"):  # Such a node only noticed the trouble.
+            is_down = _stays_down(case) and case.node in self.ending["down"]
+            if is_down or self.outcomes[case].state is State.NO_SIGN_OF_AN_END:
+                nodes.update([case.node] if case.node else case.nodes)
+        return nodes.intersection(finding.nodes, self.voters)
+
+    def _with_order(self, finding: Finding, findings: tuple[Finding, ...]) -> Finding:
+        """If the advice adds a node while other voters still have trouble, say what must happen to them first.
+
+        A repair that adds no node comes first. So two findings never send the user to each other.
+        """
+        if (place := _place_of_a_new_node(finding)) is None:
+            return finding
+        repair: set[str] = set()
+        remove: set[str] = set()
+        for other in findings:
+            adds = any(_ADDS in it.command for it in other.do_first)
+            (remove if adds else repair).update(self.still_troubled(other).difference(finding.nodes))
+        repair = repair.difference(remove, *(it.repair_first for it in finding.do_first))
+        working = self.voters.difference(remove, finding.nodes, self.ending["down"])
+        remove = remove.intersection(self.ending["down"]) if is_majority(working, self.voters) else set()
+        why = tr("By default, etcd refuses to add a voter while it can't reach another voter.")
+        if remove:
+            text = tr(
+                "If you must replace {nodes}, too, remove {nodes} before you add any node. "
+                "Later, follow the advice for {nodes} without `etcdctl member remove`."
+            )
+            action = Action(fill(text, {"nodes": sorted(remove)}), "", why)
+            finding = _with_action(finding, place, action)
+        if repair:
+            text = tr("Repair {nodes} before you add a node to the cluster. This report has separate advice for that.")
+            reason = sentences(tr("A membership change works only if the cluster has a majority."), why)
+            nodes = sorted(repair)
+            action = Action(fill(text, {"nodes": nodes}), "", reason, repair_first=tuple(nodes))
+            finding = _with_action(finding, place, action)
+        return finding
 
     def _with_starts(self, findings: tuple[Finding, ...], missing: list[str]) -> tuple[Finding, ...]:
         """Advise to start the voters that are down but have no trouble of their own. The cluster has no majority."""
@@ -223,7 +261,7 @@ class Adviser:
         reason = tr("With {nodes}, a majority is running again.")
         start = filled(Action(text, "", reason), {"also_down": nodes, "nodes": nodes})
         own = main.nodes if main.kind in ("majority-lost", "stopped", "killed") else ()
-        if not set(nodes).difference(own, *(self._starts.get(it.text, ()) for it in main.do_first[:2])):
+        if not set(nodes).difference(own, *(it.starts for it in main.do_first[:2])):
             return main
         main = replace(main, do_first=tuple(it for it in main.do_first if it.text != start.text))
         return _with_action(main, self._first_place_for_a_restart(main), start)
@@ -273,7 +311,7 @@ def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, 
     """Return the actions of the finding about `node`. If they name this node, advise to repeat them for all `nodes`."""
     names = [rf"(?a)(?<!\w){re.escape(it.removeprefix(UNNAMED))}(?!\w)" for it in first.nodes]
     own = [it for it in first.do_first if any(re.search(name, it.text) for name in names)]
-    once = [it for it in first.do_first if re.search("--force-new-cluster|snapshot restore", it.command)]
+    once = [it for it in first.do_first if _NEW_CLUSTER.search(it.command)]
     values = {"node": node, "rest": [it for it in nodes if it not in first.nodes]}
     if once:  # These steps affect all nodes. So the steps before them must be done for each node first.
         too = fill(tr("Do this step for {rest}, too."), values)
@@ -284,8 +322,29 @@ def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, 
     return (*first.do_first, repeat) if own else first.do_first
 
 
-def _as_list(nodes: str | Iterable[str]) -> list[str]:
-    return [nodes] if isinstance(nodes, str) else list(nodes)
+def _nodes_in(values: dict[str, Any], keys: Iterable[str]) -> tuple[str, ...]:
+    """Return the nodes in the values with these names. Each value is one node or a list of nodes."""
+    found = (values.get(key) or () for key in keys)
+    return tuple(node for it in found for node in ([it] if isinstance(it, str) else it))
+
+
+def _stays_down(case: Case) -> bool:
+    """Return whether the trouble ends the node's process, and the node doesn't start again."""
+    return "ends" in case.marks and not case.history.first("started", case.node, case.last.at_us + 1)
+
+
+def _place_of_a_new_node(finding: Finding) -> int | None:
+    """Return the place of the first action that adds a node to the cluster, or that saves a snapshot for this.
+
+    Return None if the advice adds no node, or adds nodes only to a new cluster.
+    """
+    commands = [it.command for it in finding.do_first]
+    place = next((at for at, it in enumerate(commands) if _ADDS in it), None)
+    if place is None or any(_NEW_CLUSTER.search(it) for it in commands[:place]):
+        return None
+    while place and (finding.do_first[place].is_fallback or _SAVES in commands[place - 1]):
+        place -= 1
+    return place
 
 
 def _with_action(finding: Finding, place: int, action: Action) -> Finding:

@@ -201,8 +201,9 @@ def diagnose(
         can_test = history.is_etcd and writes == _WRITES_UNKNOWN and not endangers_data
         return Diagnosis(
             False, findings[0].headline, findings, sentences(*remarks, cut), writer.surely_missing(),
-            ending=sentences(state, writes), cannot_write=writer.ending["too_few"] or writer.has_alarm(),
-            endangers_data=endangers_data, write_test=_WRITE_TEST if can_test else "",
+            ending=sentences(state, writer.other_trouble(findings), writes),
+            cannot_write=writer.ending["too_few"] or writer.has_alarm(), endangers_data=endangers_data,
+            write_test=_WRITE_TEST if can_test else "",
         )  # fmt: skip
     found = writer.without_findings()
     return replace(found, headline=sentences(found.headline, group))
@@ -461,7 +462,7 @@ class _Writer:
         """
         main_us = self.timeline.time_of(finding.main)
         changes = changes_before(self.history, finding.from_us, main_us + MOMENT) if self.history.is_etcd else []
-        changes = [it for it in changes if not is_correction(self.history, it)]
+        changes = [it for it in changes if not is_correction(self.history, it) and not self._is_foreign(it, finding)]
         if finding.kind in ("short-timeout", "rare-heartbeats"):  # Their steps already name the cause.
             changes = []
         if finding.kind in ("overloaded", "heartbeat-late", "killed", "stopped"):  # Only the node's own changes matter.
@@ -478,7 +479,8 @@ class _Writer:
             changes = [it for it in changes if not it.is_new_flag or it.sign.node in finding.nodes]
         changes.sort(key=lambda it: it.node not in finding.nodes)
         steps = [self._change_step(it, finding) for it in changes[:MOST_STEPS]]
-        if not self.outcomes[last].works_again:
+        # If the case has found the wrong address, its own advice says how to undo this change.
+        if not self.outcomes[last].works_again and not last.values.get("new_address"):
             finding = self.adviser.with_change_check(finding, changes, main_us, self._time)
         # Every node logs a membership change, so the finding can already have this step from another file.
         events = {it.event for it in finding.steps}
@@ -492,11 +494,24 @@ class _Writer:
     def _change_step(self, change: Change, finding: Finding) -> Step:
         """Return the step for a change. If the headline doesn't name the changed node, add a sentence of doubt."""
         text = fill(change.text, change.values)
-        named = {*finding.nodes, *re.findall(r"(?a)[\w.+-]*[\w+]", finding.headline)}
-        # A node without a log file can be the node with the trouble, under a new ID.
-        if finding.nodes and change.node in {*self.history.files} - named:
+        if self._is_about_another_node(change, finding):
             text = sentences(text, tr("raftlab can't tell whether this change matters."))
         return self.step(text, change.sign, change.sign.at_us)
+
+    def _is_about_another_node(self, change: Change, finding: Finding) -> bool:
+        named = {*finding.nodes, *re.findall(r"(?a)[\w.+-]*[\w+]", finding.headline)}
+        # A node without a log file can be the node with the trouble, under a new ID.
+        return bool(finding.nodes) and change.node in {*self.history.files} - named
+
+    def _is_foreign(self, change: Change, finding: Finding) -> bool:
+        """Return whether the change belongs to another finding: its node has trouble of its own after the change.
+
+        A restart that is over doesn't count, because each new setting needs one.
+        """
+        cases = (it for it in self.outcomes if change.node in it.nodes and it.end_us >= change.sign.at_us)
+        return self._is_about_another_node(change, finding) and any(
+            it.first.name != "down" or "back" not in it.marks for it in cases
+        )
 
     def _loss(self, kind: str, from_us: int, to_us: int) -> Sign | None:
         """Return the event in which the leader loses its majority during trouble with certificates, or None."""
@@ -566,10 +581,18 @@ class _Writer:
         said.append(fill(tr("raftlab can't tell why {nodes} restarted."), {"nodes": restarted}))
         if broke := history.last("connection-broke"):
             said.append(self._lost_connections(broke))
-        said += [self._last_stop(), self.remarks()]
+        said += [self._last_stop() or self._last_line(), self.remarks()]
         if healthy and not history.simulated:
             said += [_UNSEEN_TROUBLE, _TEST_REQUEST if history.is_etcd else ""]
         return Diagnosis(healthy, sentences(*said), missing=self.surely_missing())
+
+    def _last_line(self) -> str:
+        """Return sentences that say when the files end. The time is a quotation, so its time zone is the file's."""
+        origins = (self.timeline.origin(it) for it in reversed(range(len(self.timeline))))
+        is_from_files = not self.history.simulated and not self.is_live
+        stamp = next((it.stamp for it in origins if it and it.stamp), "") if is_from_files else ""
+        text = tr("The last log line that raftlab uses has the time `{stamp}`. raftlab can't tell what happened later.")
+        return fill(text, {"stamp": stamp})
 
     def has_alarm(self) -> bool:
         """Return whether an alarm of etcd stops all writes at the end of the files."""
@@ -638,6 +661,13 @@ class _Writer:
         state = sentences(*dict.fromkeys((fill(SENTENCES, ending), fill(SPLIT, ending))))
         changes = leader_changes_in_shutdown(self.history)
         return sentences(state, fill(LAST_LEADER, ending | {"is_first": not state, "changes": changes})), writes
+
+    def other_trouble(self, findings: Sequence[Finding]) -> str:
+        """Return a sentence with all voters whose trouble goes on, if the main finding and the ending hide one."""
+        nodes = {node for it in findings for node in self.adviser.still_troubled(it)}
+        if not nodes.difference(findings[0].nodes, self.ending["down"]):
+            return ""
+        return fill(tr("raftlab found no sign that the trouble of {nodes} has ended."), {"nodes": sorted(nodes)})
 
     def time_without_leader(self, findings: Sequence[Finding]) -> str:
         """Return when and for how long there was no leader. Only the files of a majority can show this."""
@@ -788,6 +818,8 @@ class _Writer:
             "no_reserve": self._has_no_reserve(case.node) and case.node in self.ending["down"],
         }  # fmt: skip
         values |= raft_address(case, values["peer_url"], self.timeline.header.peer_urls)
+        values["is_raft_port"] = values.get("address", "").endswith(f":{values['raft_port']}")
+        values["is_other_port"] = values["raft_port"].isdigit() and not values["is_raft_port"]
         values |= next_to_add(case, self.timeline.header.peer_urls)
         rest = {*voters} - {case.node}
         values["is_needed"] = bool(rest) and not too_few and not is_majority(running, rest)

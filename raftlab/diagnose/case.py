@@ -77,7 +77,10 @@ class Case:
         """Return the warning just before a fatal error, if this warning names a path or an address that failed."""
         if not self.first.values.get("fatal"):
             return None
-        signs = self.history.all("error", self.first.node, self.first.at_us - SECOND, self.first.at_us)
+        node, at_us = self.first.node, self.first.at_us
+        # If the node has started after a warning, this warning didn't stop it.
+        start = self.history.last("started", node, at_us - SECOND, at_us)
+        signs = self.history.all("error", node, start.at_us if start else at_us - SECOND, at_us)
         return next((it for it in reversed(signs) if _FAILED_AT_A_PLACE.search(it.values["text"][:500])), None)
 
     def _mark_restart(self) -> None:

@@ -10,6 +10,7 @@ import sys
 from pathlib import Path
 
 from raftlab.diagnose import as_text
+from raftlab.diagnose.ending import LAST_LEADER, SAME_TERM, SENTENCES
 from raftlab.diagnose.playbook import kinds
 from tests import texts
 from tests.diagnose.test_outages import diagnosed
@@ -52,12 +53,7 @@ if __name__ == "__main__":
 
 def test_a_translated_ending_keeps_its_conditions() -> None:
     """`ending.py` translates its sentences before `fill` chooses one. So `fill` sees only the translated conditions."""
-    source, catalog = (
-        Path(__file__).parents[2].joinpath(*it).read_text("utf-8")
-        for it in (("raftlab", "diagnose", "ending.py"), ("assets", "languages", "zh.po"))
-    )
-    pairs = re.findall(r'msgid "((?:\{\?\w+\})+)(.*)"\nmsgstr "(.*)"', catalog)
+    chinese = texts.read()
 
-    assert [
-        text for conditions, text, zh in pairs if conditions + text in source and not zh.startswith(conditions)
-    ] == []
+    for text in (*SENTENCES, *LAST_LEADER, *SAME_TERM):
+        assert set(re.findall(r"\{\?.*?\}", chinese[None, text])) == set(re.findall(r"\{\?.*?\}", text)), text

@@ -68,7 +68,7 @@ def test_the_headlines_say_what_was_done(name: str) -> None:
         ("patch-35", "04:39:04  n3 finds no majority"),
         ("readd-35", "Do this first: Stop n3, and move its data directory to another place."),
         ("disarm-35", "Do this first: If each database is now below its limit"),
-        ("listen-34", "n3 listened at 127.0.0.2:27263, but the cluster still had its old address."),
+        ("listen-34", "n3 listened at 127.0.0.2:27263, but other nodes looked for it at 127.0.0.1:27263."),
         ("wrongrm-35", "Somebody removed n2 while n3 was down."),
         (
             "disk-35",

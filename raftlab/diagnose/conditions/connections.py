@@ -176,6 +176,7 @@ def find_new_listen_address(case: Case) -> bool:
     tried = re.search(r"dial tcp ([\d.]+:\d+)", case.values["error"])
     if tried and addresses and not re.search(rf"0\.0\.0\.0|::|{re.escape(tried[1])}", addresses[-1]):
         case.values["new_address"] = addresses[-1] if any(tried[1] in it for it in addresses) else ""
+        case.values["old_address"] = tried[1]
     return True
 
 

@@ -28,6 +28,7 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
     them, so its text must begin with its condition.
     The user must read `note` and `risk` before the command.
     If the text sends the user to the advice for other nodes first, `repair_first` has these nodes.
+    If the text tells the user to start other nodes, `starts` has these nodes.
     """
 
     text: str
@@ -37,6 +38,7 @@ class Action(Struct, frozen=True, forbid_unknown_fields=True):
     note: str = ""
     risk: str = ""
     repair_first: tuple[str, ...] = ()
+    starts: tuple[str, ...] = ()
 
 
 class Advice(Action, frozen=True):
@@ -45,12 +47,11 @@ class Advice(Action, frozen=True):
     If this node works again later, the diagnosis leaves out such an action and all actions before it.
     If the files come from one of the system's `programs`, its entry in `commands` replaces `command`.
     If an action has `forbids_restart`, no advice to restart a node comes before it.
-    An action with `starts_all` tells the user to start each node that is down.
+    Here, `starts` has the names of the values with the nodes to start. `voters` stands for each node that is down.
     """
 
     wipes: bool = False
     forbids_restart: bool = False
-    starts_all: bool = False
     commands: dict[str, str] = {}
 
 

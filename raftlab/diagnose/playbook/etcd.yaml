@@ -235,9 +235,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         reason: "With this data, the cluster can have a majority again. This step deletes nothing."
       - text: "{?too_few}Without {to_repair}, the cluster has no majority. So repair {to_repair} first: this report has separate advice for that."
       - text: &start-others "{?too_few}The cluster needs a majority. If {to_start} <to_start:is|are> down and <to_start:has|have> good data, start <to_start:it|them>."
+        starts: [to_start]
         reason: &needs-majority "Without a majority, you can't remove or add a node. A node has good data if nobody has changed its data directory, and etcd reports no damaged file."
       - text: "{?too_few}{?voters_unknown}The cluster needs a majority. Start each node that is down and has good data."
-        starts_all: true
+        starts: [voters]
         reason: *needs-majority
       - text: "{?too_few}The cluster needs a majority, but {hanging} didn't answer. Check that its machine and its process are running."
         command: ps -eo pid,stat,comm
@@ -278,6 +279,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         text: "{?no_survivor}{?too_few}{?can_recover}If too few nodes have good data, restore the cluster from a backup."
         is_fallback: true
       - text: "{?enough}{?not_needed}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
+        starts: [also_down]
         reason: By default, etcd refuses to add a voter while another voter is down.
       - text: "{?is_needed}Don't remove {node} yet: without it, too few voters would be running. First start the nodes that are down."
         wipes: true
@@ -503,7 +505,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: openssl x509 -noout -dates -in PEER.crt
       reason: A restart closes the connections that still work. With kubeadm, `kubeadm certs renew all` replaces the certificates. If no certificate has expired, check the dates of the CA file and the clock of every node.
     - text: "{?can_be_down}Start each node that is still down."
-      starts_all: true
+      starts: [voters]
     - text: If the errors continue, restart the nodes one by one. Wait until each node is healthy before you restart the next node.
   trusts-nobody: &certificates
     - text: Check the certificate, the CA file and the clock of every node.
@@ -573,6 +575,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: "To find the right port, search {node}'s log file for `listening for peers` or `listen-peer-urls`. `etcdctl member update` needs a majority. Don't delete any data."
     - text: "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
+      starts: [also_down]
   unused-address: *correct-address
   removed-still-running:
     - text: "If somebody removed {node} on purpose, turn off the etcd service on its machine."
@@ -588,7 +591,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: "{?corrected}Check that all nodes are healthy. The cluster already has the address {address} for {node}."
       command: etcdctl endpoint health --cluster
     - text: "{?not_corrected}{?too_few}{?can_be_down}The cluster needs a majority. Start each node that is down."
-      starts_all: true
+      starts: [voters]
     - text: "{?not_corrected}If {node} should have the address {address}, store this address in the cluster."
       command: "etcdctl member update {id} --peer-urls={url}"
       reason: This command needs a majority. Don't delete any data.
@@ -598,8 +601,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       is_fallback: true
       reason: &address-flags A node gets its address from `--listen-peer-urls` and `--initial-advertise-peer-urls`.
     - text: "{?enough}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
+      starts: [also_down]
   other-addresses:
     - text: "If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
+      starts: [also_down]
     - text: "If the cluster has no leader, restart {nodes} at the addresses that the cluster has stored. Don't delete any data."
       reason: *address-flags
     - text: If the cluster has a leader and the addresses in the flags are right, correct one node at a time. Store the node's address with this command. Then restart the node at this address, and wait until it is healthy.
@@ -633,7 +638,11 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       text: "{?too_few}If {node} still can't start, list the nodes with the command below. Copy their names and peer URLs to `--initial-cluster` and `--initial-advertise-peer-urls`. Without a majority, the command can fail."
   already-running:
     - {text: "Find the other process on {node}'s machine.", command: ss -ltnp; lslocks; pgrep -a etcd, reason: Don't stop this process until you know whether it is a working node.}
-    - text: "{?address}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."
+    - text: "{?address}{?is_other_port}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."
+      reason: "Other nodes connect to {node} at port {raft_port}. So the busy port is probably {node}'s port for clients, in `--listen-client-urls`. If you change that flag, also change `--advertise-client-urls` and the settings of your clients."
+    - text: "{?is_raft_port}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."
+      reason: "Port {raft_port} is {node}'s port for other nodes, in `--listen-peer-urls`. If you change it, the cluster must store the new URL. This needs a leader. Look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`."
+    - text: "{?address}{?!is_raft_port}{?!is_other_port}{?not_back}If that process isn't a working node, free the port or give {node} another port. Then start {node}."
       reason: If you change the port that other nodes connect to, the cluster must store the new URL. This needs a leader. Look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`.
   version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: "Upgrade only one minor version at a time. To return to an older minor version, it isn't enough to replace the program."}]
   no-access:
@@ -646,7 +655,9 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: etcdctl member list -w table
       reason: If a voter will never start, remove it. Next time, use `--learner` when you add a node.
     - text: "{?not_back}{?only_stopped}Start {also} with <also:its|their> old data."
+      starts: [also]
     - text: "{?not_back}{?state_unknown}Check whether {also} <also:is|are> running. If a node is down, start it with its old data."
+      starts: [also]
     - text: "{?not_back}{?also}If the cluster has a leader again, remove {new}. If this works, skip all later steps."
       command: "etcdctl member remove {new_id}"
     - text: "{?not_back}If there is still no leader and {new} isn't running, start {new} with `--initial-cluster-state=existing`. The cluster expects {new} at `{new_address}`."
@@ -719,12 +730,16 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - text: Check whether your team planned these restarts. Planned restarts need no repair.
       reason: "If nobody planned them, find out who sent the signals: a person, an automatic update, or a liveness probe."
   not-listening:
-    - text: "{?too_few}{?new_address}The cluster needs a leader. Start the nodes that are down. If a node has moved, start it at its old address."
-      starts_all: true
-    - text: "Compare {node}'s `--listen-peer-urls` with {node}'s peer URL in the output of this command."
+    - text: "{?new_address}If you didn't want to change {node}'s address, put {old_address} back into its `--listen-peer-urls`. Then restart {node}."
+    - text: "{?too_few}{?new_address}The cluster needs a leader. Start the nodes that are down. Each node must listen at the peer URL that the cluster has stored for it."
+      starts: [voters]
+    - text: "{?new_address}If {node} must keep listening at {new_address}, give the cluster {node}'s new peer URL."
+      command: etcdctl member update {id} --peer-urls=URL
+      reason: This command needs a majority. Also put this URL into the node's `--initial-advertise-peer-urls`.
+    - text: "{?!new_address}Compare {node}'s `--listen-peer-urls` with {node}'s peer URL in the output of this command."
       command: etcdctl member list -w table
       reason: If the node has moved, run `etcdctl member update`. If the addresses match, look for a firewall or a proxy.
-    - text: "{?still_searches}If no node leads, `member update` fails. In that case, use the old addresses, or restore all nodes with the new addresses."
+    - text: "{?still_searches}If no node leads, `member update` fails. In that case, let each node listen at the peer URL that the cluster has stored. Or restore all nodes with the peer URLs that you want."
       wipes: true
       risk: "Risk: you lose all changes that are newer than the snapshot. Keep the old data directories."
   snapshot-fails: &smaller

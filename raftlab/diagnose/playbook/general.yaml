@@ -43,6 +43,7 @@ advice:
   all-ended: [{text: "Look for one cause that affects all machines: a power failure, a shared host, or a script.", command: last -x reboot; journalctl -t kernel}]
   needed-voter-removed:
     - text: "{?not_back}Start {down} with <down:its|their> old data."
+      starts: [down]
       reason: "A restart of {node} doesn't help, because {node} is no longer a voter. If the data of {down} is lost for ever, restore a backup."
     - text: "If you still need {node}, wait for a leader. Then add {node} again with an empty directory."
   majority-lost:
@@ -58,6 +59,7 @@ advice:
     - text: "Read the error that stopped {failed}. Remove the cause that this error names."
       reason: "{fatal} logs this message: `{fatal.text}`."
     - text: "{?not_back}Start {to_restart}, if <to_restart:its|their> data is good."
+      starts: [to_restart]
       reason: When a majority is running, the cluster works again without your help. Restore a backup only if the disks are lost for ever.
     - {<<: *why-ended, text: "{?not_back}Find out why {ended} stopped."}
     - text: "If {learners} should vote, promote <learners:it|them> when the cluster has a leader again."
@@ -112,9 +114,10 @@ advice:
   no-majority:
     - {<<: *hangs, text: "Check that {quiet}'s machine and its process are running."}
     - text: "{?none_is_new}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
+      starts: [also_down]
     - text: "{?none_is_new}Check that the other nodes are running. If a node has stopped, start it with its old data."
       reason: &others-can-lead "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader."
-    - {text: "Check that {old} <old:is|are> running. If a node has stopped, start it with its old data.", reason: *others-can-lead, starts_all: true}
+    - {text: "Check that {old} <old:is|are> running. If a node has stopped, start it with its old data.", reason: *others-can-lead, starts: [voters]}
     - text: "If {new} has never run, start it with `--initial-cluster-state=existing`."
       reason: "Somebody added node {new} at {added.time}. The files show no successful connection to this node."
     - text: "{silent_node} didn't answer. If it is running, test the connection from {node} to {silent_node}."

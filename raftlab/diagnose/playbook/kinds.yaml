@@ -155,8 +155,12 @@ damaged-files:
   until: works-again
   headline:
     - "{?behind}{node} could not start: its database file `member/snap/db` was missing, or was older than the node's other data."
+    - "{?wal}{?bad_sum}{node} could not start: its Raft log on disk (the WAL) had a wrong checksum."
+    - "{?bad_length}{node} could not start: its Raft log on disk (the WAL) had a damaged record."
     - "{node} could not start: one of its data files was damaged or missing."
-  together: "{nodes} could not start: some of their data files were damaged or missing."
+  together:
+    - "{?wal}{?bad_sum}{nodes} could not start: their Raft logs on disk (the WAL) had wrong checksums."
+    - "{nodes} could not start: some of their data files were damaged or missing."
   effect: *start-fails
   steps:
     <<: &fatal-steps
@@ -810,8 +814,8 @@ not-listening:
   about: peer
   when: [should_answer, peer_runs, find_new_listen_address]
   unless: [node]
-  headline: ["{node} listened at {new_address}, but the cluster still had its old address.", "{node} was running, but its address refused connections."]
-  together: ["{?new_address}{nodes} listened at new addresses, but the cluster still had their old addresses.", "{nodes} were running, but their addresses refused connections."]
+  headline: ["{node} listened at {new_address}, but other nodes looked for it at {old_address}.", "{node} was running, but its address refused connections."]
+  together: ["{?new_address}{nodes} changed their `--listen-peer-urls`, but other nodes looked for them at the earlier addresses.", "{nodes} were running, but their addresses refused connections."]
   effect:
     - "{?connected}{others} could not open a connection to {node}. But {node} opened a connection itself, so some messages could still pass."
     - "{others} could not connect to {node}."

@@ -150,9 +150,9 @@ tls-35:
 - The certificate from n3's address 10.99.0.3 didn't allow client authentication.
 - 'n3 could not start because of a setting: `open /var/lib/etcd.crt: no such file or directory`.'
 toolarge-35:
-- raftlab found no trouble in these files. n2 leads term 2. Just before the files end, n2 and n3 lose their connections to n1. Some pauses and failed requests don't appear in these files. If clients get errors, send a test request to each node. For example, run `etcdctl endpoint health --cluster`.
+- raftlab found no trouble in these files. n2 leads term 2. Just before the files end, n2 and n3 lose their connections to n1. The last log line that raftlab uses has the time `2026-12-17T07:25:10.128Z`. raftlab can't tell what happened later. Some pauses and failed requests don't appear in these files. If clients get errors, send a test request to each node. For example, run `etcdctl endpoint health --cluster`.
 torn-35:
-- 'n2 could not start: one of its data files was damaged or missing.'
+- 'n2 could not start: its Raft log on disk (the WAL) had a damaged record.'
 - 'n1 could not start: it didn''t find its old data.'
 - n1 ended suddenly. raftlab can't tell why.
 upgrade-34:
@@ -172,7 +172,7 @@ swap-34:
 - n2 and n3 had swapped their data directories or their addresses.
 - n2 and n3 were down, so the cluster of 3 nodes lost its majority.
 waltwo-35:
-- 'n2 and n3 could not start: some of their data files were damaged or missing.'
+- 'n2 and n3 could not start: their Raft logs on disk (the WAL) had wrong checksums.'
 - n2 sent a heartbeat too late. Perhaps it was too busy.
 emptycert-34:
 - 'n1 and n2 could not load a certificate or its key: `tls: failed to find any PEM data in certificate input`.'
@@ -238,7 +238,7 @@ update-34:
 enospc-35:
 - n2's disk was full.
 moved-34:
-- n1 and n3 listened at new addresses, but the cluster still had their old addresses.
+- n1 and n3 changed their `--listen-peer-urls`, but other nodes looked for them at the earlier addresses.
 - n2 was stopped with a signal.
 twoleaders-35:
 - n1 was started with `--force-new-cluster`, but n2 still led the old cluster.

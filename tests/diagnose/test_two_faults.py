@@ -1,0 +1,57 @@
+"""With faults on two nodes, each finding keeps its own steps, and the advice says which repair comes first."""
+
+from pathlib import Path
+
+import pytest
+
+from raftlab.diagnose import as_text
+from tests.diagnose.test_outages import OUTAGES, diagnosed
+from tests.diagnose.test_short_outages import write_logs
+
+LISTENS = "b warns listening for peers on"
+MOVED = (
+    f"healthy; 2 {LISTENS} 10.0.0.2:1; 10 b stops; 11 {LISTENS} 10.0.0.2:9; 11 b starts 2; 11.5 b follows a 2; "
+    "20 a gets-error b dial tcp 10.0.0.2:1: connection refused; 25 b connects a"
+)
+WIPED = "30 c warns failed to get a response from 10.0.0.2:1; 30.1 c starts 0; 30.2 c lacks-entries 0"
+FIVE = "0 abcde voters 10 11 12 13 14; 1 a leads 2; 1 bcde follows a 2"
+CHECKSUM = "c fails walpb: crc mismatch"
+
+
+def test_the_fault_that_needs_no_replacement_comes_first(tmp_path: Path) -> None:
+    write_logs(f"{MOVED}; {WIPED}", tmp_path / "logs")
+
+    found = diagnosed(tmp_path / "logs")
+
+    main, other = found.findings
+    assert {Path(it.file).stem for it in main.steps} == {"c"}
+    assert not any("10.0.0.2" in it.text for it in main.steps)
+    assert main.do_first[0].text.startswith("Repair b before you add a node")
+    assert not other.waits_for(main)
+    assert "no sign that the trouble of b and c has ended" in found.ending
+
+
+@pytest.mark.parametrize(
+    ("outage", "words", "is_said"),
+    [
+        (f"{MOVED}; 26 b stops; 27 b starts 2; 28 b follows a 2; {WIPED}", "Repair b", False),
+        (f"{FIVE}; 20 b fails open /d: read-only file system; 30 {CHECKSUM}", "Repair b before", True),
+        (f"{FIVE}; 20 b starts 0; 20.1 b lacks-entries 0; 30 {CHECKSUM}", "Repair ", False),
+        (f"{FIVE}; 20 b starts 0; 20.1 b lacks-entries 0; 30 {CHECKSUM}", "remove c before you add", True),
+        (f"healthy; 30 {CHECKSUM}", "c could not start: its Raft log on disk (the WAL) had a wrong checksum.", True),
+        (MOVED, "b listened at 10.0.0.2:9, but other nodes looked for it at 10.0.0.2:1.", True),
+        (MOVED, "first: If you didn't want to change b's address, put 10.0.0.2:1 back", True),
+        ("healthy; 9 a connects b", "has the time `2026-03-09 02:00:09.000000`", True),
+    ],
+)
+def test_the_answer_says_what_the_files_show(outage: str, words: str, is_said: bool, tmp_path: Path) -> None:
+    write_logs(outage, tmp_path / "logs")
+
+    assert (words in as_text(diagnosed(tmp_path / "logs"), 500)) == is_said
+
+
+@pytest.mark.parametrize(("outage", "flag"), [("portdown-35", "client"), ("flags-35", "peer")])
+def test_the_advice_says_which_port_is_busy(outage: str, flag: str) -> None:
+    (busy,) = (it for it in diagnosed(OUTAGES / outage).findings if it.kind == "already-running")
+
+    assert any(f"`--listen-{flag}-urls`" in it.reason for it in busy.do_first)
