@@ -667,7 +667,7 @@ def test_an_experiment_says_the_purpose_of_a_move_before_the_move(number: int) -
     room, experiment, seen = game_with("read-at-once"), content().experiments[number - 1], {}
     press(room, str(number))
     while not (panel := room.panel()).news:
-        if panel.note:
+        if panel.note and panel.buttons[0].label != "Next":
             seen[(experiment.prepared_moves + experiment.moves)[len(room.game.run.commands)]] = panel.note
         go_on(room)
 
@@ -1757,3 +1757,77 @@ def test_the_game_says_that_one_message_brings_several_entries() -> None:
     run = run_after("vote-twice", "elect n1, write n1, cut n1, elect n2, write n2, heal all, write n2")
 
     assert any("It sends several entries at once. n1 stores" in it.reason for it in run.player.show.beats)
+
+
+@cache
+def screens_of_a_newcomer(secret: str, key: str) -> list[tuple[str, str, str]]:
+    """Play an experiment with `enter`, and never wait for an animation. If it tests the secret rule, play to the end.
+
+    Return the beat's reason, the visible reason and the other texts of each screen.
+    """
+    room, screens = game_with(secret), []
+    press(room, key)
+    while player := (panel := room.panel()).player:
+        scene = player.scene()
+        words = f"{scene.sentence} {scene.reason} {panel.text} {panel.note} {panel.news}"
+        screens.append((player.show.beats[player.beat].reason, scene.reason, words))
+        if panel.id == "running" and panel.news:
+            press(room, "n", str(suspects().index(secret) + 1) if key == key_of(secret) else "h")
+        else:
+            go_on(room)
+    return screens
+
+
+def key_of(secret: str) -> str:
+    return str([it.finds for it in content().experiments].index(secret) + 1)
+
+
+@pytest.mark.parametrize("secret", suspects())
+def test_a_player_who_only_presses_enter_sees_each_reason(secret: str) -> None:
+    screens = screens_of_a_newcomer(secret, key_of(secret))
+
+    assert {reason for reason, _, _ in screens} <= {visible for _, visible, _ in screens}
+
+
+@pytest.mark.parametrize("key", "123456")
+@pytest.mark.parametrize("is_off", [True, False])
+def test_each_experiment_explains_a_word_on_the_first_screen_that_has_it(key: str, is_off: bool) -> None:
+    secret = content().experiments[int(key) - 1].finds
+    screens = screens_of_a_newcomer(secret if is_off else "read-at-once" if key != "4" else "vote-twice", key)
+    meanings = {
+        r"\bterm\b": "number of an election",
+        r"\bentr(y|ies)\b|\blog\b": "a numbered list",
+        "majority": "2 of 3 nodes",
+        "commit": "never get lost",
+        "heartbeat": "Do you still follow me?",
+        r"\bappl(y|ies)": "run its command",
+    }
+    for word, meaning in meanings.items():
+        assert meaning in next((words for _, _, words in screens if re.search(word, words)), meaning)
+
+
+@pytest.mark.parametrize("secret", [it.finds for it in content().experiments if it.damage])
+def test_the_damage_goes_on_from_the_problem_and_explains_each_picture(secret: str) -> None:
+    room = after_experiment(secret, key_of(secret))
+    problem, notes = room.game.run.player.beat, []
+
+    press(room, "n", str(suspects().index(secret) + 1), "enter")
+
+    player = room.game.run.player
+    assert player.beat == problem
+    for beat in range(problem, len(player.show.beats)):
+        player.go(beat)
+        notes.append(room.panel().note)
+    assert tuple(notes) == content().experiments[int(key_of(secret)) - 1].damage_notes
+    assert ["apply" in it for it in notes].index(True) == len(notes) - 1
+    assert "n1 committed" in notes[-1]
+
+
+def test_the_site_labels_the_marks_of_the_pictures() -> None:
+    reader = Reader("#/break/game")
+    reader.use("Two candidates")
+    reader.use("Cut off only")
+
+    marks = next(it for it in reader.view.walk() if it.attributes.get("class") == "beat-marks")
+    assert "Picture 2 of 2" in reader.view.text
+    assert "No node is the leader yet." in str(marks.children[0])

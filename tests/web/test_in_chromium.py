@@ -680,6 +680,7 @@ def test_enter_goes_forwards_after_a_click_on_previous_picture(visit):
     page.get_by_text("No node is the leader yet.").wait_for()
     page.keyboard.press("Enter")
     page.get_by_text("Start an election on n1").click()
+    page.get_by_text("arrived yet").wait_for()  # Before this line appears, "Next" only ends the animation.
     page.get_by_text("Next", exact=True).click()
     page.get_by_text("Cut off only n1").wait_for()
 

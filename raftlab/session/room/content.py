@@ -68,11 +68,13 @@ class Experiment(Struct, frozen=True, eq=False):
 
     `finds` names a variant. If that variant is the secret mistake, the `moves` break a guarantee. If nothing breaks,
     the player sees `answer`. `purposes` says what a move is for, and `about` explains the whole experiment.
+    `asides` explains the words in some pictures that have no move. The pictures count from 0.
     In the first hint, `symptom` can replace the general symptom of the guarantee. `harm` can replace its harm.
     During the player's own experiment, the first hint ends with `own_hint`.
     Before the last move, the player answers the question in `predict`. `is_yes` is the right answer.
     If a node restarts in the experiment, `compare_with` can number the same experiment without the restart.
     If the broken guarantee hasn't harmed the data yet, the moves in `damage` show this harm.
+    `damage_notes` has a text for each picture of this harm.
     The game does the moves of the `preparation` before the player begins.
     With `has_pipelining`, a leader sends the next entry without the earlier entries that a follower hasn't confirmed.
     """
@@ -90,10 +92,12 @@ class Experiment(Struct, frozen=True, eq=False):
     harm: str = ""
     compare_with: int = 0
     damage: tuple[str, ...] = ()
+    damage_notes: tuple[str, ...] = ()
     predict: str = ""
     is_yes: bool = False
     has_pipelining: bool = False
     purposes: dict[str, str] = {}
+    asides: dict[int, str] = {}
 
     @property
     def prepared_moves(self) -> tuple[str, ...]:
@@ -130,16 +134,15 @@ def harm_of(guarantee: str) -> str:
 def content() -> Content:
     """Load break-raft.yaml, and translate its texts."""
     found = msgspec.yaml.decode(data_path("lessons", "break-raft.yaml").read_bytes())
-    of_rules = ("title", "sentence", "why", "with_rule", "mistake", "goes_on", "on_note")
-    texts = (*of_rules, "about", "question", "hint", "answer", "symptom", "harm", "predict")
+    of_rules = ("title", "sentence", "why", "with_rule", "mistake", "failure", "goes_on", "on_note")
+    texts = (*of_rules, "about", "question", "hint", "own_hint", "answer", "symptom", "harm", "predict")
     stages = [stage for it in found["experiments"] for stage in it.get("preparation", ())]
     for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"], *found["safe"], *stages):
         item |= {key: tr(item[key]) for key in texts if key in item}
-    for item in found["rules"].values():
-        for key in ("remarks", "asides"):
-            item[key] = {beat: tr(text) for beat, text in item.get(key, {}).items()}
+        for key in item.keys() & {"remarks", "asides", "purposes"}:
+            item[key] = {place: tr(text) for place, text in item[key].items()}
     for item in found["experiments"]:
-        item["purposes"] = {move: tr(text) for move, text in item.get("purposes", {}).items()}
+        item["damage_notes"] = [tr(text) for text in item.get("damage_notes", ())]
     found["words"] = [tr(text) for text in found["words"]]
     for key in ("symptoms", "harms", "examples"):
         found[key] = {name: tr(text) for name, text in found[key].items()}

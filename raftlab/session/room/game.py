@@ -15,7 +15,16 @@ from raftlab.explore import GUARANTEES
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.session.player import Player
 from raftlab.session.room.content import Experiment, content
-from raftlab.session.room.panel import Button, Panel, has_ended, is_last, paragraphs, start_at_difference, step_on
+from raftlab.session.room.panel import (
+    Button,
+    Panel,
+    caption_waits,
+    has_ended,
+    is_last,
+    paragraphs,
+    start_at_difference,
+    step_on,
+)
 from raftlab.session.room.secret_run import NODES, SecretRun, symptom_of
 
 ALLOWED: Final = ("timer", "propose", "read", "partition", "heal", "crash", "restart")
@@ -39,7 +48,8 @@ _HARMLESS: Final = {
 }
 """Each sentence says why a variant does no harm in an experiment. A test checks the sentences in all experiments."""
 _WELCOME: Final = tr(
-    'Raft keeps the same data on several computers, called nodes. Are you new to Raft? Then open "Raft words" first.'
+    "Raft keeps the same data on several computers, called nodes. They elect one node as their leader. "
+    "Are you new to Raft? The game explains the other words."
 )
 _OWN: Final = Experiment(
     tr("Your own experiment"),
@@ -169,7 +179,7 @@ class Game:
         if self._experiment is _OWN and self.panel == self._running:
             symptom = sentences(symptom, experiment.own_hint)
         hints = (
-            tr("**Hint:** Look for the following problem. {symptom}", symptom=symptom),
+            tr("**Hint:** Look for this problem: {symptom}", symptom=symptom),
             tr("**Hint:** Experiment {number} shows the mistake more clearly. Try it, too.", number=number)
             if any(self._results.values())
             else tr("**Hint:** Try experiment {number}.", number=number),
@@ -229,8 +239,8 @@ class Game:
         experiment = _experiment_for(self._secret)[1]
         commands = _commands(experiment, *experiment.damage)
         self.run = SecretRun(self._secret, commands, experiment, only="State Machine Safety")  # not for people
-        # The shorter run has the same beats, and then one beat that names the broken guarantee.
-        self.run.player.go(len(_whole_run(self._secret, experiment).player.show.beats) - 2)
+        self.run.player.go(len(self.run.player.show.beats) - len(experiment.damage_notes) - 1)
+        self.run.player.next()
 
     def _switch_on(self) -> None:
         experiment = _experiment_for(self._secret)[1]
@@ -305,8 +315,8 @@ class Game:
             text = sentences(text, tr("Start an election first."))
         panel = Panel("running", _numbered(experiment), text, note=experiment.about, can_act=not self.run.broken)
         is_over = self.run.broken or left == []
-        if not (has_ended(player) if is_over else is_last(player)):
-            panel = replace(panel, buttons=[_next_button(player)])
+        if not (has_ended(player) if is_over else is_last(player)) or caption_waits(player):
+            panel = replace(panel, note=experiment.asides.get(player.beat, panel.note), buttons=[_next_button(player)])
         elif is_over:
             panel = self._with_result(panel, experiment)
         elif left:
@@ -410,35 +420,31 @@ class Game:
             main = _next_button(player)
         elif experiment.damage and not shows_damage:
             main = Button(tr("Watch what happens to the data"), self._watch_damage, "enter")
-        if self.run.commands == _commands(experiment):
-            picture = tr("The picture shows experiment {number}.", number=number)
-        elif shows_damage:
-            picture = tr(
-                "The picture now continues experiment {number}. To **apply** an entry means to run its command.",
-                number=number,
+        buttons = [main, self._previous_button(), Button(tr("New game"), self._begin, "g"), _LEAVE]
+        panel = Panel("won", tr("You found it!"), buttons=buttons, player=player)
+        if shows_damage and (pictures_left := len(player.show.beats) - player.beat) <= len(experiment.damage_notes):
+            text = tr(
+                "Experiment {number} goes on, and the rule **{title}** is still off.", number=number, title=rule.title
             )
+            return replace(panel, text=text, note=experiment.damage_notes[-pictures_left])
+        if shows_damage or self.run.commands == _commands(experiment):
+            picture = tr("The picture shows experiment {number}.", number=number)
         else:
             picture = tr("The picture shows the last run in which something went wrong.")
-        return Panel(
-            "won",
-            title=tr("You found it!"),
-            text=tr("The rule **{title}** was off. It says: {sentence}", title=rule.title, sentence=rule.sentence),
-            note=picture,
-            news=tr("**Why the rule exists:** {why}", why=rule.why),
-            buttons=[main, self._previous_button(), Button(tr("New game"), self._begin, "g"), _LEAVE],
-            player=player,
-        )
+        text = tr("The rule **{title}** was off. It says: {sentence}", title=rule.title, sentence=rule.sentence)
+        return replace(panel, text=text, note=picture, news=tr("**Why the rule exists:** {why}", why=rule.why))
 
     def _with_rule(self) -> Panel:
         player, experiment = self.run.player, _experiment_for(self._secret)[1]
         new_game, previous = Button(tr("New game"), self._begin, "g"), self._previous_button()
         buttons, news = [_next_button(player), previous, new_game, _LEAVE], ""
+        text = tr("You now see the end of the experiment again. This time, the nodes follow the rule.")
         if has_ended(player):
-            buttons = [replace(new_game, key="enter g"), previous, _LEAVE]
+            buttons, text = [replace(new_game, key="enter g"), previous, _LEAVE], experiment.question
             news = tr("**With the rule on:** {text}", text=experiment.answer)
         switch = (content().rules[self._secret].sentence, True)
         look: Literal["good", "plain"] = "good" if news else "plain"
-        return Panel("won", _numbered(experiment), experiment.question, news, buttons, switch, player=player, look=look)
+        return Panel("won", _numbered(experiment), text, news, buttons, switch, player=player, look=look)
 
 
 def _next_button(player: Player) -> Button:

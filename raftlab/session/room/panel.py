@@ -87,7 +87,15 @@ def start_at_difference(player: Player, bad: Player) -> None:
         player.start()
 
 
+def caption_waits(player: Player) -> bool:
+    """Return whether a part of the caption is still hidden, because the messages in the picture haven't arrived."""
+    beat = player.show.beats[player.beat]
+    return player.moving and ((scene := player.scene()).sentence, scene.reason) != (beat.caption, beat.reason)
+
+
 def step_on(player: Player) -> None:
-    """Play the next beat, even if the animation of the current beat has not ended."""
+    """End the animation, and play the next beat. If the caption was still waiting, stay, so that people can read it."""
+    stays = caption_waits(player)
     player.finish()
-    player.next()
+    if not stays:
+        player.next()

@@ -9,6 +9,7 @@ from typing import Any
 
 from raftlab.language import tr
 from raftlab.scene.colours import term_colour
+from raftlab.scene.scene import Scene
 from raftlab.session.menus import Menus
 from raftlab.session.player import Player
 from raftlab.session.room import Button, Panel, Room
@@ -132,15 +133,20 @@ class RoomPage(Page):
         marks = (
             tag(
                 "button", on_click=partial(player.go, place), style=f"--term:{term_colour(term)}", tabindex=-1,
-                aria_label=tr("Picture {number} of {count}", number=place + 1, count=len(scene.terms)),
+                aria_label=_picture_number(place, scene), title=player.show.beats[place].sentence.replace("`", ""),
                 aria_current=place == scene.beat and "step",
             )
             for place, term in enumerate(scene.marks)
         )  # fmt: skip
         # The other buttons move when the text changes. This one must stay under the mouse for a second click.
         previous = (self._button(it, panel) for it in panel.buttons if it.look == "previous")
-        bar = tag("div.beat-bar", previous, tag("div.beat-marks", marks))
+        label = tag("span.muted", _picture_number(scene.beat, scene)) if scene.marks else None
+        bar = tag("div.beat-bar", previous, label, tag("div.beat-marks", marks))
         return tag("div.card.playing", caption(scene), tag("div.floor", picture), bar)
+
+
+def _picture_number(place: int, scene: Scene) -> str:
+    return tr("Picture {number} of {count}", number=place + 1, count=len(scene.terms))
 
 
 def _next_experiment(panel: Panel) -> Button | None:
