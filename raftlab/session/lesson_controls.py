@@ -239,6 +239,7 @@ class LessonControls:
 
     def hint(self) -> None:
         """Show one more hint."""
+        self.said = ""
         if self.play.hint() is None:
             self.said = tr("There are no more hints.") if self.play.hints_shown else tr("This step has no hints.")
 

@@ -419,6 +419,16 @@ def test_the_explanations_of_the_first_lessons_leave_room_for_the_task(name: str
         assert max(len(it.split()) for it in (words.right, *words.wrong.values())) <= 55, step
 
 
+def test_a_hint_replaces_the_offer_of_a_hint() -> None:
+    controls = LessonControls(at("elections", 4).play, lambda: None)
+    controls.enter()
+    assert "for a hint" in controls.remark
+
+    controls.hint()
+
+    assert "for a hint" not in controls.remark
+
+
 def test_a_caption_that_two_clusters_share_gives_the_time_of_each() -> None:
     assert all("20 ms" in it.sentence and "160 ms" in it.reason for it in last_scenes("odd-node-sizing", 5))
 
