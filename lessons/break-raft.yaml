@@ -10,7 +10,7 @@ words:
   - Nodes identify an entry only by its index and term. A log is **behind** if its last entry has a lower term. In a tie, the shorter log is behind.
   - A **run** is one order of events. A **guarantee** must hold in every run.
   - A leader's crown is yellow, and an old leader's crown has no colour. A ring alone marks a candidate. The number beside a name is the term.
-  - An entry's colour and number show its term. When a leader commits the entry, all its copies change from dashed to filled at the same time.
+  - An entry shows its term. Its index is above the column. When a leader commits it, all copies change from dashed to filled at the same time.
 
 symptoms:
   Election Safety: One term gets two leaders.
@@ -279,8 +279,8 @@ experiments:
       - A **client** (another program) sends the command `x=1`. n3 stores it as an **entry** in its **log**, a numbered list, and sends out copies.
       - A majority (2 of 3 nodes) has the entry, so n3 **commits** it. Now it must never get lost.
       - Now n1 can reach n2 again. n1 is a leader, too, and knows nothing about `x=1`.
-      - n1's log was empty, so `x=2` becomes its entry 1.
-      - "With only one leader in a term, an entry's number and term would identify it. But now n2 wrongly tells n1: “I have your entry 1”."
+      - n1's log was empty, so `x=2` becomes its entry 1. An entry's place in the log is its **index**.
+      - "With only one leader in a term, an entry's index and term would identify it. But now n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.
       - n1 committed its single copy of `x=2`, because n2 wrongly said “I have it”. To **apply** a committed entry means to run its command. So `x` is now 2 on n1, but 1 on n3.
     hint: No node has restarted. Which candidates get a vote from n2?
@@ -345,8 +345,8 @@ experiments:
       - n1 has ignored `x=1`. But n3 follows n2, so it stores the entry.
       - A majority (2 of 3 nodes) has the entry, so n2 **commits** it. Now it must never get lost.
       - Now n1 can reach n3 again. n1 is a leader, too, and knows nothing about `x=1`.
-      - n1's log was empty, so `x=2` becomes its entry 1.
-      - "With only one leader in a term, an entry's number and term would identify it. But now n3 wrongly tells n1: “I have your entry 1”."
+      - n1's log was empty, so `x=2` becomes its entry 1. An entry's place in the log is its **index**.
+      - "With only one leader in a term, an entry's index and term would identify it. But now n3 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n3's answer, and counts 2 copies of `x=2`. That looks like a majority.
       - n1 committed its single copy of `x=2`, because n3 wrongly said “I have it”. To **apply** a committed entry means to run its command. So `x` is now 2 on n1, but 1 on n2.
     hint: n1 has won only term 1. Should n1 be a leader in term 2?

@@ -27,7 +27,7 @@ from raftlab.tui.modal import is_open
 from raftlab.tui.pane import Line, Pane, Said
 from raftlab.tui.playing import Clock
 from raftlab.tui.prose import ProsePane, flow, prose
-from raftlab.tui.reading_pause import ReadingPause
+from raftlab.tui.reading_pause import REACTION_S, ReadingPause
 from raftlab.tui.scene_view import LEAST, SceneView
 from raftlab.tutor.progress import state_directory
 
@@ -110,16 +110,17 @@ class RoomScreen(Acting):
         self.call_after_refresh(self.update_views)
 
     def _tick(self, elapsed_ms: float) -> None:
+        had_result = self._has_result()
         self.room.tick(elapsed_ms)
         if (player := self.room.panel().player) and player.moving:
             self._show_scene(player)
         else:
-            self._pause_at_result()
+            if self._has_result() and not had_result:  # The user has waited, so a short pause is enough.
+                self._pause.begin(REACTION_S)
             self.update_views()
 
-    def _pause_at_result(self) -> None:
-        if self.room.panel().look in ("good", "bad"):
-            self._pause.begin()
+    def _has_result(self) -> bool:
+        return self.room.panel().look in ("good", "bad")
 
     def _show_scene(self, player: Player) -> None:
         self._picture.show(replace(player.scene(), shows_time=False))  # Most runs here have no real timers.
@@ -233,7 +234,8 @@ class RoomScreen(Acting):
     def action_enter(self) -> None:
         if not self._pause.blocks_enter():
             self.action_press("enter")
-            self._pause_at_result()
+            if self._has_result():
+                self._pause.begin()
 
     def action_press(self, key: str) -> None:
         panel = self.room.panel()

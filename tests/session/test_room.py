@@ -639,7 +639,7 @@ def test_the_win_shows_the_run_in_which_the_player_broke_a_guarantee() -> None:
 
     press(room, "escape", "1", "n", "1")
 
-    assert room.panel().player is own.player
+    assert room.panel().player.show.beats == own.player.show.beats
     assert "the last run in which something went wrong" in room.panel().note
 
 
@@ -806,11 +806,11 @@ def test_the_result_of_an_experiment_looks_good_or_bad(secret: str, look: str) -
     assert after_experiment(secret, "2").panel().look == look
 
 
-def test_the_site_puts_the_purpose_of_a_move_below_the_buttons() -> None:
+def test_the_site_puts_the_purpose_of_a_move_above_the_buttons() -> None:
     reader = Reader("#/break/game")
     reader.use("Two candidates")
 
-    assert reader.view.text.index("The next step") > reader.view.text.index("Name the rule")
+    assert reader.view.text.index("The next step") < reader.view.text.index("Name the rule")
 
 
 def test_each_other_problem_that_can_happen_has_an_example() -> None:
@@ -1829,5 +1829,46 @@ def test_the_site_labels_the_marks_of_the_pictures() -> None:
     reader.use("Cut off only")
 
     marks = next(it for it in reader.view.walk() if it.attributes.get("class") == "beat-marks")
-    assert "Picture 2 of 2" in reader.view.text
+    assert "Picture 2" in reader.view.text
+    assert "Picture 2 of" not in reader.view.text  # The next step adds more pictures.
     assert "No node is the leader yet." in str(marks.children[0])
+
+
+def test_the_site_shows_the_verdict_before_the_buttons() -> None:
+    reader = Reader("#/break/game")
+    reader.use("Two candidates")
+    while "Predict:" not in reader.view.text:
+        reader.use(next(it for it in ("Cut off only", "Start an election on", "Next") if it in reader.view.text))
+    reader.use("Yes")
+    assert reader.view.text.index("Not quite") < reader.view.text.index("Start an election on n3")
+
+
+def test_only_a_solved_game_says_what_a_restart_does_to_a_vote() -> None:
+    room = after_experiment("forget-vote-at-restart", "3")
+    assert not room.game.run.player.show.beats[2].reason
+
+    press(room, "n", str(suspects().index("forget-vote-at-restart") + 1))
+    assert room.game.run.player.show.beats[2].reason == "n2 has forgotten its vote for n1."
+
+    while not room.panel().switch:
+        press(room, "enter")
+    assert room.game.run.player.scene().sentence == "n2 crashes."
+    press(room, "enter")
+    assert room.game.run.player.scene().reason == "n2 still knows its vote for n1, because the vote is on its disk."
+
+
+def test_the_first_hint_has_one_colon() -> None:
+    room = game_with("vote-twice")
+    press(room, "h")
+    assert room.panel().news.count(":") == 1
+
+
+async def test_the_last_picture_marks_an_old_value_as_the_error() -> None:
+    room = after_experiment("read-at-once", "4")
+    assert room.game.run.player.show.act(room.game.run.player.beat).end.marked == ("client",)
+    async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
+        await pilot.pause()
+        view = app.screen.query_one("#picture")
+        parts = [it for row in range(view.size.height) for it in view.render_line(row) if it.style]
+        answer, cut = (next(it.style for it in parts if text in it.text) for text in ("gets x=1", "no connection"))
+        assert answer.color == cut.color

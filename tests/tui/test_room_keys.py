@@ -112,3 +112,21 @@ async def test_a_game_continues_after_raftlab_has_ended() -> None:
         await pilot.press("h")
 
     assert room_with_saved_game("").game.saved() == first.game.saved() != ""
+
+
+async def test_enter_works_soon_after_an_animation_has_ended_by_itself(monkeypatch: pytest.MonkeyPatch) -> None:
+    now_s = 0.0
+    monkeypatch.setattr("raftlab.tui.reading_pause.monotonic", lambda: now_s)
+    room = Room("game")
+    room.game = Game(["read-at-once"])
+    screen = RoomScreen(room)
+    async with showing(lambda: screen, SMALL) as (_, pilot):
+        await pilot.press("3", "enter", "enter", "enter", "1")
+        room.take(room.panel().buttons[0])
+        screen._tick(10_000)
+        await pilot.press("enter")  # The player meant the button "Next", which has just gone.
+        assert room.panel().look == "good"
+
+        now_s = 0.7
+        await pilot.press("enter")
+        assert room.panel().id == "experiments"

@@ -115,7 +115,10 @@ def broken_beat(timeline: Timeline, position: int, broken: e.InvariantBroken) ->
         found = list(_applied_differences(timeline, position))
     lit, reason = next(((entry.index, sentence) for entry, sentence in found), (0, reason))
     facts["lit"] = lit
-    return Beat("broken", position, timeline.time_of(position), facts, 99, broken_sentence(broken), reason)
+    marked = (tr("client"),) if "client_words" in facts else ()
+    return Beat(
+        "broken", position, timeline.time_of(position), facts, 99, broken_sentence(broken), reason, marked=marked
+    )
 
 
 def _several_leaders(cluster: Cluster, name: str | None) -> str:

@@ -179,7 +179,7 @@ class Game:
         if self._experiment is _OWN and self.panel == self._running:
             symptom = sentences(symptom, experiment.own_hint)
         hints = (
-            tr("**Hint:** Look for this problem: {symptom}", symptom=symptom),
+            tr("**Hint:** Look for this problem. {symptom}", symptom=symptom),
             tr("**Hint:** Experiment {number} shows the mistake more clearly. Try it, too.", number=number)
             if any(self._results.values())
             else tr("**Hint:** Try experiment {number}.", number=number),
@@ -227,25 +227,27 @@ class Game:
         experiment = _experiment_for(variant)[1]
         self.welcome, self._is_won = "", True
         if experiment in self._results or self._bad_run:
-            self.run = self._bad_run or _whole_run(variant, experiment)
+            bad = self._bad_run or _whole_run(variant, experiment)
+            self.run = SecretRun(variant, bad.commands, bad.experiment, is_solved=True)
             self.hold()
             self._show(self._won)
         else:
-            self.run = _whole_run(variant, experiment)
+            self.run = _whole_run(variant, experiment, is_solved=True)
             self.run.player.go(0)
             self._show(self._proof)
 
     def _watch_damage(self) -> None:
         experiment = _experiment_for(self._secret)[1]
         commands = _commands(experiment, *experiment.damage)
-        self.run = SecretRun(self._secret, commands, experiment, only="State Machine Safety")  # not for people
+        only = "State Machine Safety"  # not for people
+        self.run = SecretRun(self._secret, commands, experiment, only, is_solved=True)
         self.run.player.go(len(self.run.player.show.beats) - len(experiment.damage_notes) - 1)
         self.run.player.next()
 
     def _switch_on(self) -> None:
         experiment = _experiment_for(self._secret)[1]
-        self.run = _whole_run("", experiment)
-        start_at_difference(self.run.player, _whole_run(self._secret, experiment).player)
+        self.run = _whole_run("", experiment, is_solved=True)
+        start_at_difference(self.run.player, _whole_run(self._secret, experiment, is_solved=True).player)
         self._show(self._with_rule)
 
     def _about_second_vote(self, guess: str) -> str:
@@ -469,8 +471,8 @@ def _commands(experiment: Experiment, *more_moves: str) -> list[AnyCommand]:
     return [command for _, command in moves_of(replace(experiment, moves=experiment.moves + more_moves))]
 
 
-def _whole_run(variant: str, experiment: Experiment) -> SecretRun:
-    return SecretRun(variant, _commands(experiment), experiment)
+def _whole_run(variant: str, experiment: Experiment, *, is_solved: bool = False) -> SecretRun:
+    return SecretRun(variant, _commands(experiment), experiment, is_solved=is_solved)
 
 
 def _experiment_for(variant: str) -> tuple[int, Experiment]:

@@ -29,9 +29,9 @@ class Panel(Struct, frozen=True):
     """A panel has texts and `buttons`. Beside them can be `options`, a `page` or a `player`.
 
     When `id` changes, a display resets its cursor. `text`, `note`, `news`, `hint`, `harm` and `page` are Markdown.
-    `note` changes during a run. So the site shows it below the buttons, and the buttons don't move.
+    `note` changes during a run. It comes before the buttons, because it gives the reason for the next step.
     `news` has the latest result or hint. `look` marks a good or bad result, or the verdict on a prediction.
-    Nobody must miss these, so the site then shows `note` and `news` in one box above the buttons.
+    Nobody must miss these, so the site then shows `note` and `news` in one box.
     During an experiment, the hint is in `hint` instead, so that it doesn't look like a part of the result.
     `harm` follows `news`. A narrow terminal shows `harm` below the buttons, so that they stay visible.
     `switch` has a rule's sentence, and says whether the rule is on. `heading` is above the options.

@@ -7,9 +7,17 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from raftlab.core.commands import AnyCommand, Heal, Partition, Propose, SetTimer
+from raftlab.core.commands import AnyCommand, Heal, Partition, Propose, Restart, SetTimer
 from raftlab.core.errors import CommandError, ScenarioError
-from raftlab.core.events import BecameCandidate, BecameLeader, EntriesAppended, EntryAppended, Event, InvariantBroken
+from raftlab.core.events import (
+    BecameCandidate,
+    BecameLeader,
+    EntriesAppended,
+    EntryAppended,
+    Event,
+    InvariantBroken,
+    NodeCrashed,
+)
 from raftlab.core.model import Cluster
 from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
@@ -24,6 +32,7 @@ from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.session.room.content import Experiment, Stage, content
 from raftlab.session.room.reads import unanswered_reads
+from raftlab.trace import Timeline
 
 NODES: Final = ("n1", "n2", "n3")
 NOT_ELECTED: Final = "Election Quorum"  # not for people
@@ -51,13 +60,20 @@ class SecretRun:
     If the run has stopped when only the leader had stored the last command, `uncopied` has this command's text.
     The commands must begin with the preparation of the `experiment`. Each of its stages gets only one beat.
     The run stops at the first broken guarantee. If `only` names a guarantee, the run ignores all others.
+    With `is_solved`, the player knows the secret. So a restart can say what happens to the node's vote.
 
     Raises:
         CommandError: the last command isn't possible.
     """
 
     def __init__(
-        self, variant: str, commands: list[AnyCommand], experiment: Experiment | None = None, only: str = ""
+        self,
+        variant: str,
+        commands: list[AnyCommand],
+        experiment: Experiment | None = None,
+        only: str = "",
+        *,
+        is_solved: bool = False,
     ) -> None:
         if len(commands) > MOST_COMMANDS:
             raise CommandError(
@@ -84,6 +100,8 @@ class SecretRun:
             told = step_beats(timeline, start, stop)
             if told and not broken:  # A broken run stops before the election has a result.
                 _tell_lost_election(told[0], timeline.events(start))
+            if told and is_solved and isinstance(command, Restart):
+                told[0].reason = _vote_after_restart(timeline, start, command.node) or told[0].reason
             beats += told or [_beat(lane, _quiet_words(command), _quiet_reason(command))]
             if not broken:
                 beats += [_beat(lane, *words) for words in dict.fromkeys(unanswered_reads(timeline, start))]
@@ -139,6 +157,21 @@ def _tell_lost_election(beat: Beat, events: list[Event]) -> None:
         if isinstance(it, BecameCandidate) and it.node not in winners:
             beat.facts["lead_in"] = beat.sentence
             beat.sentence = tr("{name} starts an election in term {term}, but doesn't win.", name=it.node, term=it.term)
+
+
+def _vote_after_restart(timeline: Timeline, start: int, name: str) -> str:
+    """Say whether the node that restarts at `start` still knows its vote for another node. Without one, return ""."""
+    crash = max(
+        at for at, it in enumerate(timeline.events(0, start)) if isinstance(it, NodeCrashed) and it.node == name
+    )
+    vote, now = (timeline.state(at).nodes[name].voted_for for at in (crash - 1, len(timeline) - 1))
+    if vote in (None, name):
+        return ""
+    if now != vote:
+        return tr("{node} has forgotten its vote for {candidate}.", node=name, candidate=vote)
+    return tr(
+        "{node} still knows its vote for {candidate}, because the vote is on its disk.", node=name, candidate=vote
+    )
 
 
 def _uncopied(command: AnyCommand, events: list[Event]) -> str:

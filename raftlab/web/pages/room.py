@@ -86,7 +86,9 @@ class RoomPage(Page):
             news = tag("div.news", prose(result), role="status", data_reveal=result or None, data_look=panel.look)
             hint = tag("div.news", prose(panel.hint), role="status", data_reveal=panel.hint or None, data_look="plain")
             own = panel.can_act and (tag("h2", tr("Try it yourself")), self._acting.view())
-            onward = tag("div.onward", buttons, tag("div.note", prose(note)), news, hint, own)
+            told = tag("div.told", tag("div.note", prose(note)), news)
+            # Beside a list of options, `news` has the hints. The button "Hint" must stay in its place.
+            onward = tag("div.onward", (buttons, told) if panel.options else (told, buttons), hint, own)
             body = tag("main.trial", tag("div.intro", intro), self._card(panel), onward)
         else:
             groups = groupby(panel.options, lambda it: it.group)
@@ -133,20 +135,21 @@ class RoomPage(Page):
         marks = (
             tag(
                 "button", on_click=partial(player.go, place), style=f"--term:{term_colour(term)}", tabindex=-1,
-                aria_label=_picture_number(place, scene), title=player.show.beats[place].sentence.replace("`", ""),
+                aria_label=self._picture_number(place, scene), title=player.show.beats[place].sentence.replace("`", ""),
                 aria_current=place == scene.beat and "step",
             )
             for place, term in enumerate(scene.marks)
         )  # fmt: skip
         # The other buttons move when the text changes. This one must stay under the mouse for a second click.
         previous = (self._button(it, panel) for it in panel.buttons if it.look == "previous")
-        label = tag("span.muted", _picture_number(scene.beat, scene)) if scene.marks else None
+        label = tag("span.muted", self._picture_number(scene.beat, scene)) if scene.marks else None
         bar = tag("div.beat-bar", previous, label, tag("div.beat-marks", marks))
         return tag("div.card.playing", caption(scene), tag("div.floor", picture), bar)
 
-
-def _picture_number(place: int, scene: Scene) -> str:
-    return tr("Picture {number} of {count}", number=place + 1, count=len(scene.terms))
+    def _picture_number(self, place: int, scene: Scene) -> str:
+        if self.room.trial is None:  # In the game, each step adds pictures.
+            return tr("Picture {number}", number=place + 1)
+        return tr("Picture {number} of {count}", number=place + 1, count=len(scene.terms))
 
 
 def _next_experiment(panel: Panel) -> Button | None:
