@@ -80,6 +80,19 @@ def _commits(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[
         yield (Box(text, "strong"),)
 
 
+def _remembers(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
+    for node in map(timeline.state(position).nodes.get, table.names):
+        if node is None or node.status is CRASHED:
+            yield (Box(_DOWN if node else _NONE, "muted"),)
+            continue
+        vote = tr("term {term}, voted for {node}") if node.voted_for else tr("term {term}, no vote")
+        saved = tr("entries on disk: {saved} of {count}", saved=node.durable_index, count=node.log.last_index)
+        yield (
+            Box(vote.format(term=node.current_term, node=node.voted_for), "strong"),
+            Box(saved if node.log.last_index else ""),
+        )
+
+
 def _voters(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
     cluster = timeline.state(position)
     for name in table.names:
@@ -263,6 +276,7 @@ KINDS: Final = {
     "round-trips": (tr("The time from the leader to each node and back"), _round_trips),
     "values": (tr("The value on each node"), _values),
     "commits": (tr("The commit index of each node"), _commits),
+    "remembers": (tr("The term, the vote and the log of {nodes}"), _remembers),
     "keys": (tr("The keys in the store"), _keys),
     "revisions": (tr("The keys in the store"), _keys),
     "sessions": (tr("The last request that each node has applied"), _sessions),

@@ -965,3 +965,42 @@ def test_the_task_about_figure_7_has_no_bar_for_an_entry_of_an_older_term() -> N
 
     scene = show.players[0].scene()
     assert (scene.sentence, scene.after.bars) == ("Node g can't commit entry 1 yet.", ())
+
+
+def test_the_heartbeat_to_the_follower_with_a_bug_checks_the_last_entry_of_the_leader() -> None:
+    check = at("commit", 6).players[0].scene().after.check
+
+    assert check is not None
+    assert check.words == "entry 2 from term 2?"
+
+
+def test_the_late_answer_is_in_the_picture_of_its_question() -> None:
+    assert [(it.flight.source, it.flight.target) for it in at("commit", 8).players[0].scene().flying] == [("n2", "n1")]
+
+
+def test_a_table_shows_that_a_node_forgets_its_vote() -> None:
+    show = at("disks", 4)
+    before = show.tables()[0][1].text
+    show.play.do(Crash("n2"))
+    show.play.do(Restart("n2"))
+    show.rest()
+
+    assert (before, show.tables()[0][1].text) == ("term 1, voted for n1", "term 1, no vote")
+
+
+def test_a_table_shows_that_an_entry_is_only_in_memory() -> None:
+    show = at("disks", 6)
+    show.solve()
+    show.finish()
+
+    assert [row[2].text for row in show.tables()] == [f"entries on disk: {count} of 1" for count in (1, 1, 0)]
+
+
+def test_the_last_question_about_figure_8_ends_with_the_replaced_entries() -> None:
+    rows = last_scenes("figure-8", 8)[0].after.rows
+
+    assert [[cell.term for cell in row.log] for row in rows] == [[1, 1, 3]] * 5
+
+
+def test_the_label_of_a_request_names_the_only_leader() -> None:
+    assert to_the_leader(at("commit", 3).play.session.state()) == "to the leader n1"

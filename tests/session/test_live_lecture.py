@@ -277,7 +277,9 @@ def test_after_a_broken_rule_no_run_ends_as_if_all_is_well() -> None:
     press(it, "w")
 
     assert it.player.show.beats[-1].sentence == "This run breaks State Machine Safety."
-    assert it.player.show.beats[-1].reason.startswith("This happened earlier: n5 applies `y=Bob` (term 2) as entry 1.")
+    assert it.player.show.beats[-1].reason.startswith(
+        "This is what went wrong: n5 applies `y=Bob` (term 2) as entry 1."
+    )
 
 
 def test_a_second_o_returns_to_the_step_with_the_rule() -> None:

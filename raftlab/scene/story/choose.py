@@ -201,7 +201,7 @@ def _damage_facts(timeline: Timeline, found: list[Beat], damage: int, end: int) 
     if timeline.time_of(end) == broken.at_us:
         first, *rest = _first_sentence_and_rest(what)
         return {"text": first, "because": sentences(*rest, verdict)}
-    return {"text": verdict, "because": tr("This happened earlier: {sentence}", sentence=what)}
+    return {"text": verdict, "because": tr("This is what went wrong: {sentence}", sentence=what)}
 
 
 def _no_majority(cluster: Cluster) -> str:
