@@ -57,8 +57,9 @@ class WordTable(Board, frozen=True):
 def _box(reader: Reader) -> Box:
     if not reader.is_mapping:
         return Box(tr(reader.text()))
-    fields = reader.fields((), (*_LOOKS, "term"))
+    fields = reader.fields((), (*_LOOKS, "term", "colour"))
     if "term" in fields:
         term = fields["term"].integer(1, 99)
         return Box(tr("term {term}", term=term), "dashed", term)
-    return next((Box(tr(text.text()), _LOOKS[look], 1) for look, text in fields.items()), Box())
+    colour = fields["colour"].integer(1, 6) if "colour" in fields else 1
+    return next((Box(tr(fields[name].text()), look, colour) for name, look in _LOOKS.items() if name in fields), Box())

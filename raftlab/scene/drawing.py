@@ -436,7 +436,8 @@ class Painting:
             words, x = tr("role not known"), self.places.log_x
             size = size_to_fit(words, 36, self.places.right - x)
             found.append(Text(f"{row.name} role", 1, x, y + 13, words, size, self.theme.muted))
-        has_arrows = any(it.candidate == row.name for it in self.picture.arrows())
+        # Among arrows, only a log needs the dots. Without them, its entries would belong to no node.
+        has_arrows = not row.log and any(it.candidate == row.name for it in self.picture.arrows())
         if (self.picture.has_logs or row.time_left) and row.role != "follower" and not (has_arrows or is_blank):
             found.append(self._way(row, y))
         is_asked = any(it.voter == row.name for it in self.picture.arrows())
@@ -503,7 +504,8 @@ class Painting:
         if row.is_real_candidate and row.time_left and self.places.bars_on_top:
             size = size_to_fit(CANDIDATE_LABEL, 36, end - start)
             return Text(f"{row.name} label", 1, start, y + size * 0.35, CANDIDATE_LABEL, size, self.theme.muted)
-        return Path(f"{row.name} way", 1, (start, y, end, y), self.theme.faint, 4, DOTTED)
+        colour = self.theme.muted if row.log else self.theme.faint
+        return Path(f"{row.name} way", 1, (start, y, end, y), colour, 4, DOTTED)
 
     def _role(self, row: Row, y: float) -> list[Shape]:
         """Write "candidate" at the left of a candidate, unless a bar, a client or a frame needs this room."""
@@ -544,13 +546,15 @@ class Painting:
         return PILL[0] / 2 if self.has_pills else self.size(row)
 
     def _time_left(self, row: Row, y: float) -> list[Shape]:
-        """Write the time on a node's election timer into its row, after the longest log or the node's empty log."""
+        """Write the time on a node's election timer into its row, after the longest log. Label an empty log."""
         if not row.time_left:
             return []
-        used = max(sum(cell.index in self.columns for cell in it.log) for it in self.picture.rows) if row.log else 0
+        used = max(sum(cell.index in self.columns for cell in it.log) for it in self.picture.rows)
         x, text = self.places.log_x + used * self.places.column + 8, tr("timer: {time} left", time=row.time_left)
         size = size_to_fit(text, 40, self.places.right - x)
-        return [Text(f"{row.name} time left", 1, x, y + size * 0.35, text, size, self.theme.ink)]
+        timer = Text(f"{row.name} time left", 1, x, y + size * 0.35, text, size, self.theme.ink)
+        is_empty = used and not row.log and row.name not in self.picture.marked
+        return [timer, *(self._compared(row, y) if is_empty else ())]
 
     def _group(self, row: Row, y: float) -> list[Shape]:
         """Write the node's group at the left of the followers, unless votes or deleted entries need this room."""
@@ -649,12 +653,17 @@ class Painting:
             return beside
         if self.gap < 40:
             return []
-        height = min(50.0, self.gap - 8)
+        is_lowest = row is self.picture.rows[-1] and self.cell_height >= _WITH_BAND  # No other row needs the room.
+        height = _WITH_BAND if is_lowest else min(50.0, self.gap - 8)
         y += self.cell_height / 2 + 4 + height / 2
         found: list[Shape] = []
         for cell in cells:
             key = f"{row.name} deleted {cell.index}"  # not for people
             found += self._lost(key, cell, self._entry_x(cell.index), y, height)
+        if self.picture.check and any(it.index == cells[0].index for it in row.log):  # One frame shows the conflict.
+            top, full = self.y[row.name] - self.cell_height / 2, self.cell_height + 4 + height
+            edges = _inside(self._entry_x(cells[0].index), top, self.places.column - 8, full, -3)
+            found.append(Box(f"{row.name} conflict", 1, *edges, 14, "", self.theme.bad, 7))
         # Below an entry that stays, the word would seem to be about that entry.
         x, is_last = self._entry_x(cells[-1].index + 1) + 6, all(it.index <= cells[-1].index for it in row.log)
         if is_last and x + width_of(tr("deleted"), 32) <= self.places.right:
@@ -687,10 +696,14 @@ class Painting:
         if cell.was_committed:
             fill, style, ink = term_colour(cell.term), SOLID, text_on_term(cell.term)
         box = Box(key, 1, *_inside(x, y - height / 2, width, height, 2), 11, fill, line, 4, style)
+        band, has_terms = list[Shape](), not (self.picture.without_terms or self.picture.has_ballots)
+        if has_terms and height >= _WITH_BAND and self.places.columns <= COLUMNS:
+            band = self._band(key, cell.term, x, y - height / 2, 4, ink)
+            y, height = y + _BAND / 2 - 2, height - _BAND + 4
         slope = height / 2 - 6
         strike = Path(f"{key} strike", 1, (x + 6, y + slope, x + width - 6, y - slope), theme.bad, 5)
         shown = replace(cell, text=str(cell.term)) if self.places.columns > COLUMNS else cell
-        return [box, strike, *self._cell_text(key, shown, x, y, width, ink, min(36, height * 0.8))]
+        return [box, *band, strike, *self._cell_text(key, shown, x, y, width, ink, min(36, height * 0.8))]
 
     def _faded(self, shapes: list[Shape], part: float) -> list[Shape]:
         """Return the shapes with less opacity. Texts get the main text colour, so that they stay readable."""
@@ -720,11 +733,7 @@ class Painting:
         notch, inset = 0.0, 0 if cell.state == "committed" else 4
         has_room = height >= _WITH_BAND and (cell.text != JOINT or size_to_fit(JOINT, 36, width - 26, mono=True) >= 30)
         if has_room and not (self.picture.without_terms or self.picture.has_ballots):
-            # People take a number without the word "term" for the entry's index.
-            words = tr("term {term}", term=term)
-            size, shade = size_to_fit(words, 30, width - 16), "#000000" if contrast(ink, "#000000") > 7 else "#FFFFFF"
-            band = Box(f"{key} notch", 0.25, x + inset, top + inset, width - 2 * inset, _BAND - inset, 9, shade)
-            found += [band, Text(f"{key} term", 1, x + width / 2, top + 30, words, size, ink, "middle")]
+            found += self._band(key, term, x, top, inset, ink)
             return [*found, *self._cell_text(key, cell, x, y + _BAND / 2 - 2, width, ink)]
         if not self.picture.without_terms and (cell.starts_term or cell.index == self.columns[0]):
             notch = 36.0 if term < 10 else 56.0
@@ -733,6 +742,15 @@ class Painting:
             )
             found.append(_label(f"{key} term", x + notch / 2 + 1, y + 13, str(term), 36, ink))
         return [*found, *self._cell_text(key, cell, x + notch, y, width - notch, ink)]
+
+    def _band(self, key: str, term: int, x: float, top: float, inset: float, ink: str) -> list[Shape]:
+        """Draw the stripe that names an entry's term. People take a number without the word "term" for the index."""
+        words, width = tr("term {term}", term=term), self.places.column - 8
+        size, shade = size_to_fit(words, 30, width - 16), "#000000" if contrast(ink, "#000000") > 7 else "#FFFFFF"
+        return [
+            Box(f"{key} notch", 0.25, x + inset, top + inset, width - 2 * inset, _BAND - inset, 9, shade),
+            Text(f"{key} term", 1, x + width / 2, top + 30, words, size, ink, "middle"),
+        ]
 
     def _cell_text(
         self, key: str, cell: Cell, x: float, y: float, room: float, colour: str, most: float = 36

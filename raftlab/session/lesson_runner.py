@@ -105,9 +105,9 @@ class LessonRunner:
             CommandError: the step asks nothing, or the text is not a valid answer.
         """
         played.judge.answer(text)
-        if played.judge.revealing:
+        if played.judge.revealing or (played.judge.done and played.step.script):
             played.script.add(played.step.script)
-            played.showing = True
+            played.showing = played.judge.revealing
             self.give_due(played)
 
     def do(self, played: PlayedStep, command: AnyCommand, number: int, *, by_learner: bool) -> None:

@@ -257,6 +257,8 @@ class LessonShow:
         if self.play.step.goal is not None:
             self.play.conclude()
             self._tell(seen)
+        elif len(self.play.boards) > seen + 1:
+            self._tell_board(-1)
 
     def replay(self) -> None:
         """Show again what has happened since the step began. The clusters and the verdict don't change."""

@@ -184,7 +184,7 @@ class AskStep(Step, frozen=True, kw_only=True):
     wanted = tr("First answer the question.")
     verdicts = (tr("Right."), tr("Not yet."))
     required: ClassVar[tuple[str, ...]] = ("answer",)
-    optional: ClassVar[tuple[str, ...]] = ("options", "wrong", "unit", "hints", "taught-in")
+    optional: ClassVar[tuple[str, ...]] = ("options", "wrong", "unit", "then", "hints", "taught-in")
 
     @staticmethod
     def read(fields: StepFields) -> dict[str, Any]:
@@ -210,7 +210,8 @@ class AskStep(Step, frozen=True, kw_only=True):
                     )
                 )
         unit = fields["unit"].text() if "unit" in fields else ""
-        return {"options": options, "unit": unit, **_question(fields, answer, {text: text for text in wrong})}
+        question = _question(fields, answer, {text: text for text in wrong})
+        return {"options": options, "unit": unit, "script": fields.actions("then"), **question}
 
     @property
     def sections(self) -> tuple[str, ...]:
@@ -250,7 +251,7 @@ class PredictStep(AskStep, frozen=True, kw_only=True):
 
     @staticmethod
     def read(fields: StepFields) -> dict[str, Any]:
-        return {**AskStep.read(fields), "goal": fields.goal("shows"), "script": fields.actions("then")}
+        return {**AskStep.read(fields), "goal": fields.goal("shows")}
 
     def is_done(self, right: bool | None) -> bool:
         return right is not None

@@ -31,6 +31,7 @@ def legend(browser: Browser, lesson: Lesson) -> Element:
     """Return a button and the legend that it opens. The browser opens and closes the legend without calling Python."""
     signs: _Signs = {
         tr("A **circle** is a node. A leader has a crown."): (Row("n1", "leader", term=1), Row("n2", term=1)),
+        **({} if lesson.hides_terms else _signs_of_elections()),  # Further down, a low screen would hide these signs.
         tr("A **grey crown** marks an old leader. Another node has won a later election."): (Row("n1", "old", term=1),),
         tr("The **boxes** beside a node are the entries of its log. The number above an entry is its index."): (
             _FIRST,
@@ -55,8 +56,6 @@ def legend(browser: Browser, lesson: Lesson) -> Element:
             "When the filled slots reach the line, they are a majority."
         ): (Bar("n1", ("n1", "n2", "n3"), ("n1", "n2")),),
     }
-    if not lesson.hides_terms:
-        signs |= _signs_of_elections()
     if any(it.parameters.pre_vote for it in lesson.clusters.values()):
         asking = tr("A node with a **dashed ring** asks the others whether they would vote for it (PreVote).")
         signs[asking] = (Row("n2", "candidate", term=1, is_pre_candidate=True),)
@@ -86,7 +85,10 @@ def _signs_of_elections() -> _Signs:
             _FIRST,
             Cell(2, 2, "y=2", "committed"),
         ),
-        tr("A node's **small clock** is its election timer. The filled part is the time that is left."): (
+        tr(
+            "A node's **small clock** is its election timer. The filled part is the time that is left."
+            " A black clock (white in dark mode) has the least time left."
+        ): (
             Row("n1", term=1, timer=0.8),
             Row("n2", term=1, timer=0.3, runs_out_next=True),
         ),

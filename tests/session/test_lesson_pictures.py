@@ -234,6 +234,7 @@ def test_a_cut_into_equal_halves_names_both_sides() -> None:
         ("elections", 1, {"n1": 3}),
         ("elections", 2, {"n1": 3, "n5": 2}),
         ("elections", 8, {"n3": 1}),
+        ("split-votes", 1, {"n1": 2, "n4": 2}),
         ("split-votes", 2, {"n1": 1, "n2": 1, "n3": 1}),
         ("split-votes", 4, {"n1": 1, "n2": 1, "n3": 1}),
         ("split-votes", 6, {"n1": 2, "n4": 2}),
@@ -632,7 +633,9 @@ def test_the_caption_and_a_line_explain_a_candidates_timer(name: str, step: int)
     shapes = {it.key: it for it in Drawing(DARK).nodes(scene).still}
 
     assert scene.reason.startswith("A candidate has a timer, too.")
-    assert 0 < shapes["n3 time left"].x - shapes["n3 way"].points[2] < 60
+    log, timer = shapes.get("n3 compared"), shapes["n3 time left"]  # An empty log is between the line and the timer.
+    assert 0 < (log or timer).x - shapes["n3 way"].points[2] < 60
+    assert log is None or 0 < timer.x - log.x - log.width < 60
 
 
 def test_before_lesson_4_a_new_leader_comes_with_a_word_about_the_old_leader() -> None:
@@ -1004,3 +1007,34 @@ def test_the_last_question_about_figure_8_ends_with_the_replaced_entries() -> No
 
 def test_the_label_of_a_request_names_the_only_leader() -> None:
     assert to_the_leader(at("commit", 3).play.session.state()) == "to the leader n1"
+
+
+def test_a_board_shows_the_answer_only_after_the_right_answer() -> None:
+    show = at("quorum-math", 6)
+    for answer, label in (("6", "? nodes"), ("7", "7 nodes")):
+        show.answer(answer)
+        assert show.board is not None
+        assert show.board.sheet.rows[-1][0].text == label
+
+
+def test_the_node_that_two_majorities_share_has_its_own_colour() -> None:
+    show = at("quorum-math", 5)
+    show.solve()
+    assert [box.text for row in show.play.boards[-1].sheet().rows for box in row if box.colour == 2] == ["n3", "n3"]
+
+
+def test_an_election_with_timers_keeps_an_empty_log_and_the_dots_to_the_winners_log() -> None:
+    show = at("elections", 9)
+    show.solve()
+    show.finish()
+    keys = {it.key for it in Drawing(DARK).nodes(show.scene_with_timers(0)).still}
+    assert {"n2 way", "n3 compared text", "n3 time left"} <= keys
+
+
+def test_a_conflict_is_marked_and_the_deleted_entries_keep_their_term() -> None:
+    show = at("log-replication", 6)
+    show.solve()
+    show.finish()
+    scene = show.players[0].scene()
+    keys = {it.key for it in Drawing(DARK).nodes(scene).still}
+    assert {"n3 conflict", "n3 deleted 3 term", "n3 deleted 4 term"} <= keys
