@@ -79,8 +79,16 @@ class Adviser:
     """Writes the advice for one trace. `ending` is the state at the end, and `outcomes` says how each case ended."""
 
     def __init__(
-        self, history: History, system: System, voters: set[str], ending: dict[str, Any], outcomes: dict[Case, Outcome]
+        self,
+        history: History,
+        system: System,
+        voters: set[str],
+        ending: dict[str, Any],
+        outcomes: dict[Case, Outcome],
+        *,
+        plain_clients: bool,
     ) -> None:
+        self.plain_clients = plain_clients
         self.history, self.system, self.voters, self.ending, self.outcomes = history, system, voters, ending, outcomes
 
     def actions(self, case: Case, values: dict[str, Any]) -> tuple[Action, ...]:
@@ -89,7 +97,17 @@ class Adviser:
         advice = _advice_for(case, self.outcomes[case], self.system, lambda it: fill(it.text, values))
         values["voters"] = sorted(self.voters)
         actions = [replace(filled(it, values), starts=_nodes_in(values, it.starts)) for it in advice]
-        return _with_endpoints_note(actions)
+        return self._with_endpoints_note(actions)
+
+    def _with_endpoints_note(self, actions: list[Action]) -> tuple[Action, ...]:
+        """Explain `--endpoints` at the first action with an `etcdctl` command."""
+        note = tr(
+            "Each `etcdctl` command needs the client URL of a running node, as in `--endpoints=http://HOST:2379`."
+        )
+        if not self.plain_clients:
+            note = sentences(note, tr("Add your TLS flags if this URL begins with `https://`."))
+        first = next((it for it in actions if "etcdctl" in it.command), None)
+        return tuple(replace(it, note=note if it is first else "") for it in actions)
 
     def _other_repairs(self, to_start: list[str]) -> dict[str, Any]:
         """Return the values that separate the nodes which need a repair from the nodes which only need a start."""
@@ -290,7 +308,7 @@ class Adviser:
         new = [it for it in removals if not any(it.command in old.command for old in finding.do_first)]
         if not new or finding.kind == "new-voter-missing":  # This kind has its own advice about the voter.
             return finding
-        return replace(finding, do_first=_with_endpoints_note([*finding.do_first, *new]))
+        return replace(finding, do_first=self._with_endpoints_note([*finding.do_first, *new]))
 
     def _with_leader_check(self, finding: Finding) -> Finding:
         """If the files don't show whether the cluster has a leader at the end, add the advice to check this."""
@@ -304,7 +322,7 @@ class Adviser:
             return finding
         # A repair is more urgent than this check. But the advice for a returning node only prevents the next outage.
         actions.insert(0 if finding.kind == "returning-node" else len(actions), check)
-        return replace(finding, do_first=_with_endpoints_note(actions))
+        return replace(finding, do_first=self._with_endpoints_note(actions))
 
 
 def for_all_nodes(first: Finding, nodes: list[str], node: str) -> tuple[Action, ...]:
@@ -362,20 +380,6 @@ def filled(advice: Action, values: dict[str, Any]) -> Action:
     return replace(action, repair_first=tuple(values.get("to_repair", ()))) if "{to_repair}" in advice.text else action
 
 
-def _with_endpoints_note(actions: list[Action]) -> tuple[Action, ...]:
-    """Explain `--endpoints` at the first action with an `etcdctl` command."""
-    actions = [replace(it, note="") for it in actions]
-    for place, it in enumerate(actions):
-        if "etcdctl" in it.command:
-            note = tr(
-                "Add your TLS flags to each `etcdctl` command. "
-                "Each command also needs the client URL of a running node, as in `--endpoints=http://HOST:2379`."
-            )
-            actions[place] = replace(it, note=note)
-            break
-    return tuple(actions)
-
-
 def _how_to_undo(node: str, changes: list[Change]) -> str:
     """Return the advice to undo all new TLS flags of a node. A certificate works only with its own key."""
     flags = sorted(it.values["flag"] for it in changes if it.is_new_flag and it.node == node)
@@ -401,6 +405,8 @@ def _advice_for(case: Case, outcome: Outcome, system: System, applies: Callable[
 def _with_own_commands(advice: tuple[Advice, ...], history: History, system: System) -> list[Advice]:
     """Return the actions with the commands of the program that wrote the files."""
     program = _program(history, system) if any(it.commands for it in advice) else ""
+    if not program:
+        return [replace(it, reason=it.hint or it.reason) for it in advice]
     return [replace(it, command=it.commands.get(program, it.command)) for it in advice]
 
 

@@ -321,7 +321,8 @@ class _Writer:
         self.missing = [node for node in voters if node not in history.files and node not in unused]
         region = timeline.header.group if "raft-rs" in timeline.header.source else ""
         self.ending: dict[str, Any] = state_at_the_end(history) | {"region": region, "group": timeline.header.group}
-        self.adviser = Adviser(history, system, self.voters, self.ending, outcomes)
+        is_plain = timeline.header.plain_clients
+        self.adviser = Adviser(history, system, self.voters, self.ending, outcomes, plain_clients=is_plain)
         self.repeats: set[int] = set()  # The steps at these positions only say how often a fatal error was logged.
 
     def joined(self, groups: list[list[Case]]) -> Finding:

@@ -95,6 +95,7 @@ class Imported(Struct):
     times_contradict: bool = False
     unclear_gaps: dict[str, int] = {}
     peer_urls: dict[str, str] = {}
+    plain_clients: bool = False
 
 
 UNSEEN_AFTER_US: Final = 1_000_000

@@ -160,7 +160,7 @@ def test_lines_without_times_get_no_second_kind_of_step_numbers(tmp_path: Path) 
     found = diagnosed(tmp_path)
 
     assert found.findings
-    assert "step" not in as_text(found)
+    assert "step" not in as_text(found).replace("step-down", "")
 
 
 def test_a_node_that_wins_does_not_ask_without_success(tmp_path: Path) -> None:

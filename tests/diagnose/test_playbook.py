@@ -346,7 +346,7 @@ def test_requests_for_keys_that_take_seconds_are_slow(call: str, took: str, find
 
 @pytest.mark.parametrize("source", ["etcd-log", "hashicorp"])
 def test_the_advice_to_turn_on_pre_vote_warns_about_the_restarts(source: str) -> None:
-    found = [it for advice in system_of(source).advice.values() for it in advice if "Turn on PreVote" in it.text]
+    found = [it for advice in system_of(source).advice.values() for it in advice if "PreVote" in it.text]
 
     assert found
     assert all("Restart one node at a time" in it.risk for it in found)

@@ -70,7 +70,7 @@ def test_each_action_that_can_destroy_data_depends_on_the_end_of_the_files() -> 
             r"(?s)n2\+ for another.*n2\+ for another",
         ),
         ("torn-35", "(?s)etcd FLAGS --force-new-cluster", "already repaired"),
-        ("wipe-34", "Add your TLS flags", "already repaired"),
+        ("wipe-34", "needs the client URL", "already repaired"),
         (
             "copyvote-34",
             "main finding.\n  (1. )?Turn on PreVote.*\n.*all nodes are running",
@@ -102,8 +102,8 @@ def test_each_command_for_a_full_database_is_one_action_after_one_note() -> None
     text = as_text(found, 500)
 
     assert [len(it.command.splitlines()) for it in found.findings[0].do_first[:5]] == [1] * 5
-    assert text.count("\n     Add your TLS flags") == 1
-    assert text.index("Add your TLS flags") < text.index("  etcdctl ")
+    assert text.count("\n     Each `etcdctl` command needs") == 1
+    assert text.index("Each `etcdctl` command needs") < text.index("  etcdctl ")
 
 
 def findings_of(outage: str, folder: Path) -> tuple[Finding, ...]:
@@ -176,3 +176,15 @@ def test_a_repaired_split_warns_about_lost_writes_and_explains_two_leaders_of_on
 
     assert "Check whether clients have lost writes" in text
     assert "n2 and n1 both led term 3, but in different clusters." in text
+
+
+@pytest.mark.parametrize(("scheme", "needs_flags"), [("http", False), ("https", True), ("", True)])
+def test_tls_flags_are_advised_unless_clients_use_plain_http(scheme: str, needs_flags: bool, tmp_path: Path) -> None:
+    lines = [f"I | etcdserver: advertise client URLs = {scheme}://a:2379"] * bool(scheme)
+    lines += ["I | raft: a became leader at term 2", "W | etcdserver: alarm NOSPACE raised by peer a"]
+    (tmp_path / "a.log").write_text("".join(f"2026-03-09 02:14:00.000000 {it}\n" for it in lines), "utf-8")
+
+    text = as_text(diagnosed(tmp_path / "a.log"), 500)
+
+    assert "--endpoints=http" in text
+    assert ("TLS flags" in text) == needs_flags

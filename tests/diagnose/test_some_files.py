@@ -13,6 +13,7 @@ from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.periods import periods
 from raftlab.session import open_traces
 from tests.diagnose.test_outages import OUTAGES, diagnosed
+from tests.diagnose.test_short_outages import write_logs
 
 
 def files(pattern: str) -> list[Path]:
@@ -106,3 +107,13 @@ def test_a_file_with_only_the_run_of_a_copy_belongs_to_the_node_at_its_address(n
 )
 def test_the_answer_names_both_clusters_and_a_cause(pattern: str, words: str) -> None:
     assert re.search(words, as_text(diagnosed(*files(pattern)), 1000))
+
+
+def test_a_late_error_about_a_lost_leader_belongs_to_the_loss_of_this_leader(tmp_path: Path) -> None:
+    outage = "0 bc voters 10 11 12; 1 bc follows a 2; 20 bc reads-eof a; 21 b leads 3; 21 c follows b 3; "
+    write_logs(outage + "45 b is-refused a; 50 b is-refused a", tmp_path / "logs")
+
+    (finding,) = diagnosed(tmp_path / "logs").findings
+
+    assert "b replaced it" in finding.headline
+    assert "02:00:20" in finding.effect

@@ -56,6 +56,16 @@ def texts(reader, name):
     return [it.text for it in reader.view.walk() if name in (it.tag, *it.attributes.get("class", "").split())]
 
 
+def test_a_node_that_has_just_stopped_has_no_role_in_the_table(tmp_path):
+    write_logs("healthy; 20 a fails something; 30 b asks 3", tmp_path / "logs")
+    reader = dropped(*sorted((tmp_path / "logs").iterdir()))
+
+    reader.use("Nodes")
+
+    assert "down" in texts(reader, "ins")
+    assert "leader" not in texts(reader, "del")
+
+
 def test_a_step_of_the_diagnosis_leads_to_its_line():
     reader = dropped(*LOGS)
     assert texts(reader, "h1") == [HEADLINE]

@@ -24,6 +24,10 @@ def should_answer(case: Case) -> bool:
     case.values["no_answer"] = case.values["was_open"] or not case.values["error"]
     case.values["tls"] = bool(re.search("tls: |x509: ", case.values["error"]))
     broke = history.all("connection-broke", "", case.start_us - 10 * SECOND, case.start_us)
+    if case.node not in history.files:  # The next error about a lost connection can come much later.
+        since_us = case.start_us - 60 * SECOND
+        contacts = (it.at_us for it in history.all("connected", "", since_us, case.start_us) if it.peer == case.node)
+        broke = [*history.all("connection-broke", "", max([since_us, *contacts]), case.start_us), *broke]
     if broken := next((it for it in broke if it.peer == case.node), None):
         case.marks["broke"], case.start_us = broken, broken.at_us
         case.mark_new_leader(case.node)

@@ -353,3 +353,12 @@ def without_a_word(case: Case) -> bool:
 def done_by_raftlab(case: Case) -> bool:
     """Check that raftlab itself caused the fault, in a simulation or by a command in `raftlab etcd up`."""
     return case.history.simulated or case.first.position in case.history.commanded
+
+
+def note_the_directory(case: Case) -> bool:
+    """Record the node's earlier data directory if the error names another, and whether the path has a wrong file."""
+    known = (case.history.last(name, case.node, end_us=case.first.at_us) for name in ("flags", "place"))
+    old = next((it.values["directory"] for it in known if it), "")
+    case.values["old_directory"] = "" if case.values.get("directory", old) == old else old
+    case.values["wrong_type"] = bool(re.search("(is|not) a directory", case.values["text"]))  # not for people
+    return True

@@ -46,6 +46,7 @@ class Advice(Action, frozen=True):
 
     If this node works again later, the diagnosis leaves out such an action and all actions before it.
     If the files come from one of the system's `programs`, its entry in `commands` replaces `command`.
+    If raftlab can't tell the program, `hint` replaces `reason`.
     If an action has `forbids_restart`, no advice to restart a node comes before it.
     Here, `starts` has the names of the values with the nodes to start. `voters` stands for each node that is down.
     """
@@ -53,6 +54,7 @@ class Advice(Action, frozen=True):
     wipes: bool = False
     forbids_restart: bool = False
     commands: dict[str, str] = {}
+    hint: str = ""
 
 
 class Kind(Struct, frozen=True, forbid_unknown_fields=True):

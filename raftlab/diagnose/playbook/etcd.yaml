@@ -55,7 +55,7 @@ signs:
   no-memory: ['cannot allocate memory|out of memory']
   memory-fault: ['^fatal: fatal error: fault']
   aborted: ['^fatal: (?P<signal>SIG[A-Z]+): ']
-  no-access: ['^fatal: error listing data dir: {directory}', '^fatal: …(error listing data dir|failed to list data dir|cannot (access|write to) \w+ directory|/member…(permission denied|operation not permitted|(is|not) a directory))']
+  no-access: ['^fatal: error listing data dir: {directory…}', '^fatal: failed to list data directory \(dir: (?P<directory>.+?), error: ', '^fatal: …(error listing data dir|failed to list data dir|cannot (access|write to) \w+ directory|/member…(permission denied|operation not permitted|(is|not) a directory))']
   alarm-removed: ['alarm disarmed']
   no-space: ['exceeded backend quota(…quota-size: (?P<limit>[\d.]+ \w+))?', 'alarm…NOSPACE((, from:| raised by peer) (?P<owner>[^\s,)]+))?', 'database space exceeded|etcdserver: no space']
   corrupt-alarm:
@@ -393,7 +393,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       risk: "Risk: a node doesn't answer during its `defrag`."
     - {text: "{?not_back}Remove the alarm.", command: etcdctl alarm disarm}
     - text: Turn on `--auto-compaction-retention`, or raise `--quota-backend-bytes`.
-      reason: Give all nodes the same `--quota-backend-bytes`. If one node's database is full, the alarm affects the whole cluster.
+      reason: For example, `--auto-compaction-retention=1h` deletes history that is older than one hour. Give all nodes the same `--quota-backend-bytes`. If one node's database is full, the alarm affects the whole cluster.
   each-alone:
     - &keep-all
       text: "If these nodes should be one cluster, stop the clients and keep the data of all nodes."
@@ -646,7 +646,12 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       reason: If you change the port that other nodes connect to, the cluster must store the new URL. This needs a leader. Look up the node's ID with `etcdctl member list`, and run `etcdctl member update ID --peer-urls=NEW_URL`.
   version-skew: [{text: "Start {node} with the version that the cluster uses.", reason: "Upgrade only one minor version at a time. To return to an older minor version, it isn't enough to replace the program."}]
   no-access:
-    - text: Check that the directory and its files belong to the user who runs etcd.
+    - text: "Check {node}'s setting `--data-dir`. {node} used `{old_directory}` before, but the error names `{directory}`."
+      reason: If this change was a mistake, undo it and start the node. If a command line has a flag twice, etcd uses the last value.
+    - text: "{?wrong_type}Check each part of the path in the error. One part is a file instead of a directory, or a directory instead of a file."
+      command: "namei -l {directory}"
+      reason: Also check the mount. Don't delete any data.
+    - text: "{?!wrong_type}Check that the directory and its files belong to the user who runs etcd."
       command: "namei -l {directory}; ls -lR {directory}"
       reason: Also check the mount. Don't delete any data.
   no-memory: [{text: "Check {node}'s free memory and its memory limits.", command: free -m; cat /sys/fs/cgroup/memory.max, reason: Don't delete any data.}]
@@ -716,7 +721,8 @@ advice:  # A list inside a list is a group of actions that several kinds share.
     - {<<: *fsync, text: "Measure the speed of each node's disk."}
   defragmentation: [{text: "Let the defragmentation finish. Defragment only one node at a time. Defragment the leader last."}]
   returning-node:
-    - text: Turn on PreVote on all nodes.
+    - &pre-vote
+      text: Turn on PreVote on all nodes.
       command: --pre-vote=true
       reason: With PreVote, a slow or cut-off node can't disturb a working leader. The flag exists in etcd 3.4 and newer.
       risk: >-
@@ -724,6 +730,13 @@ advice:  # A list inside a list is a group of actions that several kinds share.
         Restart one node at a time, and wait until it is healthy. Restart the leader last: this causes one short election.
     - text: "{?cause_unknown}Find out why {node} started elections."
       reason: "Check the network from the leader to {node}. Also check whether {node}'s CPU or disk was too busy."
+  log-behind:
+    - text: "Check that {unreached} <unreached:is|are> running, and that {callers} can reach <unreached:it|them>. If a node is down, start it with its old data."
+      reason: &only-copy "Don't delete the data of {others}. Perhaps this data contains the only copy of some entries."
+    - {text: "{?all_reached}If there is no leader, check that all nodes are running. If a node is down, start it.", reason: *only-copy}
+    - {<<: *pre-vote, text: "{?moved}Turn on PreVote on all nodes."}
+    - text: "Find out why {node}'s log was behind."
+      reason: A node misses entries while it is down or cut off. So check the node's log file and its network.
   rolling-restart:
     - text: "If you want etcd {version}, install it on {unchanged}, too."
       reason: The cluster uses only the features of the oldest etcd version among its nodes.

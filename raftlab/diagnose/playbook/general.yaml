@@ -115,8 +115,9 @@ advice:
     - {<<: *hangs, text: "Check that {quiet}'s machine and its process are running."}
     - text: "{?none_is_new}If {also_down} <also_down:is|are> still down, start <also_down:it|them> with <also_down:its|their> old data."
       starts: [also_down]
-    - text: "{?none_is_new}Check that the other nodes are running. If a node has stopped, start it with its old data."
+    - text: "{?none_is_new}Check that {silent} <silent:is|are> running. If a node has stopped, start it with its old data."
       reason: &others-can-lead "{?others_can_lead}If the other nodes are a majority without {node}, they can still have a leader."
+    - {text: "{?none_is_new}{?!silent}Check that the other nodes are running. If a node has stopped, start it with its old data.", reason: *others-can-lead}
     - {text: "Check that {old} <old:is|are> running. If a node has stopped, start it with its old data.", reason: *others-can-lead, starts: [voters]}
     - text: "If {new} has never run, start it with `--initial-cluster-state=existing`."
       reason: "Somebody added node {new} at {added.time}. The files show no successful connection to this node."
@@ -142,7 +143,7 @@ advice:
     - text: "Check that {unreached} <unreached:is|are> running, and that {callers} can reach <unreached:it|them>. If a node is down, start it with its old data."
       reason: &keep-data "Don't delete the data of {others}. Perhaps this data contains the only copy of some entries."
     - {text: "{?all_reached}If there is no leader, check that all nodes are running. If a node is down, start it.", reason: *keep-data}
-    - {text: "{?moved}Turn on PreVote, if your system has it.", reason: "With PreVote, a node raises the term only if a majority would vote for it. In etcd 3.4 and newer, the flag is `--pre-vote=true`.", risk: *restarts}
+    - {text: "{?moved}Turn on PreVote, if your system has it.", reason: "With PreVote, a node raises the term only if a majority would vote for it.", risk: *restarts}
     - text: "Find out why {node}'s log was behind."
       reason: A node misses entries while it is down or cut off. So check the node's log file and its network.
   votes-refused: [{text: "Read the log files of {others} at {refusal.time}. These files can show why the candidate didn't get the votes.", reason: "A node refuses if the candidate's log is behind, if the candidate's term is too low, or if it has already voted."}]

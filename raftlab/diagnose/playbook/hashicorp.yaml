@@ -26,22 +26,47 @@ advice:
   leader-unknown:
     - text: Check whether the cluster has a leader now.
       commands: &lists {consul: consul operator raft list-peers -stale=true, nomad: nomad operator raft list-peers -stale=true, vault: vault operator raft list-peers}
-      reason: If your system is Consul, Nomad or Vault, its command `operator raft list-peers` lists the nodes. If the node that answers knows a leader, this leader's row has `leader` in the column `State`.
+      reason: If the node that answers knows a leader, this leader's row has `leader` in the column `State`.
+      hint: If your system is Consul, Nomad or Vault, its command `operator raft list-peers` lists the nodes. If the node that answers knows a leader, this leader's row has `leader` in the column `State`.
   one-way-network:
     - text: "Check that {node} belongs to the cluster. If it doesn't, stop its process."
       commands: *lists
-      reason: If your system is Consul, Nomad or Vault, its command `operator raft list-peers` lists the nodes of the cluster.
+      hint: If your system is Consul, Nomad or Vault, its command `operator raft list-peers` lists the nodes of the cluster.
     - text: "If {node} belongs to the cluster, test the connection from the leader to {node}. Also read {node}'s log file."
   no-majority:
-    - {text: "List the nodes, and check on each machine that the node is running. If a node has stopped, start it with its old data.", commands: *lists, reason: "If your system is Consul, Nomad or Vault, its command `operator raft list-peers` shows the ID and the address of each node. It doesn't show whether the node is running."}
+    - {text: "List the nodes, and check on each machine that the node is running. If a node has stopped, start it with its old data.", commands: *lists, reason: "This command shows the ID and the address of each node. It doesn't show whether the node is running.", hint: "If your system is Consul, Nomad or Vault, its command `operator raft list-peers` shows the ID and the address of each node. It doesn't show whether the node is running."}
     - text: "If all nodes are running, check {node}'s network, CPU and disk at {time} and shortly before."
     - text: Do this only if a majority is lost for ever. Stop all nodes. On each remaining node, write the same `raft/peers.json`, which lists only these nodes. For the file's format, search your system's manual for `peers.json`.
       risk: "Risk: you can lose committed entries. Copy the data directories first."
   never-joined:
     - text: "Let {node} join the cluster."
       commands: {consul: consul join ADDRESS, nomad: nomad server join ADDRESS, vault: vault operator raft join ADDRESS}
-      reason: "Use the command of your system. Consul has `join ADDRESS`, Nomad has `server join ADDRESS`, and Vault has `operator raft join ADDRESS`. ADDRESS is the address of a node in the cluster."
+      reason: ADDRESS is the address of a node in the cluster.
+      hint: "Use the command of your system. Consul has `join ADDRESS`, Nomad has `server join ADDRESS`, and Vault has `operator raft join ADDRESS`. ADDRESS is the address of a node in the cluster."
       risk: "Risk: if the new node has `bootstrap_expect`, it can start a second cluster instead."
   snapshot-fails:
-    - text: Read the log file of the node that should get the snapshot.
-      reason: If the leader's log file has the error text `no such file`, the leader's snapshot is missing. In that case, make another node the leader.
+    - text: "Read the log file of {node}. Look for an error about the snapshot, the disk or the network."
+    - text: "{?!node}Read the log file of the node that should get the snapshot."
+    - text: If the leader's log file has the error text `no such file`, the leader's snapshot is missing. In that case, make another node the leader.
+      reason: "Search your system's manual for a leadership transfer. Consul has `operator raft transfer-leader`, Nomad has `operator raft transfer-leadership`, and Vault has `operator step-down`. Old versions can lack the command."
+  returning-node:
+    - text: "{?failed}Test the connection from {first} to {node}."
+      command: nc -vz {raft_host} {raft_port}
+      reason: "Run this command on {first}. Also check the routes and the firewall."
+    - text: "Read {node}'s log file, and find out why {node} raised its term."
+    - &pre-vote
+      text: Use a version of your system that has PreVote.
+      reason: With PreVote, a node raises its term only if a majority would vote for it. The library hashicorp/raft 1.7 (June 2024) and newer uses PreVote by default. Search your system's release notes for `prevote` and `pre-vote`.
+      risk: "Risk: a restart can stop the cluster if another node is down. So begin only when all nodes are running. Restart one node at a time, and wait until it is healthy. Restart the leader last: this causes one short election."
+  log-behind:
+    - text: "Check that {unreached} <unreached:is|are> running, and that {callers} can reach <unreached:it|them>. If a node is down, start it with its old data."
+      reason: &keep-data "Don't delete the data of {others}. Perhaps this data contains the only copy of some entries."
+    - {text: "{?all_reached}If there is no leader, check that all nodes are running. If a node is down, start it.", reason: *keep-data}
+    - {<<: *pre-vote, text: "{?moved}Use a version of your system that has PreVote."}
+    - text: "Find out why {node}'s log was behind."
+      reason: A node misses entries while it is down or cut off. So check the node's log file and its network.
+  many-elections: &timeouts
+    - text: Check that the election timeout is much longer than a round trip between the nodes.
+      command: ping ADDRESS
+      reason: ADDRESS is the address of another node. To make the timeout longer, raise `raft_multiplier` in Consul and Nomad, or `performance_multiplier` in Vault.
+  late-answers: *timeouts

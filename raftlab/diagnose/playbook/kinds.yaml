@@ -576,6 +576,7 @@ memory-fault:
   effect: *start-fails
   steps: *fatal-steps
 no-access:
+  when: [note_the_directory]
   until: works-again
   headline: "{node} could not use its data directory."
   together: "{nodes} could not use their data directories."

@@ -125,6 +125,7 @@ class Builder:
         self.last_us: dict[str, int] = {}
         self.places: dict[str, str] = {}  # Each node's data directory and URL, for a note before a repair.
         self.first_leaders: dict[Fact, int] = {}
+        self.failed_starts: set[Fact] = set()
         self.knows_commits = False
         self.observer: Observer | None = None
 

@@ -11,7 +11,7 @@ from itertools import islice
 from typing import TYPE_CHECKING, Any, Final
 
 from raftlab.core import events as e
-from raftlab.core.etcd_flags import DEFAULT_PEER_URL
+from raftlab.core.etcd_flags import DEFAULT_PEER_URL, ON_COMMAND_LINE
 from raftlab.core.model import CANDIDATE, FOLLOWER, PRE_CANDIDATE, UNKNOWN, UP
 from raftlab.importers.etcd.messages import FROM_LEADER
 from raftlab.language import stored
@@ -25,11 +25,15 @@ if TYPE_CHECKING:
 REPEATS: Final = stored("a Raft line that repeats earlier lines")
 NO_STATE: Final = stored("a Raft line that says nothing about the state")
 _CHANGES: Final = ("became_", "leader_", "new_raft", "process_")
-_EARLY_ERRORS: Final = (
-    "error verifying flags", "error listing data dir", "flag provided",  # not for people
-    "listen tcp", "discovery failed",  # not for people
+_FIRST_ERRORS: Final = (
+    "error verifying flags", "failed to verify flags", "flag provided",  # not for people
+    "error listing data dir", "failed to list data dir",  # not for people
 )  # fmt: skip
-"""etcd can stop with these errors before it logs its start."""
+"""Only a process that has not yet logged its start can stop with these errors."""
+_EARLY_ERRORS: Final = ("listen tcp", "discovery failed")  # not for people
+"""etcd can stop with these errors before or after it logs its start."""
+_FIRST_SETTINGS: Final = ("--etcd-version=", f"--{ON_COMMAND_LINE[0]}=")
+"""A new process first logs its version or its command line. The facts of these lines begin like this."""
 _NO_FLAG: Final = re.compile("^--(?=etcd-version=|listen-peer-urls=[^/]+$)")
 """These settings must not look like flags. etcd has no flag for its version, and refuses a URL without `http://`."""
 
@@ -45,6 +49,7 @@ def process_started(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> str | None:
     """Emit a note for each risky setting, and for each setting that has several values in the files."""
+    _end_old_process(builder, member, fact)
     for text in fact.args[first:]:
         values = (builder.names.settings.get((text[2:].partition("=")[0], it), ()) for it in ("", member.id))
         if not text.startswith("--") or max(map(len, values)) > 1:
@@ -56,6 +61,32 @@ def settings(builder: Builder, member: Member, fact: Fact, first: int = 0) -> st
             elif fact.form == "settings" or f"--initial-advertise-peer-urls={DEFAULT_PEER_URL}" in fact.args:
                 builder.trace.emit(e.SourceNoted, member.name, text=place)
     return stored("about the start or the settings of a process")
+
+
+def failed_starts(streams: Sequence[Sequence[Fact]]) -> set[Fact]:
+    """Return the first fact of each process that ends before it logs its start."""
+    found = set()
+    for facts in streams:
+        first = None
+        for fact in facts:
+            if fact.form == "settings" and fact.args and fact.args[0].startswith(_FIRST_SETTINGS):
+                first = first or fact
+            elif fact.form not in ("settings", "note"):
+                if first and fact.form in ("fatal", "process_ended"):
+                    found.add(first)
+                elif fact.form == "fatal" and fact.args[0].startswith(_FIRST_ERRORS):
+                    found.add(fact)
+                first = None
+    return found
+
+
+def _end_old_process(builder: Builder, member: Member, fact: Fact) -> None:
+    """If a failed start begins with this line, and the node still counts as running, emit the old process's end."""
+    if member.up and fact in builder.failed_starts:
+        is_sudden = member.signal is None
+        builder.crash(member, earlier=True)
+        if is_sudden:
+            member.emit(e.SourceNoted, text=stored("a new process starts"))
 
 
 def _place_note(directory: str, url: str) -> str:
@@ -240,6 +271,7 @@ def removed(builder: Builder, member: Member, fact: Fact) -> str | None:
 
 def note(builder: Builder, member: Member, fact: Fact) -> None:
     """Emit a line as a note. After a fatal error, also emit the end of the process."""
+    _end_old_process(builder, member, fact)
     can_need_repair = fact.form == "fatal" or fact.args[0].startswith("updated member")  # not for people
     if can_need_repair and (place := builder.places.pop(member.id, None)):
         builder.trace.emit(e.SourceNoted, member.name, text=place)

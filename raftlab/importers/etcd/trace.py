@@ -89,6 +89,7 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
     joining.join(ordered)
     builder = Builder(names, leaders, reports)
     builder.first_leaders = roles.first_leaders(ordered)
+    builder.failed_starts = roles.failed_starts(ordered)
     add_observer(builder, ordered)
     has_clock = any(stream.clock is not None and stream.facts for stream in streams)
     for wal in wals:
@@ -111,6 +112,8 @@ def build_trace(streams: Sequence[Stream], names: Names, reports: list[FileRepor
     imported.clock_jumps = {names.key(clock): jump_us for clock, jump_us in corrections.jumps.items()}
     imported.unclear_gaps = {names.key(clock): gap_us for clock, gap_us in corrections.unclear_gaps.items()}
     imported.peer_urls = {names.key(it): urls for it in names.identifiers() if (urls := names.urls(it))}
+    clients = [it for (flag, _), values in names.settings.items() if flag.endswith("-client-urls") for it in values]
+    imported.plain_clients = any("http://" in it for it in clients) and not any("s://" in it for it in clients)
     imported.times_contradict = corrections.times_contradict
     return imported
 

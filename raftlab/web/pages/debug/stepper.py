@@ -566,8 +566,12 @@ class Stepper:
 
         def cell(name: str, field: str) -> Child:
             value, was = facts[name].get(field, ""), old.get(name, {}).get(field, "")
-            words = tag("span.muted", tr("unknown")) if field in unknown_fields(nodes[name]) else _narrow(value)
-            return words if value == was else (tag("del", _narrow(was)), " ", tag("ins", words))
+            is_unknown = field in unknown_fields(nodes[name])
+            words = tag("span.muted", tr("unknown")) if is_unknown else _narrow(value)
+            # If nothing replaces an old value, such as the role of a node that is down, it would look current.
+            if value == was or not (value or is_unknown):
+                return words
+            return (tag("del", _narrow(was)), " ", tag("ins", words))
 
         fullest_first = sorted(facts.values(), key=len, reverse=True)
         fields = sorted(dict.fromkeys(field for it in fullest_first for field in it), key=lambda it: it == "id")

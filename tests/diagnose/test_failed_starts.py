@@ -1,0 +1,59 @@
+"""A start can fail before etcd logs that it starts. The error then doesn't come from the old process."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+
+from raftlab.diagnose import as_text
+from raftlab.diagnose.answer import history_of
+from raftlab.session import open_traces
+from tests.diagnose.test_outages import diagnosed
+
+
+def zap(second: int, level: str, msg: str, **fields: object) -> str:
+    line = {"level": level, "ts": f"2026-03-09T02:00:{second:02}.000Z", "caller": "a/a.go:1", "msg": msg, **fields}
+    return json.dumps(line, separators=(",", ":"))
+
+
+def leader_log(folder: Path, *later: str) -> Path:
+    lines = [
+        zap(0, "info", "starting an etcd server", name="n1", **{"data-dir": "/old"}),
+        zap(0, "info", "newRaft f1 [peers: [], term: 0, commit: 0, applied: 0, lastindex: 0, lastterm: 0]"),
+        zap(1, "info", "f1 became leader at term 2"),
+    ]
+    (folder / "n1.log").write_text("\n".join([*lines, *later, ""]), "utf-8")
+    return folder / "n1.log"
+
+
+RUNNING = zap(30, "info", "Running: ", args=["etcd", "--data-dir", "/old", "--data-dir=/dev/null/etcd"])
+NO_DIRECTORY = zap(
+    30, "fatal", "failed to list data directory", dir="/dev/null/etcd", error="open /dev/null/etcd: not a directory"
+)
+
+
+@pytest.mark.parametrize(
+    ("later", "is_new"),
+    [
+        ([RUNNING, NO_DIRECTORY], True),
+        ([RUNNING, zap(30, "info", "closed etcd server"), zap(30, "fatal", "discovery failed", error="x")], True),
+        ([zap(30, "warn", "failed to verify flags", error="x")], True),
+        ([zap(30, "fatal", "failed to save Raft hard state and entries", error="x")], False),
+    ],
+)
+def test_the_error_of_a_new_process_does_not_stop_the_leader(later: list[str], is_new: bool, tmp_path: Path) -> None:
+
+    down = history_of(open_traces([str(leader_log(tmp_path, *later))]).timeline).first("down")
+
+    assert down
+    assert ("unseen" in down.values) == is_new
+
+
+def test_the_advice_is_about_the_directory_in_the_error(tmp_path: Path) -> None:
+    text = as_text(diagnosed(leader_log(tmp_path, RUNNING, NO_DIRECTORY)), 500)
+
+    assert "namei -l /dev/null/etcd" in text
+    assert "n1 used `/old` before" in text
+    assert "belong to the user" not in text
