@@ -9,7 +9,7 @@ words:
   - A leader **commits** a new entry when a majority has it. Now it must never be lost. Each node can **apply** it (run its command).
   - Nodes identify an entry only by its index and term. A log is **behind** if its last entry has a lower term. In a tie, the shorter log is behind.
   - A **run** is one order of events. A **guarantee** must hold in every run.
-  - A leader's crown is yellow, and an old leader's crown has no colour. A ring alone marks a candidate. The number beside a name is the term.
+  - A leader's crown is yellow. An old leader's has no colour. A ring alone marks a candidate. A node's colour and small number show its term.
   - An entry shows its term. Its index is above the column. When a leader commits it, all copies change from dashed to filled at the same time.
 
 symptoms:
@@ -23,7 +23,7 @@ symptoms:
 # Each harm must be possible in every run that breaks the guarantee. The symptom of Liveness is already its harm.
 harms:
   Election Safety: Two leaders of a term can give the nodes different data.
-  Leader Completeness: The leader can overwrite this entry, even if a client has heard "done".
+  Leader Completeness: The leader can overwrite this entry, although it must never get lost.
   Log Matching: The nodes don't notice the difference, so they can get different data.
   State Machine Safety: The nodes can then have different data, and give different answers.
   Linearizable Read: The client can't tell that the value is old.
@@ -241,16 +241,17 @@ experiments:
     moves: [elect n1, cut n3, write n1, cut n1, elect n3]
     purposes:
       elect n1: Only a **leader** takes commands. So the nodes first elect one.
-      cut n3: The next step cuts off n3, so that n3 misses the command.
+      cut n3: A crown marks a leader. The next step cuts off n3, so that n3 misses the command.
       write n1: A **client** (another program) will send the command `x=1`. It means “set `x` to 1”.
-      cut n1: A majority has `x=1`, so n1 **commits** it. Now it must never get lost. The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
+      cut n1: A majority has `x=1`, so n1 **commits** it. Now it must never get lost. A dashed entry isn't committed. The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
       elect n3: With all rules on, n2 refuses to vote, because n3 lacks `x=1`. We say that n3's log is **behind**.
     asides:
-      1: "n1 is now a **candidate**: it adds 1 to its term, and votes for itself. To win, it needs the votes of a **majority**, 2 of 3 nodes."
+      1: "n1 is now a **candidate**: it adds 1 to its term, and votes for itself. To win, it needs the votes of a **majority**, 2 of 3 nodes. The bar counts the votes. A node that sees a higher term takes this term and its colour."
       4: n1 stores the command as an **entry** in its **log**, a numbered list. It sends copies to the other nodes, its **followers**.
       5: When a majority (2 of 3 nodes) has an entry, the leader **commits** it. From then on, it must never get lost.
+      8: n1 leads an older term, so its crown has no colour.
     predict: n3 will now start an election. With all rules on, does n2 vote for n3?
-    answer: n3's log is behind, because it lacks `x=1`. So n2 refuses to vote for n3. If n3 became the leader, the committed `x=1` could get lost.
+    answer: n3's log is behind, because it lacks `x=1`. So n2 refuses to vote for n3, and only takes n3's higher term. If n3 became the leader, the committed `x=1` could get lost.
     finds: vote-without-comparing
     symptom: A node misses a command, but still becomes the leader.
     damage: [write n3]
@@ -258,7 +259,7 @@ experiments:
       - n3's log was empty, so `x=2` becomes its entry 1. But n1 has already committed `x=1` as entry 1.
       - If a follower's entry differs from the leader's entry, the follower replaces it. That is safe only if the leader has all committed entries.
       - A majority has `x=2`, so n3 commits it. Only n1 still has `x=1`.
-      - n1 committed `x=1` when n2 still had the second copy. To **apply** a committed entry means to run its command. So `x` is now 1 on n1, but 2 on n3.
+      - n1 committed `x=1` earlier, and applied it. To **apply** a committed entry means to run its command. So `x` is now 1 on n1, but 2 on n3.
     hint: Look at the logs of n2 and n3. Should n2 vote for n3?
   - title: Two candidates
     question: n2 votes for n1. Can n2 then vote for n3, too?
@@ -266,10 +267,10 @@ experiments:
     purposes:
       cut n3: The next step cuts off n3, so that n3 misses n1's election.
       elect n1: n1 wants to become the leader, so it will ask the other nodes for their votes.
-      cut n1: The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
+      cut n1: A crown marks a leader. The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
       elect n3: With all rules on, n2 refuses, because it has already voted in term 1.
     asides:
-      2: "n1 is now a **candidate**: it adds 1 to its term, and votes for itself. To win, it needs the votes of a **majority**, 2 of 3 nodes."
+      2: "n1 is now a **candidate**: it adds 1 to its term, and votes for itself. To win, it needs the votes of a **majority**, 2 of 3 nodes. The bar counts the votes. A node that sees a higher term takes this term and its colour."
     predict: n3 is still in term 0, so its election will be in term 1, too. With all rules on, does n2 vote for n3?
     answer: n2 has already voted in term 1, so only n1 wins. With a second vote from n2, term 1 would have two leaders.
     finds: vote-twice
@@ -277,7 +278,7 @@ experiments:
     damage: [write n3, cut n3, write n1]
     damage_notes: &two-leaders
       - A **client** (another program) sends the command `x=1`. n3 stores it as an **entry** in its **log**, a numbered list, and sends out copies.
-      - A majority (2 of 3 nodes) has the entry, so n3 **commits** it. Now it must never get lost.
+      - A majority (2 of 3 nodes) has the entry, so n3 **commits** it. Now it must never get lost. A dashed entry isn't committed.
       - Now n1 can reach n2 again. n1 is a leader, too, and knows nothing about `x=1`.
       - n1's log was empty, so `x=2` becomes its entry 1. An entry's place in the log is its **index**.
       - "With only one leader in a term, an entry's index and term would identify it. But now n2 wrongly tells n1: “I have your entry 1”."
@@ -285,19 +286,21 @@ experiments:
       - n1 committed its single copy of `x=2`, because n2 wrongly said “I have it”. To **apply** a committed entry means to run its command. So `x` is now 2 on n1, but 1 on n3.
     hint: No node has restarted. Which candidates get a vote from n2?
   - title: A voter that restarts
-    question: n2 votes for n1, and restarts. Can n2 then vote for n3, too?
+    question: n2 votes for n1, and restarts. Does n2 then refuse to vote for n3?
     preparation:
       - moves: [cut n3, elect n1]
         sentence: n1 has already won the election of term 1, with n2's vote.
         why: n3 is cut off, so it has missed this election.
     moves: [crash n2, restart n2, cut n1, elect n3]
     purposes:
-      crash n2: A **term** is the number of an election. The next step crashes n2, so that n2 keeps only what is on its disk.
+      crash n2: A **term** is the number of an election. Each node shows its term, and each term has its own colour. A crown marks a leader. The next step crashes n2, so that n2 keeps only what is on its disk.
       cut n1: The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
-      elect n3: With all rules on, n2 still knows its vote, because the vote is on its disk.
-    predict: n3 is still in term 0, so its election will be in term 1, too. With all rules on, does n2 still know its vote for n1?
+      elect n3: With all rules on, n2 refuses, because its vote for n1 is on its disk.
+    asides:
+      4: "n3 is now a **candidate**: it adds 1 to its term, and votes for itself. To win, it needs the votes of a **majority**, 2 of 3 nodes. The bar counts the votes."
+    predict: n3 is still in term 0, so its election will be in term 1, too. With all rules on, does n2 refuse to vote for n3?
     is_yes: true
-    answer: n2 still knows its vote for n1, so n3 loses. If n2 forgot this vote, term 1 would have two leaders.
+    answer: n2 still knows its vote for n1, so it refuses to vote for n3. If n2 forgot this vote, term 1 would have two leaders.
     finds: forget-vote-at-restart
     symptom: One term gets two leaders. A term is the number of an election.
     compare_with: 2
@@ -312,13 +315,14 @@ experiments:
         why: A client (another program) has sent `x=1`, and all nodes have stored it.
     moves: [cut n1, elect n2, write n2, read n1]
     purposes:
-      cut n1: A **term** is the number of an election. The next step cuts off n1, so that n1 misses the election of term 2.
+      cut n1: A **term** is the number of an election. Each node shows its term, and each term has its own colour. A crown marks a leader. The next step cuts off n1, so that n1 misses the election of term 2.
       elect n2: n2 and n3 are a **majority**, 2 of 3 nodes. So they can elect a new leader without n1.
-      write n2: The next step changes `x`. n1 won't notice this, and still believes that it leads.
+      write n2: n1 leads an older term, so its crown has no colour. The next step changes `x`. n1 won't notice this, and still believes that it leads.
       read n1: "With all rules on, n1 doesn't answer, because no node replies to its **heartbeats**. These messages ask: “Do you still follow me?”"
     asides:
-      4: "n2 stores the command as an **entry** in its **log**, a numbered list. When a majority has the entry, n2 **commits** it. From then on, it must never get lost."
-    predict: A client will now ask n1 for `x`. With all rules on, does n1 answer? If reads are new to you, just guess.
+      2: "n2 is now a **candidate**: it adds 1 to its term, and votes for itself. The bar counts the votes. A node that sees a higher term takes this term and its colour."
+      4: "n2 stores the command as an **entry** in its **log**, a numbered list. When a majority has the entry, n2 **commits** it. From then on, it must never get lost. A dashed entry isn't committed."
+    predict: n2 has told its client that `x=2` is done. A client will now ask n1 for `x`. With all rules on, does n1 answer? If reads are new to you, just guess.
     answer: n1 sends heartbeats to check that it still leads. No node replies, so the client gets no answer. That is better than the old value of `x`.
     finds: read-at-once
     hint: n1 reaches no other node. Should n1 answer the client?
@@ -329,21 +333,22 @@ experiments:
         sentence: n1 is already the leader of term 1.
     moves: [cut n1, elect n2, heal all, write n2]
     purposes:
-      cut n1: A **term** is the number of an election. The next step cuts off n1, so that n1 misses the election of term 2.
+      cut n1: A **term** is the number of an election. Each node shows its term, and each term has its own colour. A crown marks a leader. The next step cuts off n1, so that n1 misses the election of term 2.
       elect n2: n2 and n3 are a **majority**, 2 of 3 nodes. So they can elect a new leader without n1.
-      heal all: n1 still leads the old term 1. Raft allows two leaders if their terms differ. The next step lets n2 reach n1.
+      heal all: n1 leads an older term, so its crown has no colour. Raft allows two leaders if their terms differ. The next step lets n2 reach n1.
       write n2: With all rules on, n1 becomes a follower, because n2's term is higher.
     asides:
-      5: "n2 stores the command as an **entry** in its **log**, a numbered list. When a majority has the entry, n2 **commits** it. From then on, it must never get lost."
+      2: "n2 is now a **candidate**: it adds 1 to its term, and votes for itself. The bar counts the votes. A node that sees a higher term takes this term and its colour."
+      5: "n2 stores the command as an **entry** in its **log**, a numbered list. When a majority has the entry, n2 **commits** it. From then on, it must never get lost. A dashed entry isn't committed."
     predict: A client (another program) will send the command `x=1` to n2, and n2 will send n1 a copy. With all rules on, does n1 **step down** (stop leading, and become a **follower**)?
     is_yes: true
-    answer: n1 sees the higher term 2, and becomes a follower. So n2 is the only leader.
+    answer: n1 sees the higher term 2, and becomes a follower. If n1 kept leading, term 2 would have two leaders.
     finds: lead-on-in-higher-term
     symptom: A term has only one candidate, but it gets two leaders. A term is the number of an election.
     damage: [cut n2, write n1]
     damage_notes:
       - n1 has ignored `x=1`. But n3 follows n2, so it stores the entry.
-      - A majority (2 of 3 nodes) has the entry, so n2 **commits** it. Now it must never get lost.
+      - A majority (2 of 3 nodes) has the entry, so n2 **commits** it. Now it must never get lost. A dashed entry isn't committed.
       - Now n1 can reach n3 again. n1 is a leader, too, and knows nothing about `x=1`.
       - n1's log was empty, so `x=2` becomes its entry 1. An entry's place in the log is its **index**.
       - "With only one leader in a term, an entry's index and term would identify it. But now n3 wrongly tells n1: “I have your entry 1”."
@@ -366,18 +371,19 @@ experiments:
         why: Only n3 has `x=1`. n1's log is empty, so n1 can vote for n2.
     moves: [cut n3, write n2 y=2, heal all, write n2 z=3]
     purposes:
-      cut n3: Each entry keeps the term in which a leader created it. The next step cuts off n3, so that n3 misses the next command.
+      cut n3: n3's disk has kept `x=1`. n3 deletes it only if a leader sends a different entry 1. A crown marks a leader. The next step cuts off n3, so that n3 misses the next command.
       write n2 y=2: A **client** (another program) will send `y=2`. n2's log is empty, so `y=2` will be its entry 1.
-      heal all: A majority (2 of 3 nodes) has `y=2`, so n2 **commits** it. Now it must never get lost. The next step lets n2 reach n3.
+      heal all: A majority (2 of 3 nodes) has `y=2`, so n2 **commits** it. Now it must never get lost. A dashed entry isn't committed. The next step lets n2 reach n3.
       write n2 z=3: With all rules on, n3 refuses, because its entry 1 is from term 1.
     asides:
-      0: A **term** is the number of an election. A leader stores each command as an **entry** in its **log**, a numbered list.
-      3: n2 sends the entry to the other nodes, its **followers**. n2 can send its next entry without waiting for n3 to confirm `y=2`.
+      0: A **term** is the number of an election. Each node shows its term, and each term has its own colour. A leader stores each command as an **entry** in its **log**, a numbered list.
+      3: n2 sends the entry to the other nodes, its **followers**. Each entry keeps the term in which a leader created it.
       4: When a majority (2 of 3 nodes) has an entry, the leader **commits** it. From then on, it must never get lost.
-    predict: "A client will send `z=3` to n2. Then n2 tells n3: “Store `z=3` as entry 2, after entry 1 from term 2.” With all rules on, does n3 accept this message?"
+      6: n3 never got `y=2`, so it still has `x=1` as entry 1.
+    predict: "A client will send `z=3`. n2 doesn't know that n3 missed `y=2`. So n2 sends n3 only this message: “Store `z=3` as entry 2, after entry 1 from term 2.” With all rules on, does n3 accept this message?"
     answer: n2's message says that entry 1 is from term 2. n3's entry 1 is from term 1, so n3 refuses entry 2. Then n2 sends both entries. n3 can delete `x=1`, because it was never committed.
     finds: append-without-comparing
     symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. An entry is a stored command.
     own_hint: In your own experiment, give two nodes different first entries. Then elect one of them.
-    harm: "These logs give different data: only n3 sets `x`, and n3 misses the committed `y=2`."
+    harm: "If n3 ever runs these commands, it gets wrong data: `x=1` instead of `y=2`."
     hint: Compare entry 1 on n3 and on n2. Should n3 accept entry 2?

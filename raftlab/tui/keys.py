@@ -9,6 +9,7 @@ from rich.cells import cell_len
 from textual.actions import parse
 from textual.binding import Binding
 
+from raftlab.language import tr_as
 from raftlab.scene.cells import BOLD
 from raftlab.tui.cells import Cells
 from raftlab.tui.fitting import fit
@@ -113,8 +114,9 @@ class KeyLine(Cells):
         gap, margin = (2, 0) if self.is_tight else (3, 1)
         self._left = []
         says = getattr(self.screen, "key_words", lambda action: "")  # The label of a key can change.
+        labels = {tr_as("key", "quit"): tr_as("key", "back")} if len(self.app.screen_stack) > 2 else {}
         hints = [
-            (key_words(binding), words or binding.description, binding.action)
+            (key_words(binding), words or labels.get(binding.description, binding.description), binding.action)
             for binding in self.hints()
             if (words := says(binding.action)) is not None
         ]

@@ -463,7 +463,8 @@ async def test_experiment_6_explains_its_moves_and_its_end_in_a_small_terminal()
             go_on(room)
         app.screen.update_views()
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("after entry 1 from term 2", "2 No", "esc Experiments"))
+        seen = " ".join(words_on(app).split())
+        assert all(it in seen for it in ("after entry 1 from term 2", "2 No", "esc Experiments"))
         while not room.panel().news:
             go_on(room)
         app.screen.update_views()
@@ -774,7 +775,7 @@ def test_experiment_6_names_the_different_entry_and_commits_only_the_new_entry()
 
     assert len(beats) == 10
     assert beats[7].sentence == "n3 refuses n2's message: their logs differ at entry 1."
-    assert beats[7].reason == "n2's entry 1 is from term 2, but n3's is from term 1."
+    assert beats[7].reason == "Entry 1 has term 2 on n2, but term 1 on n3."
     assert beats[8].sentence == "n2 commits `z=3`."
 
 
@@ -1050,8 +1051,7 @@ def test_the_game_says_that_a_node_accepts_a_heartbeat_that_does_not_match_its_l
     moves = "elect n3, cut n3, write n3, elect n2, write n2, elect n1, heal all, elect n2"
 
     assert captions_after("append-without-comparing", moves)[-2] == (
-        "n3 accepts n2's heartbeat, although their logs differ at entry 1. "
-        "n2's entry 1 is from term 2, but n3's is from term 1."
+        "n3 accepts n2's heartbeat, although their logs differ at entry 1. Entry 1 has term 2 on n2, but term 1 on n3."
     )
 
 
@@ -1648,7 +1648,7 @@ def test_a_second_leader_that_ignores_an_entry_does_not_confuse_it_with_its_own(
 def test_the_picture_of_a_read_has_a_client_and_names_the_lost_heartbeats() -> None:
     show = after_experiment("vote-twice", "4").game.run.player.show
 
-    assert show.beats[-2].reason.endswith("n1 first sends heartbeats, but they are lost.")
+    assert show.beats[-2].reason.endswith("n1 first sends heartbeats. They are lost.")
     assert show.act(len(show.beats) - 2).end.client
 
 
@@ -1796,6 +1796,7 @@ def test_each_experiment_explains_a_word_on_the_first_screen_that_has_it(key: st
     screens = screens_of_a_newcomer(secret if is_off else "read-at-once" if key != "4" else "vote-twice", key)
     meanings = {
         r"\bterm\b": "number of an election",
+        r"\bterms?\b": "term has its own colour",
         r"\bentr(y|ies)\b|\blog\b": "a numbered list",
         "majority": "2 of 3 nodes",
         "commit": "never get lost",

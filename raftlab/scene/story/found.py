@@ -357,7 +357,7 @@ def _conflict(step: NodeStep, event: e.MessageReceived) -> tuple[str, str] | Non
     else:
         return None
     facts = {"name": step.name, "leader": event.sender, "index": own.index}
-    why = tr("{leader}'s entry {index} is from term {term}, but {name}'s is from term {own_term}.")
+    why = tr("Entry {index} has term {term} on {leader}, but term {own_term} on {name}.")
     return sentence.format(**facts), why.format(term=message.prev_log_term, own_term=own.term, **facts)
 
 
@@ -529,7 +529,7 @@ def _missing(step: NodeStep) -> Iterator[str]:
     sent = [] if step.all(e.BecameLeader) else step.all(e.MessageSent)
     lost = step.loses_messages_to()
     if step.all(e.ReadStarted) and len(lost) == len(sent) > 1 and all(is_heartbeat(it.message) for it in sent):
-        yield tr("{name} first sends heartbeats, but they are lost.", name=step.name)
+        yield tr("{name} first sends heartbeats. They are lost.", name=step.name)
     elif lost:
         yield (
             tr("{sender}'s message to {name} is lost.", sender=sent[0].node, name=lost[0])

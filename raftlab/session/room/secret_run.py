@@ -48,8 +48,8 @@ _PIPELINING: Final = replace(_TIMERS, max_inflight=MOST_COMMANDS)
 _CLUSTER: Final = Scenario("game", nodes=NODES, link=LinkModel(10_000, 0))
 _LOGS_MUST_MATCH: Final = tr("If two logs share an entry, they must also have the same entries before it.")
 _NO_PREPARATION: Final = Stage(
-    tr("No node is the leader yet."),
-    tr("A term is the number of an election. All nodes start in term 0."),
+    tr("No node is the leader yet. Each node shows its term, which starts at 0."),
+    tr("A term is the number of an election. Each term has its own colour."),
 )
 
 

@@ -17,7 +17,7 @@ from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.diagnose import Diagnosis, diagnose
 from raftlab.diagnose.answer import history_of
 from raftlab.diagnose.periods import down_ranges, hidden_losses, periods
-from raftlab.language import tr, tr_as, tr_count
+from raftlab.language import tr, tr_count
 from raftlab.scene.moment import Moments
 from raftlab.session.clock import short_time
 from raftlab.session.criteria import parse_criteria
@@ -164,7 +164,7 @@ class DebugScreen(Screen[None]):
             marks = self.scan.overview.marks
             is_broken = bool(self._opened and self._opened.broken) or any(it.kind == "broken" for it in marks)
             return "" if is_broken == ("broken" in action) else None
-        return tr_as("key", "back") if action == "app.go_back" and len(self.app.screen_stack) > 2 else ""
+        return ""
 
     def _load(self) -> None:
         """Start loading the rest of a large trace. If the file with the notes has a problem, show that problem."""
