@@ -70,19 +70,20 @@ def with_commit_indices(act: Act, beat: Beat, timeline: Timeline) -> Act:
 def with_broken_links(act: Act, beat: Beat, timeline: Timeline) -> Act:
     """Return the animation with the broken links inside each part of the network.
 
-    A single leader or candidate already shows its own broken links. If it is in a middle row, other curves would
-    cross these links and look like more of them. In an election, the messages need the room.
+    A single leader or candidate already shows its own broken links. If it has some and is in a middle row, other curves
+    would cross them and look like more of them. In an election, the messages need the room.
     """
 
     def marked(picture: Picture) -> Picture:
         forward = [it for it in picture.rows if it.role != "follower"]
         single = forward[0] if len(forward) == 1 else None
-        if picture.arrows() or single in picture.rows[1:-1]:
-            return picture
-        names = [it.name for it in picture.rows if it is not single]
         is_cut, side = timeline.state(picture.position).is_cut, picture.sides()
-        links = ((one, other) for one, other in combinations(names, 2) if side[one] == side[other])
-        return replace(picture, broken=tuple(it for it in links if is_cut(*it) or is_cut(*reversed(it))))
+        links = (it for it in combinations([row.name for row in picture.rows], 2) if side[it[0]] == side[it[1]])
+        broken = [it for it in links if is_cut(*it) or is_cut(*reversed(it))]
+        others = tuple(it for it in broken if single is None or single.name not in it)
+        if picture.arrows() or (single in picture.rows[1:-1] and len(others) < len(broken)):
+            return picture
+        return replace(picture, broken=others)
 
     return replace(act, start=marked(act.start), end=marked(act.end))
 

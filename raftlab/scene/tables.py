@@ -159,13 +159,15 @@ def _disks(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Bo
 
 def _round_trips(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:
     def trip_us(node: Node) -> int | None:
-        leader = cluster.leader()
         if leader is None or leader is node:
             return None
         return sum(cluster.link(*way).model.latency_us for way in permutations((leader.name, node.name)))
 
     cluster = timeline.state(position)
-    return _times(table, cluster, trip_us)
+    leader = cluster.leader()
+    for name, row in zip(table.names, _times(table, cluster, trip_us), strict=True):
+        leads = leader is not None and leader.name == name.partition(" ")[0]
+        yield (Box(tr("leader"), "strong"),) if leads else row
 
 
 def _keys(table: Table, timeline: Timeline, position: int) -> Iterator[tuple[Box, ...]]:

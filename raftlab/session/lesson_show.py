@@ -210,6 +210,9 @@ class LessonShow:
         at_us = timeline.time_of(max(0, lane.position)) - timeline.time_of(0)
         two = "" if self.play.lesson.hides_terms else _two_leaders(lane.state())
         line = StoryLine(at_us=at_us, say=two or status(lane.state()), why=reason)
+        if self.play.step.goal is None and self.play.step.beats:  # Nothing moves, so the first beat is the caption.
+            first = self.play.step.beats[0]
+            line = replace(line, say=first.say or line.say, why=reason or first.why)
         show = Show(timeline, lines=(line,), only_lines=True)
         if self.play.allowed and lane.state().leader() is not None and show.act(0).end.bars:
             # With the kind `stays`, the majority bar counts the nodes that the leader reaches, and not votes.

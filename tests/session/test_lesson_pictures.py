@@ -1038,3 +1038,15 @@ def test_a_conflict_is_marked_and_the_deleted_entries_keep_their_term() -> None:
     scene = show.players[0].scene()
     keys = {it.key for it in Drawing(DARK).nodes(scene).still}
     assert {"n3 conflict", "n3 deleted 3 term", "n3 deleted 4 term"} <= keys
+
+
+def test_a_leader_in_the_middle_does_not_hide_the_broken_link_between_its_followers() -> None:
+    show = at("partial-partitions", 2)
+    show.solve()
+    show.finish()
+
+    assert show.players[0].scene().after.broken == (("n1", "n3"),)
+
+
+def test_a_question_can_have_its_own_caption() -> None:
+    assert at("single-server-changes", 11).players[0].scene().sentence == "n4 has refused to vote for n1."

@@ -51,7 +51,7 @@ def words(show: LessonShow) -> str:
         ("timers: [n2]", "{pause: n2}", "timers n2: paused"),
         ("values: [x]", "{crash: n3}", "x n1: none n2: none n3: down"),
         ("disks: [n1, n2]", "{disk: {node: n2, fsync: 20ms}}", "disks n1: 0 ms n2: 20 ms"),
-        ("round-trips: [n1, n2 in Rome]", "{wait: 1ms}", "round trips n1: none n2: 20 ms"),
+        ("round-trips: [n1, n2 in Rome]", "{wait: 1ms}", "round trips n1: leader n2: 20 ms"),
         ("keys: [x]", "{propose: lease grant L 2s}, {propose: x=1 @L}", "x = 1 lease L: 1.8 s left"),
         ("revisions: [x]", "{propose: x=1}", "x = 1 revision 2"),
         (

@@ -120,7 +120,11 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
         tr("{node} first sends the log to {who}."),
         tr("A new node must copy the leader's log before it becomes a voter."),
     ),
-    "conf.learner": (7, tr("{who} joins as a learner."), tr("A learner gets all entries, but it has no vote.")),
+    "conf.learner": (
+        7,
+        tr("{who} joins as a learner."),
+        tr("A learner gets all entries, but it doesn't count for the majority."),
+    ),
     "conf.joint": (
         9,
         tr("{node} sends both lists. New voters: {list}."),
