@@ -234,7 +234,7 @@ def test_the_first_commit_is_told_in_three_beats_or_in_one() -> None:
 
 def test_a_rule_of_raft_is_given_as_a_reason_only_once() -> None:
     reasons = [beat.reason for beat in Show(show("one-way-partition").timeline, "elections").beats]
-    rule = "Each node waits a random time. The node that finishes first starts a new election."
+    rule = "Each node waits a random time. The node with the shortest wait starts a new election."
 
     assert reasons.count(rule) == 1
 

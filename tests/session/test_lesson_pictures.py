@@ -420,6 +420,14 @@ def test_the_explanations_of_the_first_lessons_leave_room_for_the_task(name: str
         assert max(len(it.split()) for it in (words.right, *words.wrong.values())) <= 55, step
 
 
+def test_candidates_in_a_minority_are_not_told_as_bad_luck() -> None:
+    show = at("quorum-math", 4)
+    show.solve()
+
+    (split,) = [it for it in show.players[0].show.beats if it.kind == "elect.split"]
+    assert split.reason.startswith("No candidate is connected to enough running nodes")
+
+
 def test_a_hint_replaces_the_offer_of_a_hint() -> None:
     controls = LessonControls(at("elections", 4).play, lambda: None)
     controls.enter()

@@ -21,7 +21,7 @@ from raftlab.core.messages import (
 from raftlab.core.model import CANDIDATE, FOLLOWER, LEADER
 from raftlab.core.origin import LIVE_ETCD, OWN_RAFT
 from raftlab.language import listed, sentences, tr, tr_count
-from raftlab.scene.reach import config_of, enough, runs, weakest
+from raftlab.scene.reach import config_of, enough, reached, runs, weakest
 from raftlab.scene.story.words import list_or_count, subject
 from raftlab.view.quorum import count_words, is_quorum, majority, missed_configuration, need_words, voters_of
 
@@ -448,8 +448,11 @@ class Elections:
         )
         if len({weakest(it.config, it.yes) for it in group}) == 1:
             wait = tr("Later, the candidates can ask again in a new term.")
-            if self._is_random(first):
-                wait = tr("Each node waits a random time. The node that finishes first starts a new election.")
+            cluster = self.walk.timeline.state(end)
+            if not any(is_quorum(it.config, reached(cluster, it.node)) for it in group):
+                wait = tr("No candidate is connected to enough running nodes, so none of them can win.")
+            elif self._is_random(first):
+                wait = tr("Each node waits a random time. The node with the shortest wait starts a new election.")
             yes, n, title = weakest(first.config, first.yes)
             text = _SPLIT[title].format(yes=yes, n=n, need=majority(n))
             split = self._note("elect.split", end + 1, first, text=text, candidates=counted, wait=cause or wait)
