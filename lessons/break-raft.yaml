@@ -15,7 +15,7 @@ words:
 symptoms:
   Election Safety: One term gets two leaders.
   Leader Completeness: A new leader is missing a committed entry.
-  Log Matching: Two logs have the same entry, but differ before this entry.
+  Log Matching: In two logs, one entry is the same, but an earlier entry is different.
   State Machine Safety: Two nodes apply different commands as the same entry.
   Linearizable Read: A client reads an old value.
   Liveness: The data stays correct, but many commands fail.
@@ -286,7 +286,7 @@ experiments:
       - n1 committed its single copy of `x=2`, because n2 wrongly said “I have it”. To **apply** a committed entry means to run its command. So `x` is now 2 on n1, but 1 on n3.
     hint: No node has restarted. Which candidates get a vote from n2?
   - title: A voter that restarts
-    question: n2 votes for n1, and restarts. Does n2 then refuse to vote for n3?
+    question: n2 votes for n1, and restarts. Can n2 then vote for n3, too?
     preparation:
       - moves: [cut n3, elect n1]
         sentence: n1 has already won the election of term 1, with n2's vote.
@@ -298,8 +298,7 @@ experiments:
       elect n3: With all rules on, n2 refuses, because its vote for n1 is on its disk.
     asides:
       4: "n3 is now a **candidate**: it adds 1 to its term, and votes for itself. To win, it needs the votes of a **majority**, 2 of 3 nodes. The bar counts the votes."
-    predict: n3 is still in term 0, so its election will be in term 1, too. With all rules on, does n2 refuse to vote for n3?
-    is_yes: true
+    predict: n3 is still in term 0, so its election will be in term 1, too. With all rules on, does n2 vote for n3?
     answer: n2 still knows its vote for n1, so it refuses to vote for n3. If n2 forgot this vote, term 1 would have two leaders.
     finds: forget-vote-at-restart
     symptom: One term gets two leaders. A term is the number of an election.
@@ -342,7 +341,7 @@ experiments:
       5: "n2 stores the command as an **entry** in its **log**, a numbered list. When a majority has the entry, n2 **commits** it. From then on, it must never get lost. A dashed entry isn't committed."
     predict: A client (another program) will send the command `x=1` to n2, and n2 will send n1 a copy. With all rules on, does n1 **step down** (stop leading, and become a **follower**)?
     is_yes: true
-    answer: n1 sees the higher term 2, and becomes a follower. If n1 kept leading, term 2 would have two leaders.
+    answer: n2's message has a higher term. So n1 takes term 2, and becomes a follower. If n1 took term 2 and kept its crown, this term would have two leaders.
     finds: lead-on-in-higher-term
     symptom: A term has only one candidate, but it gets two leaders. A term is the number of an election.
     damage: [cut n2, write n1]

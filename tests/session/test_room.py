@@ -1277,7 +1277,7 @@ def test_the_site_shows_no_bar_for_only_one_picture() -> None:
     assert counts == [0, 2]
 
 
-@pytest.mark.parametrize(("number", "right"), list(enumerate("221212", 1)))
+@pytest.mark.parametrize(("number", "right"), list(enumerate("222212", 1)))
 @pytest.mark.parametrize("key", "12")
 def test_the_player_predicts_the_last_move_of_an_experiment(number: int, right: str, key: str) -> None:
     room, experiment = game_with("vote-twice"), content().experiments[number - 1]
@@ -1389,7 +1389,7 @@ def is_above_the_buttons(reader: Reader, words: str) -> bool:
 
 def test_the_site_shows_each_verdict_in_a_box_above_the_buttons() -> None:
     reader = Reader("#/break/game")
-    for label in ("A voter that restarts", "Crash n2", "Restart n2", "Cut off only n1", "Yes"):
+    for label in ("A voter that restarts", "Crash n2", "Restart n2", "Cut off only n1", "No"):
         reader.use(label)
     assert is_above_the_buttons(reader, "You are right")
 
