@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from raftlab.core.etcd_flags import DEFAULT_PEER_URL
 from raftlab.core.model import is_etcd_id
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.changes import Change, never_answered
+from raftlab.diagnose.changes import Change
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Finding
 from raftlab.diagnose.history import MOMENT, UNNAMED, History, is_majority
@@ -185,12 +185,15 @@ class Adviser:
         return max((count for count, it in enumerate(finding.do_first, 1) if it.text in warnings), default=0)
 
     def completed(
-        self, findings: tuple[Finding, ...], missing: list[str], surely_missing: tuple[str, ...]
+        self, findings: tuple[Finding, ...], missing: list[str], unused: dict[str, str]
     ) -> tuple[Finding, ...]:
-        """Add the advice that depends on the whole cluster at the end. `missing` has the voters without log lines."""
+        """Add the advice that depends on the whole cluster at the end.
+
+        `missing` has the voters without log lines. `unused` has each added voter that has never answered, with its URL.
+        """
         if self.ending["too_few"] and not self.history.shutdown:
             findings = self._with_starts(findings, missing)
-        main = self._with_removals(findings[0], surely_missing)
+        main = self._with_removals(findings[0], unused)
         findings = (self._with_leader_check(main), *findings[1:])
         return tuple(self._with_order(it, findings) for it in findings)
 
@@ -241,7 +244,7 @@ class Adviser:
         text = tr("Start {nodes} with <nodes:its|their> old data.")
         if quick := self._quick_repair(findings, missing):
             reason = tr("A signal stopped {nodes}. With {nodes}, a majority is running again, even without {troubled}.")
-            start = filled(Action(text, "", reason), quick)
+            start = replace(filled(Action(text, "", reason), quick), starts=tuple(quick["nodes"]))
             main = _with_action(main, 0, start)
             rest = [_with_action(it, 0, start) if it.kind == "majority-lost" else it for it in rest]
         if main.kind in ("wrong-id", "swapped"):
@@ -277,7 +280,7 @@ class Adviser:
             "start <also_down:it|them> with <also_down:its|their> old data."
         )
         reason = tr("With {nodes}, a majority is running again.")
-        start = filled(Action(text, "", reason), {"also_down": nodes, "nodes": nodes})
+        start = replace(filled(Action(text, "", reason), {"also_down": nodes, "nodes": nodes}), starts=tuple(nodes))
         own = main.nodes if main.kind in ("majority-lost", "stopped", "killed") else ()
         if not set(nodes).difference(own, *(it.starts for it in main.do_first[:2])):
             return main
@@ -300,13 +303,13 @@ class Adviser:
         stops = (self.history.last("down", node) for node in sorted(self.voters - troubled))
         return [it.node for it in stops if it and "back" not in it.marks]
 
-    def _with_removals(self, finding: Finding, surely_missing: tuple[str, ...]) -> Finding:
+    def _with_removals(self, finding: Finding, unused: dict[str, str]) -> Finding:
         """If an added voter has never answered, add the advice to remove it. Without this, the repair is incomplete."""
-        missing = (it for it in surely_missing if it in self.ending["unreached"] and is_etcd_id(it))
-        nodes = [it for it in missing if never_answered(self.history, it)]
-        removals = (filled(it, {"new": node}) for node in nodes for it in self.system.advice.get("unused-voter", ()))
-        new = [it for it in removals if not any(it.command in old.command for old in finding.do_first)]
-        if not new or finding.kind == "new-voter-missing":  # This kind has its own advice about the voter.
+        advice = self.system.advice.get("unused-voter", ())
+        removals = (filled(it, {"new": node, "url": url}) for node, url in unused.items() for it in advice)
+        new = [it for it in removals if it.text and not any(it.command in old.command for old in finding.do_first)]
+        # While there is no leader, this kind has its own advice about the voter.
+        if not new or (finding.kind == "new-voter-missing" and self.ending["no_leader"]):
             return finding
         return replace(finding, do_first=self._with_endpoints_note([*finding.do_first, *new]))
 

@@ -25,7 +25,7 @@ from raftlab.diagnose.advice import (
 )
 from raftlab.diagnose.case import Case, is_handover
 from raftlab.diagnose.chains import find_cases
-from raftlab.diagnose.changes import Change, changes_before, has_returned, is_added_again, is_correction
+from raftlab.diagnose.changes import Change, changes_before, has_returned, is_added_again, is_correction, never_answered
 from raftlab.diagnose.ending import (
     COPY_COUNTS,
     LAST_LEADER,
@@ -192,8 +192,9 @@ def diagnose(
     findings = _with_name_notes(findings, writer, has_picture=has_picture)
     group = _group_note(timeline.header.group, findings)
     if findings:
-        findings = writer.adviser.completed(findings, writer.missing, writer.surely_missing())
-        facts = writer.time_without_leader(findings), writer.side_facts(findings)
+        findings = writer.adviser.completed(findings, writer.missing, writer.unused_voters())
+        findings = writer.with_other_stop(findings[0]), *findings[1:]
+        facts = writer.unused_voter_warning(), writer.time_without_leader(findings), writer.side_facts(findings)
         remarks = group, *facts, writer.remarks(), writer.owners(), writer.zone(findings)
         cut = tr("The files are incomplete or damaged.") if timeline.cut_short else ""
         state, writes = writer.last_state(findings)
@@ -541,6 +542,34 @@ class _Writer:
         kept = sorted(steps[:MOST_STEPS], key=lambda it: (it.at_us, it.event))
         return replace(finding, steps=tuple(kept))
 
+    def with_other_stop(self, main: Finding) -> Finding:
+        """If nobody can write, and the first action starts another node, add a step for the stop of this node."""
+        nodes = (node for it in main.do_first[:1] for node in it.starts if node not in main.nodes)
+        stops = (it for node in nodes if node in self.ending["down"] and (it := self.history.last("down", node)))
+        stop = max(stops, key=lambda it: it.at_us, default=None)
+        kept = [it for it in main.steps if len(main.steps) < MOST_STEPS or it.event not in self.repeats]
+        if not (stop and self.ending["too_few"]) or len(kept) >= MOST_STEPS:
+            return main
+        values = {"stop": stop.node, **{f"stop.{key}": value for key, value in stop.values.items()}}
+        step = self.step(fill(kinds()["majority-lost"].steps["stop"], values), stop, stop.at_us)
+        if any(it.event == step.event for it in main.steps):
+            return main
+        return replace(main, steps=tuple(sorted((*kept, step), key=lambda it: (it.at_us, it.event))))
+
+    def unused_voters(self) -> dict[str, str]:
+        """Return each added voter that has never answered, with its first URL or ""."""
+        missing = (it for it in self.surely_missing() if it in self.ending["unreached"] and is_etcd_id(it))
+        return {it: self.timeline.header.peer_urls.get(it, "") for it in missing if never_answered(self.history, it)}
+
+    def unused_voter_warning(self) -> str:
+        """Return a warning if an added voter has never answered, and so the cluster needs every other node."""
+        ending, unused = self.ending, list(self.unused_voters())
+        others_run = ending["leader"] and ending["enough"] and not (ending["down"] or ending["shutdown"])
+        if not (others_run and len(unused) == 1 and ending["unreached"] == unused and self._needs_the_rest(unused[0])):
+            return ""
+        text = tr("{node} is still a voter, but no connection to it works. If one more node fails, nobody can write.")
+        return fill(text, {"node": unused[0]})
+
     def without_findings(self) -> Diagnosis:
         """Return the diagnosis if no trouble was found.
 
@@ -855,13 +884,17 @@ class _Writer:
             values |= {f"{mark}.{key}": value for key, value in sign.values.items()}
             values |= {mark: sign.node or True, f"{mark}.time": self._time(sign.at_us)}
             values["renamed"] = values.get("renamed") or sign.values.get("renamed", ())
+        values["ends_at_once"] = values.get("ends.time") == values["time"]
         return values
 
     def _has_no_reserve(self, failed: str) -> bool:
         """Return whether, at the end of the files, the cluster works without this voter but needs every other node."""
+        return bool(self.ending["has_majority"]) and self._needs_the_rest(failed)
+
+    def _needs_the_rest(self, failed: str) -> bool:
+        """Return whether, without this voter, writes are possible only if every other node works."""
         has_learners = any(it.values.get("learners") for it in self.history.all("voters")[-1:])
-        works = self.ending["has_majority"] and not self.has_alarm()
-        return works and failed in self.voters and len(self.voters) in (3, 4) and not has_learners
+        return failed in self.voters and len(self.voters) in (3, 4) and not (has_learners or self.has_alarm())
 
     def _is_explained(self, case: Case) -> bool:
         """Return whether a cut link or a wrong ID can explain why the node didn't hear the leader."""

@@ -267,8 +267,10 @@ def _as_one(row: list[Case]) -> Case:
         case.end_us = case.marks["last"].at_us
     if row[0].kind in _PAUSES:
         case.start_us, case.end_us = min(it.start_us for it in row), max(it.end_us for it in row)
-        for name, pause in zip(("wakes", "also_wakes"), row, strict=False):
-            case.mark(name, pause.first if pause.kind == "paused-voter" else pause.marks.get("wakes"))
+        for name, pause in zip(("wakes", "also_wakes"), sorted(row, key=lambda it: it.end_us), strict=False):
+            reads = case.values[f"{name}_reads"] = pause.kind == "paused-voter"
+            case.mark(name, pause.first if reads else pause.marks.get("wakes"))
+            case.mark(f"before_{name}", pause.marks.get("before_wakes"))
     if case.mark("alone", row[0].marks.get("alone")):
         case.values |= {key: row[0].values.get(key, 0) for key in ("alone_for_us", "alone_led")}
         case.start_us = min(case.start_us, case.marks["alone"].at_us)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
-from itertools import zip_longest
+from itertools import pairwise, zip_longest
 from typing import Final
 
 from msgspec import Struct
@@ -165,7 +165,7 @@ def _silences(history: History, pauses: list[Period], lead: Period) -> Iterator[
         return
     to_us = lead.from_us
     for search in history.all("search", "", lead.from_us + MOMENT, lead.to_us - SECOND):
-        is_paused = any(it.from_us <= search.at_us <= it.to_us for it in pauses)
+        is_paused = any(it.node == lead.node and it.from_us <= search.at_us <= it.to_us for it in pauses)
         if search.at_us < to_us or is_paused or not search.values["tries"]:
             continue
         line = history.first("line", lead.node, search.at_us)
@@ -215,6 +215,12 @@ def _pauses(history: History, findings: Sequence[Finding]) -> Iterator[Period]:
         if it.kind == "paused":  # Some log lines have only whole seconds, so the pause can seem to end earlier.
             wakes = history.first("line", it.nodes[0], max(it.from_us + MOMENT, it.to_us - SECOND), it.to_us)
             yield Period("paused", it.nodes[0], it.from_us, wakes.at_us if wakes else it.to_us)
+        for node in it.nodes if it.kind in ("paused-follower", "paused-voter", "paused-together") else ():
+            # The files don't show when such a pause begins. So draw only the silence inside the finding.
+            lines_us = (line.at_us for line in history.all("line", node, it.from_us, it.to_us))
+            silence = max(pairwise((it.from_us, *lines_us, it.to_us)), key=lambda pair: pair[1] - pair[0])
+            if silence[1] - silence[0] >= SECOND:
+                yield Period("paused", node, *silence)
 
 
 def _is_second_process(history: History, sign: Sign) -> bool:

@@ -126,4 +126,8 @@ def _advice(*actions: Action, to_main: Child = None) -> Element:
 def _words(text: str) -> Child:
     """Return the text with its code marked. A line must not break inside a flag, or between a number and its unit."""
     text = re.sub(r"(?<=\d) (?=m?s\b)", "\N{NO-BREAK SPACE}", screen_text(text))
-    return [tag("code.flag", it.text) if isinstance(it, Element) and it.text[:1] == "-" else it for it in marked(text)]
+    words: list[Child] = []
+    for piece in re.findall(r"`[^`]*`[.,:;)。，：；、）]*|[^`]+|`.*", text):
+        # The punctuation stays with its flag, or else it could begin the next line.
+        words += [tag("span.flag", marked(piece))] if piece.startswith("`-") else marked(piece)
+    return words

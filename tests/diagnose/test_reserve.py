@@ -37,3 +37,38 @@ def test_the_answer_names_the_restart_after_a_disk_error(tmp_path: Path) -> None
     write_logs(f"{FULL}; {BACK}", tmp_path / "logs")
 
     assert diagnosed(tmp_path / "logs").findings[0].effect == "c stops at 02:00:20, and restarts at 02:00:30."
+
+
+ADDED = (
+    (
+        "healthy; 20 abc voters 10 11 12 13; 21 abc is-refused d; 22 b stops; 23 a gives-up 2; "
+        + "; ".join(f"{at} ac asks {at}; {at} a hears-yes c {at}" for at in (24, 26, 28, 30))
+        + "; 31 b starts 2; 32 a leads 31; 32 bc follows a 31; 40 abc is-refused d"
+    )
+    .replace("13", str(0xB16B205D5E54D7FE))
+    .replace("refused d", "refused b16b205d5e54d7fe")
+)
+
+
+def test_a_voter_that_never_answered_gets_a_warning_and_a_command(tmp_path: Path) -> None:
+    write_logs(ADDED, tmp_path / "logs")
+
+    found = diagnosed(tmp_path / "logs")
+
+    assert found.findings[0].kind == "new-voter-missing"
+    assert "If one more node fails" in found.remarks
+    assert found.findings[0].do_first[-1].command == "etcdctl member remove b16b205d5e54d7fe"
+
+
+def test_one_file_shows_that_a_new_voter_has_no_old_data(tmp_path: Path) -> None:
+    write_logs(ADDED, tmp_path / "logs")
+    for name in "ab":
+        (tmp_path / "logs" / f"{name}.log").unlink()
+
+    assert "If b16b205d5e54d7fe has never run" in as_text(diagnosed(tmp_path / "logs"), 500)
+
+
+def test_the_effect_names_the_time_of_a_fatal_error_only_once(tmp_path: Path) -> None:
+    write_logs(f"{FULL}; 40 ab has-learner 13", tmp_path / "logs")
+
+    assert diagnosed(tmp_path / "logs").findings[0].effect == "c stops at 02:00:20."

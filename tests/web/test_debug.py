@@ -1218,7 +1218,7 @@ def test_a_quotation_in_the_advice_is_no_block_so_its_full_stop_stays_on_the_lin
     advice = _advice(Action("n2 logs `no files`.", "", "Set `--pre-vote`."))
 
     assert "aside code {" not in css
-    assert [it.text for it in advice.walk() if it.attributes.get("class") == "flag"] == ["--pre-vote"]
+    assert [it.text for it in advice.walk() if it.attributes.get("class") == "flag"] == ["--pre-vote."]
 
 
 def test_the_table_of_nodes_says_that_an_id_comes_from_the_member_list():

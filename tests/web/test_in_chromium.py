@@ -357,6 +357,13 @@ def test_the_debug_page_has_room_for_events_and_their_log_line_and_shows_code_in
     page.fill("#panel-breaks input", "new leader")
     page.keyboard.press("Enter")
     assert page.inner_text("#error code") == "no leader"
+    assert page.input_value("#panel-breaks input") == "new leader"
+
+    page.fill("#panel-breaks input", "no leader")
+    page.keyboard.press("Enter")
+    page.wait_for_function("() => !document.querySelector('#panel-breaks input').value")
+    items, runs = (page.locator(f"#panel-breaks {it}").bounding_box() for it in (".items", ".row"))
+    assert runs["y"] - items["y"] - items["height"] < 40
 
 
 def test_the_tabs_of_the_debugger_are_in_view_and_a_click_shows_the_whole_panel(visit):

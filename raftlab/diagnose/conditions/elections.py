@@ -395,7 +395,7 @@ def _note_the_new_voter(case: Case) -> bool:
     old = history.voters(case.node, added.at_us - 1)
     ran = {*history.files, *(it.peer for it in history.all("connected"))}
     new = [it for it in silent if it not in old and it not in ran]
-    if "back" in case.marks or not old or len(new) != 1:
+    if not old or len(new) != 1:
         return False
     case.values |= {"new": new, "old": [it for it in silent if it not in new]}
     return case.mark("added", added)

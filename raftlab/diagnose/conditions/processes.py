@@ -103,6 +103,8 @@ def peer_sleeps(case: Case) -> bool:
     wakes = history.first("line", node, case.start_us - 3 * SECOND)
     wakes_us = wakes.at_us if wakes else history.last_us.get(node, -EVER)
     case.mark("wakes", wakes)
+    if node in case.voters or not case.voters:  # A learner never asks for votes, so its silence proves less.
+        case.mark("before_wakes", history.last("line", node, end_us=case.start_us))
     # After a long pause, all connections of the node time out at once.
     is_long = wakes_us > case.start_us + OLD_NEWS and not history.period(
         "search", node, wakes_us + 3 * SECOND, OLD_NEWS

@@ -82,7 +82,7 @@ signs:
     - '^fatal: …(?P<behind>(?P<error>failed to find database snapshot file|database snapshot file path error))'
     - '^fatal: …(?P<error>((?<!/)((?P<wal>wal|walpb)|snap): ((?P<bad_length>max entry size)|(?P<bad_sum>crc mismatch))?|crc mismatch|database file…(missing|does not match)|cannot be repaired).*)'
     - '^fatal: …(?P<error>(failed to (recover (v3|from snap)|repair WAL)|recovering backend from|freepages|invalid (freelist )?page).*)'
-    - '^fatal: …(?P<error>(invalid database|checksum error|file size too small|page \d+ already freed|page expected to be).*)'
+    - '^fatal: (?=.*(?P<database>member/snap/db)\b(?!\.)|)…(?P<error>(invalid database|checksum error|file size too small|page \d+ already freed|page expected to be).*)'
     - '^fatal: …(?P<error>cannot use none as id)'
   inconsistent-data:
     - '^fatal: …(?P<error>unexpected (smaller revision|empty keyIndex|committed entry index|leader snapshot)|on empty keyIndex)'
@@ -156,7 +156,10 @@ advice:  # A list inside a list is a group of actions that several kinds share.
       command: *status
       reason: If there is a leader, its row has `true` in the column `IS LEADER`.
   unused-voter:
-    - text: "Somebody added voter {new}, but no connection to it works. If you don't need {new}, remove it when the cluster has a leader."
+    - text: "Somebody added voter {new} with the URL `{url}`, but no connection to it works. If you don't need {new}, remove it when the cluster has a leader."
+      command: "etcdctl member remove {new}"
+      reason: The cluster counts this voter when it calculates the majority.
+    - text: "{?!url}Somebody added voter {new}, but no connection to it works. If you don't need {new}, remove it when the cluster has a leader."
       command: "etcdctl member remove {new}"
       reason: The cluster counts this voter when it calculates the majority.
   works-again:
@@ -658,7 +661,7 @@ advice:  # A list inside a list is a group of actions that several kinds share.
   new-voter-missing:
     - text: "Run the command below, and check that each listed voter is running. The cluster got a leader again at {back.time}."
       command: etcdctl member list -w table
-      reason: If a voter will never start, remove it. Next time, use `--learner` when you add a node.
+      reason: If a voter will never start, remove it with `etcdctl member remove`. Next time, use `--learner` when you add a node.
     - text: "{?not_back}{?only_stopped}Start {also} with <also:its|their> old data."
       starts: [also]
     - text: "{?not_back}{?state_unknown}Check whether {also} <also:is|are> running. If a node is down, start it with its old data."

@@ -95,7 +95,9 @@ empty-majority:
   effect: ["From {time} on, the cluster lacked the old keys. Perhaps these keys are still on {rest}.", "From {time} on, the cluster lacked the old keys."]
   steps:
     last_start: "{seen} <seen:starts|start> without data."
-    new_leader: "{new_leader} leads the empty cluster in term {new_leader.term}."
+    new_leader:
+      - "{new_leader} leads the empty cluster in term {new_leader.term}. {without_file} took part in this election. But the old cluster had already reached this term, so {without_file} probably lost data, too."
+      - "{new_leader} leads the empty cluster in term {new_leader.term}."
     joins: "{joins} follows the new leader. New entries can now mix with {joins}'s old data."
     before: "{before} leads the old cluster in term {before.term}."
 unexpected-commit:
@@ -157,6 +159,7 @@ damaged-files:
     - "{?behind}{node} could not start: its database file `member/snap/db` was missing, or was older than the node's other data."
     - "{?wal}{?bad_sum}{node} could not start: its Raft log on disk (the WAL) had a wrong checksum."
     - "{?bad_length}{node} could not start: its Raft log on disk (the WAL) had a damaged record."
+    - "{?database}{node} could not start: its database file `member/snap/db` was damaged."
     - "{node} could not start: one of its data files was damaged or missing."
   together:
     - "{?wal}{?bad_sum}{nodes} could not start: their Raft logs on disk (the WAL) had wrong checksums."
@@ -223,6 +226,7 @@ disk-error:
   effect: &can-be-fatal
     - "{node} stops at {ends.time}, and restarts at {back.time}."
     - "{?no_reserve}{node} stops at {ends.time}. If one more node fails, nobody can write."
+    - "{?ends_at_once}{node} stops at {ends.time}."
     - "{?ends}The files show this at {time}. {node} stops at {ends.time}."
   steps: {first: *logs, last: &again-or-stops ["{?last.fatal}{last} stops with this message: `{last.text}`.", &again "{last} logs this problem again. At least {count} lines show it."], new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
 
@@ -623,7 +627,7 @@ term-won-twice:
   unless: [node, empty-majority]
   headline: &won-twice "A majority of the nodes repeated the election for an old term. These nodes probably lost their data or were restored."
   together: *won-twice
-  effect: "At {new.time}, {node} follows {new.peer}, the winner of this election. Perhaps the cluster has lost some of its old keys."
+  effect: "At {new.time}, {node} follows {new.peer}, the winner of this election. A node that keeps its data never returns to an older term. Perhaps the cluster has lost some of its old keys."
   steps:
     new: "{new.peer} leads term {new.term}, after a second election for this term."
     old: "{old.peer} leads term {old.term}."
@@ -794,7 +798,7 @@ paused-leader:
   when: [old_leader_sleeps]
   unless: [node]
   headline: "{node} was probably paused, so {first} replaced it as the leader."
-  effect: "{node} didn't notice the election at {time} until {length} later."
+  effect: "{node} didn't notice the election at {time} until {length} later. A leader that is only cut off would have stepped down earlier."
   steps: *takeover
 updated-address:
   sign: unreachable
@@ -912,7 +916,12 @@ paused-follower:
   unless: [node]
   headline: "{node} was probably paused: it didn't answer, and it started no election."
   effect: "{first} notices this at {time}. {node} continues later, without a restart."
-  steps: {first: "{first} gets no answer from {node}.", last: "{last} gets no answer from {node}.", wakes: "{node} writes to its log file again."}
+  steps:
+    first: "{first} gets no answer from {node}."
+    last: "{last} gets no answer from {node}."
+    wakes:
+      - "{wakes} writes to its log file again. It has logged nothing important since {before_wakes.time}. A voter that is only cut off would have asked for votes."
+      - "{wakes} writes to its log file again."
 paused-voter:
   sign: refused-lease
   each: sign
@@ -921,14 +930,20 @@ paused-voter:
   headline: "{node} was probably paused while {peer} asked for its vote."
   effect: "{node} continues at {first.time}."
   steps:
-    first: "{node} reads several vote requests from {peer} at the same time. It still thinks that {peer} is the leader."
+    first: "{node} reads several vote requests from {peer} at the same time. It still thinks that {peer} is the leader, and it has started no election. A voter that is only cut off would have asked for votes."
     asks: "{asks} finds no majority."
 paused-together:  # chains.py makes this kind from several pauses that end together.
   headline: "{nodes} were probably paused at the same time."
   effect: "The first pause begins at {time} or earlier, and the last pause ends at {end}."
   steps:
-    wakes: "{wakes} writes to its log file again."
-    also_wakes: "{also_wakes} writes to its log file again."
+    wakes:
+      - "{?wakes_reads}{wakes} reads several vote requests from {wakes.peer} at the same time, and ignores them. While these requests waited, {wakes} started no election. A voter that is only cut off would have asked for votes."
+      - "{wakes} writes to its log file again. It has logged nothing important since {before_wakes.time}. A voter that is only cut off would have asked for votes."
+      - "{wakes} writes to its log file again."
+    also_wakes:
+      - "{?also_wakes_reads}{also_wakes} reads several vote requests from {also_wakes.peer} at the same time. While these requests waited, {also_wakes} started no election either."
+      - "{also_wakes} writes to its log file again. It has logged nothing important since {before_also_wakes.time}."
+      - "{also_wakes} writes to its log file again."
     alone: ["{?alone_led}{alone} steps down, because no majority answers.", "{alone} finds no majority."]
     first: "{?error}{first} gets no answer from {peer}."
 late-answers:
@@ -1181,7 +1196,7 @@ all-time-out:
   when: [all_time_out_at_once]
   unless: [node]
   headline: "{node}'s connections to {others} failed at the same moment. Perhaps {node} itself was paused."
-  steps: {first: "{node} gets no answer from {peer}."}
+  steps: {first: "{node} gets no answer from {peer}. In the seconds before this, {node} started no election. A voter that is only cut off would have asked for votes."}
 unreachable:
   symptom: true
   about: peer
@@ -1265,7 +1280,7 @@ client-expired:  # A port scan doesn't cause this error, so one log line is enou
     - "{?refusal}A certificate expired on {date}. It is probably in {first}'s own `--cert-file`."
     - "The client certificate from {sender} expired on {date}."
   effect: *refuse
-  steps: {first: "{first} refuses the certificate: `certificate has expired`.", refusal: "A client refuses {refusal}'s certificate.", last: "The nodes have logged this problem at least {times}."}
+  steps: {first: "{first} refuses the certificate: `certificate has expired`.", refusal: "A client refuses {refusal}'s certificate. This client can be etcd itself: it connects to its own port with the certificate in `--cert-file`.", last: "The nodes have logged this problem at least {times}."}
 connection-rejected:
   symptom: true
   when: [is_rejected_often, adds_a_reason]

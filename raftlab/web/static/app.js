@@ -324,7 +324,7 @@ addEventListener("keydown", (event) => {
   if (event.repeat && key === "enter" && $("[data-leaves-reply]")) return event.preventDefault(); // A held key must not skip an explanation.
   const isShortcut = key === "escape" || (target.inputMode === "numeric" && /^[a-z]$/.test(key));
   if (target.matches("input, textarea, select") && !isShortcut) {
-    if (key === "enter") act(target, "on-enter", target.value);
+    if (key === "enter") act(target, "on-enter", (target.entered = target.value));
     // A digit after a full field belongs to the next field. Backspace in an empty field deletes the digit before it.
     const digits = [...all("input[maxlength='1']")];
     const step = /^\d$/.test(key) && target.selectionStart === 1 ? 1 : key === "backspace" && !target.value ? -1 : 0;

@@ -41,7 +41,9 @@ function setAttributes(node, attributes) {
     if (name === "style") node.style.cssText = value; // The Content-Security-Policy forbids setting `style` as an attribute.
     else node.setAttribute(name, value);
     // Don't overwrite a field while the reader types, because Python's answer can lack the newest letters.
-    if (name === "value" && !(node === document.activeElement && attributes["on-input"])) node.value = value;
+    // But Python can empty a field after Enter, if the reader has typed nothing since then.
+    const isTyping = node === document.activeElement && attributes["on-input"] && (value || node.value !== node.entered);
+    if (name === "value" && !isTyping) node.value = value;
     if (name === "data-focus") queueMicrotask(() => queueMicrotask(() => (node.focus({ preventScroll }), node.select?.()))); // This runs after all scrolling.
     if (name === "data-centre") queueMicrotask(() => centre(node));
     if (name === "data-reveal" && !preventScroll) queueMicrotask(() => node.scrollIntoView({ block: "nearest" }));

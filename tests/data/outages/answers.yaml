@@ -28,7 +28,7 @@ corrupt-35:
 - The nodes had different data (CORRUPT).
 - n1 ended suddenly. raftlab can't tell why.
 db-34:
-- 'n3 could not start: one of its data files was damaged or missing.'
+- 'n3 could not start: its database file `member/snap/db` was damaged.'
 dead-35:
 - Leader n3 was stopped with a signal.
 - n1 ended suddenly. raftlab can't tell why.

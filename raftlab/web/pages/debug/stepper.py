@@ -150,7 +150,9 @@ class Stepper:
             # A step also explains a quoted line, unless the step only repeats this line.
             message = self._quote.partition(" (")[0]
             is_unclear = ended - {event.node} or (message and f"`{message[:30]}" not in step.text)
-            if isinstance(event, NodeObserved) or (isinstance(event, SourceNoted) and is_unclear):
+            # No event shows a pause of a real node. Only the step says why its event is a sign of one.
+            is_sign = self.findings()[0].kind in ("paused-follower", "paused-voter", "paused-together")
+            if is_sign or isinstance(event, NodeObserved) or (isinstance(event, SourceNoted) and is_unclear):
                 self._scene = replace(self._scene, sentence=screen_text(step.text))
             if isinstance(event, VoteCounted):  # The picture includes the node's own vote, which follows the step.
                 self._scene, self._marked = replace(self._scene, sentence=screen_text(step.text)), self.proofs[step]
@@ -589,6 +591,7 @@ class Stepper:
 
         def add() -> None:
             breakpoints.add(self._typed["break"])
+            self._typed["break"] = ""  # After a mistake, the text stays, so that the reader can correct it.
 
         def item(it: Breakpoint) -> Element:
             box = tag("input", type="checkbox", checked=it.enabled, on_click=switch(it), aria_label=it.words)
@@ -609,7 +612,7 @@ class Stepper:
         )
         return (
             tag("div.tools", self._field("break", tr("Where do you want to stop?"), add), button(tr("Add"), add)),
-            tag("div.scrolls", tag("p.muted", marked(hint)), tag("ul.items", map(item, breakpoints.all))),
+            tag("div.scrolls.short", tag("p.muted", marked(hint)), tag("ul.items", map(item, breakpoints.all))),
             tag("div.row", runs),
         )
 
