@@ -321,7 +321,7 @@ experiments:
     asides:
       2: "n2 is now a **candidate**: it adds 1 to its term, and votes for itself. The bar counts the votes. A node that sees a higher term takes this term and its colour."
       4: "n2 stores the command as an **entry** in its **log**, a numbered list. When a majority has the entry, n2 **commits** it. From then on, it must never get lost. A dashed entry isn't committed."
-    predict: n2 has told its client that `x=2` is done. A client will now ask n1 for `x`. With all rules on, does n1 answer? If reads are new to you, just guess.
+    predict: n2 has told its client that `x=2` is done. But n1 still has `x=1`, and a client will now ask n1 for `x`. A client must never get an old value. With all rules on, does n1 answer?
     answer: n1 sends heartbeats to check that it still leads. No node replies, so the client gets no answer. That is better than the old value of `x`.
     finds: read-at-once
     hint: n1 reaches no other node. Should n1 answer the client?
@@ -343,12 +343,12 @@ experiments:
     is_yes: true
     answer: n2's message has a higher term. So n1 takes term 2, and becomes a follower. If n1 took term 2 and kept its crown, this term would have two leaders.
     finds: lead-on-in-higher-term
-    symptom: A term has only one candidate, but it gets two leaders. A term is the number of an election.
+    symptom: A node leads a term that it has never won. A term is the number of an election.
     damage: [cut n2, write n1]
     damage_notes:
       - n1 has ignored `x=1`. But n3 follows n2, so it stores the entry.
       - A majority (2 of 3 nodes) has the entry, so n2 **commits** it. Now it must never get lost. A dashed entry isn't committed.
-      - Now n1 can reach n3 again. n1 is a leader, too, and knows nothing about `x=1`.
+      - n1 can still reach n3. n1 is a leader, too, and knows nothing about `x=1`.
       - n1's log was empty, so `x=2` becomes its entry 1. An entry's place in the log is its **index**.
       - "With only one leader in a term, an entry's index and term would identify it. But now n3 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n3's answer, and counts 2 copies of `x=2`. That looks like a majority.

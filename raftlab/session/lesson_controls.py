@@ -28,7 +28,7 @@ _REFUSALS = {
     "transferring": tr("{node} refuses `{text}`, because {node} is transferring its leadership. Send it again later."),
     "nobody": tr("{node} isn't running, so the client gets no answer."),
 }
-_NO_LEADER = tr("There is no leader, so no node gets `{text}`. Send it again later.")
+_NO_LEADER = tr("There was no leader, so no node got `{text}`. Send it again when there is a leader.")
 
 
 def preview(name: str, at: str | None) -> LessonShow:
@@ -172,10 +172,11 @@ class LessonControls:
     def enter(self) -> None:
         """Handle `enter`: skip a beat, give the answer, play the step, try again, or go to the next step."""
         play, show = self.play, self.show
-        self.said = ""
         if show.telling:
-            show.skip()
-        elif not self.is_open:
+            show.skip()  # The reply to the last action stays, because the learner can still need it.
+            return
+        self.said = ""
+        if not self.is_open:
             self._next_step()
         elif play.choices:
             if self.choice < 0:

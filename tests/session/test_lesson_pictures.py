@@ -428,6 +428,17 @@ def test_candidates_in_a_minority_are_not_told_as_bad_luck() -> None:
     assert split.reason.startswith("No candidate is connected to enough running nodes")
 
 
+def test_the_reply_to_a_lost_command_stays_when_the_learner_skips_the_election() -> None:
+    controls = LessonControls(at("why-logs", 4).play, lambda: None)
+    controls.give(Crash("n1"))
+    controls.give(Propose("tea=6"))
+
+    while controls.show.telling:
+        controls.enter()
+
+    assert "no leader, so no node" in controls.remark
+
+
 def test_a_hint_replaces_the_offer_of_a_hint() -> None:
     controls = LessonControls(at("elections", 4).play, lambda: None)
     controls.enter()
@@ -875,7 +886,7 @@ def test_a_command_for_the_leader_gets_a_reply_if_there_is_no_leader() -> None:
     controls.play.session.do(Crash(leader.name))
     controls.give(Propose("x=2"))
 
-    assert controls.remark == "There is no leader, so no node gets `x=2`. Send it again later."
+    assert controls.remark == "There was no leader, so no node got `x=2`. Send it again when there is a leader."
 
 
 def test_an_entry_that_changes_only_the_learners_says_so() -> None:

@@ -1657,7 +1657,7 @@ def test_the_first_hint_for_step_down_does_not_point_at_two_candidates() -> None
 
     press(room, "h")
 
-    assert "only one candidate" in room.panel().news
+    assert "never won" in room.panel().news
 
 
 def site_after_a_good_experiment() -> Reader:
