@@ -59,6 +59,7 @@ class EtcdConf(Board, frozen=True):
             )
         line = config.lines[self.cursor]
         reason = sentences(config.explain(line), tr("The # at the start turns this line off.") * line.is_comment)
+        reason = tr("Selected line: {explanation}", explanation=reason)
         return Sheet(sentence, f"▸ {reason}", tuple(rows), cursor, moves=tuple(moves))
 
     def facts(self) -> dict[str, object]:

@@ -94,9 +94,6 @@ class EtcdQuota(Board, frozen=True):
         if self.alarm:
             return [replace(self, said=sentences(_REFUSED, tr("The alarm is still on.")))]
         if self.size >= self.quota:
-            return [
-                replace(
-                    self, alarm=True, alarms=self.alarms + 1, said=sentences(_REFUSED, tr("The alarm is on again."))
-                )
-            ]
+            said = sentences(_REFUSED, tr("The file is still too large, so the alarm is on again."))
+            return [replace(self, alarm=True, alarms=self.alarms + 1, said=said)]
         return [replace(self, written=True, said=tr("`put` works again."))]

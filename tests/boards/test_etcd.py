@@ -7,6 +7,7 @@ import pytest
 from raftlab.session.lesson_play import LessonPlay
 from raftlab.tui.learn import LearnScreen
 from raftlab.tui.starting import learn_screen
+from raftlab.tutor.library import open_lesson
 from raftlab.tutor.progress import Progress
 from tests.tui.screens import WIDE, showing, words_in
 from tests.tutor.small import small
@@ -40,3 +41,19 @@ async def test_only_a_node_that_has_run_is_drawn_as_crashed(more: str, has_crash
         picture = words_in(app, "#cluster0")
 
     assert ("×" in picture, "not started" in picture) == (has_crashed, not has_crashed)
+
+
+def test_a_command_that_comes_too_early_does_not_end_the_task_about_the_quota() -> None:
+    play = LessonPlay(*open_lesson("etcd-from-zero"), Progress(), "quota")
+
+    for move in ("defrag", "disarm", "put"):
+        play.move(move)
+
+    assert play.verdict is None
+    assert "still too large" in play.boards[-1].sheet().sentence
+
+
+def test_the_explanation_below_an_error_says_that_it_is_about_the_selected_line() -> None:
+    (board,) = open_lesson("etcd-from-zero")[0].boards["file"].move("start", "")
+
+    assert board.sheet().reason.startswith("▸ Selected line: ")
