@@ -15,6 +15,7 @@ MOVED = (
 )
 WIPED = "30 c warns failed to get a response from 10.0.0.2:1; 30.1 c starts 0; 30.2 c lacks-entries 0"
 FIVE = "0 abcde voters 10 11 12 13 14; 1 a leads 2; 1 bcde follows a 2"
+DOWNGRADE = "c fails cluster cannot be downgraded (current version: 3.3.1)"
 CHECKSUM = "c fails walpb: crc mismatch"
 
 
@@ -41,6 +42,8 @@ def test_the_fault_that_needs_no_replacement_comes_first(tmp_path: Path) -> None
         (f"healthy; 30 {CHECKSUM}", "c could not start: its Raft log on disk (the WAL) had a wrong checksum.", True),
         (MOVED, "b listened at 10.0.0.2:9, but other nodes looked for it at 10.0.0.2:1.", True),
         (MOVED, "first: If you didn't want to change b's address, put 10.0.0.2:1 back", True),
+        (f"healthy; 20 c starts 2; 21 {DOWNGRADE}; 25 c starts 2; 26 {DOWNGRADE}", "02:00:25, c stops again", True),
+        (f"healthy; 20 c starts 2; 21 {DOWNGRADE}; 21.1 {DOWNGRADE}", "stops again", False),
         ("healthy; 9 a connects b", "has the time `2026-03-09 02:00:09.000000`", True),
     ],
 )

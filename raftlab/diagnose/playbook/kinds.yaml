@@ -228,7 +228,7 @@ disk-error:
     - "{?no_reserve}{node} stops at {ends.time}. If one more node fails, nobody can write."
     - "{?ends_at_once}{node} stops at {ends.time}."
     - "{?ends}The files show this at {time}. {node} stops at {ends.time}."
-  steps: {first: *logs, last: &again-or-stops ["{?last.fatal}{last} stops with this message: `{last.text}`.", &again "{last} logs this problem again. At least {count} lines show it."], new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
+  steps: {first: &logs-or-stops ["{?retry}{first} stops with this message: `{text}`.", *logs], last: &again-or-stops ["After a restart at {retry.time}, {last} stops again: `{last.text}`.", "{?last.fatal}{last} stops with this message: `{last.text}`.", &again "{last} logs this problem again. At least {count} lines show it."], new_leader: &leads ["{new_leader} leads term {new_leader.term}.", "{new_leader} leads."]}
 
 # -- identity ----------------------------------------------------------------------------------------------------
 each-alone:
@@ -311,7 +311,7 @@ stranger:
   headline: "{node} and another node had different cluster IDs."
   together: "{nodes} talked to nodes of another cluster."
   effect: *mismatch
-  steps: &line-steps {first: *logs, last: *again-or-stops}
+  steps: &line-steps {first: *logs-or-stops, last: *again-or-stops}
 forced-new-cluster:
   until: works-again
   when: [name_all_who_stop]
