@@ -259,7 +259,7 @@ experiments:
       - n3's log was empty, so `x=2` becomes its entry 1. But n1 has already committed `x=1` as entry 1.
       - If a follower's entry differs from the leader's entry, the follower replaces it. That is safe only if the leader has all committed entries.
       - A majority has `x=2`, so n3 commits it. Only n1 still has `x=1`.
-      - n1 committed `x=1` earlier, and applied it. To **apply** a committed entry means to run its command. So `x` is now 1 on n1, but 2 on n3.
+      - n1 committed `x=1` earlier, and applied it. To **apply** a committed entry means to run its command. But n3 has applied `x=2` as entry 1. The cluster has lost a committed entry.
     hint: Look at the logs of n2 and n3. Should n2 vote for n3?
   - title: Two candidates
     question: n2 votes for n1. Can n2 then vote for n3, too?
@@ -367,7 +367,7 @@ experiments:
         why: Then n3 crashed. No other node got this entry.
       - moves: [restart n3, elect n2]
         sentence: n3 restarts. n2 wins term 2 with its own vote and n1's vote.
-        why: Only n3 has `x=1`. n1's log is empty, so n1 can vote for n2.
+        why: n2 doesn't need n3's vote. A leader can lack `x=1`, because only n3 has it.
     moves: [cut n3, write n2 y=2, heal all, write n2 z=3]
     purposes:
       cut n3: n3's disk has kept `x=1`. n3 deletes it only if a leader sends a different entry 1. A crown marks a leader. The next step cuts off n3, so that n3 misses the next command.

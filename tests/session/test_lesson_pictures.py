@@ -681,7 +681,7 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
         ("04-elections", "restarts its timer only when", "When does n2 start its own election?"),
         ("05-split-votes", "In a new term, every node can vote again", "## narrow-or-wide"),
         ("05-split-votes", "every timer takes exactly 300 ms", "choose a better range"),
-        ("06-log-replication", "still writes `y` to n3", "What does n3 do with this message?"),
+        ("06-log-replication", "still sends `y=3` and `y=4` to n3", "What does n3 do with this message?"),
         ("06-log-replication", "n1 leads term 3", "What does n3 do with this message?"),
     ],
 )
@@ -867,7 +867,7 @@ def test_a_voter_that_becomes_a_learner_does_not_look_removed(learners: tuple[st
 def test_a_command_during_a_leadership_transfer_is_stored_or_gets_a_reply() -> None:
     replies = set()
     for beats in range(6):
-        controls = LessonControls(at("cost", 10).play, lambda: None)
+        controls = LessonControls(at("cost", 11).play, lambda: None)
         controls.give(TransferLeadership("n3"))
         for _ in range(beats):
             controls.show.skip()

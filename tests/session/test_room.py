@@ -554,7 +554,7 @@ def test_after_a_repair_the_game_says_why_two_leaders_do_not_talk(secret: str, c
     press(room, "7")
     for it in (SetTimer("n1", 0), Partition((("n1",), ("n2", "n3"))), SetTimer("n2", 0), Heal()):
         room.game.give(it)
-    assert "the timers are off" in room.panel().note
+    assert "nothing happens until you act" in room.panel().note
     assert "A real leader sends messages regularly" in room.game.run.player.show.beats[-1].reason
 
     room.game.give(command)

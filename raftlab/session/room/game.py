@@ -54,10 +54,7 @@ _WELCOME: Final = tr(
 _OWN: Final = Experiment(
     tr("Your own experiment"),
     tr("You decide everything. Can you make something go wrong?"),
-    about=tr(
-        "In this game, the timers are off. A new leader sends heartbeats at once, but not regularly. "
-        "A client never repeats a request."
-    ),
+    about=tr("Here, nothing happens until you act. For example, no node starts an election by itself."),
 )
 _LEAVE: Final = Button(tr("Leave the game"), "", "L")  # Not `escape`: players could press that key by accident.
 
