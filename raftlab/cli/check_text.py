@@ -93,7 +93,8 @@ def _print_votes(finding: Finding, size: int) -> None:
         places.append(["", styled("  " + tr_as("votes", "for {candidate}", candidate=candidate), bold=True), ""])
         for parts in zip(*places, strict=True):
             say_styled("  " + " ".join(parts).rstrip())
-    say_styled(styled("  " + tr("The second vote of {voter} must not count.", voter=voter), fg=203, bold=True))
+    say_styled(styled("  " + tr("{voter} must not give this second vote.", voter=voter), fg=203, bold=True))
+    say()
 
 
 def _paragraph(text: str, **style: Any) -> None:

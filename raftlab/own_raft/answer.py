@@ -316,6 +316,20 @@ def _election_problems(recording: Recording) -> Iterator[str]:
             "Each node must choose a new random timeout for each election. A node must reset its vote when it sees a "
             "higher term. A candidate must count its own vote."
         )
+    if any(it.invariant == "Leader Creates Entries" for it in recording.violations):
+        return  # The candidate may have created its entry itself.
+    leaders = {it.term: it.node for it in states if it.role is LEADER}
+    losers = (it for it in states if it.role is CANDIDATE and leaders.get(it.term, it.node) != it.node)
+    storing = (it for it in losers if it.added and not it.restarted and not it.dead)
+    if state := next((it for it in storing if it.added[-1].term == it.term), None):
+        yield tr(
+            "In term {term}, {node} is still a candidate when it stores an entry from leader {leader}. This alone "
+            "loses no data. But Figure 2 says that {node} must become a follower. Check that your code changes the "
+            "role there, and records the new role.",
+            node=state.node,
+            term=state.term,
+            leader=leaders[state.term],
+        )
 
 
 def _finding(violation: Violation, position: int, event: InvariantBroken, recording: Recording) -> Finding:

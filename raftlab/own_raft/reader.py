@@ -136,7 +136,8 @@ class _Trace:
         if state.commit > commit:
             self._commit(state, state.commit)
         elif state.commit < commit:
-            self.emit(e.NodeObserved, None, commit=state.commit)
+            falls = state.commit < old.commit and not state.restarted
+            self.emit(e.NodeObserved, None, commit=state.commit, old_commit=old.commit if falls else UNKNOWN)
 
     def _commit(self, state: State, index: int) -> None:
         self.emit(e.CommitAdvanced, None, index, rule=None if state.role is LEADER else "follow_commit")

@@ -186,9 +186,9 @@ RULES: Final = {
         _DIFFERENT,
         _FOLLOWER_COMMIT,
         tr(
-            "The follower must first check that the entry at `prevLogIndex` has the term `prevLogTerm`. "
-            "Heartbeats need this check, too. The new commit index must not be higher than the request's "
-            "`prevLogIndex + len(entries)`."
+            "Each AppendEntries, even a heartbeat, brings the leader's commit index. Before the follower uses it, the "
+            "follower must check that its entry at `prevLogIndex` has the term `prevLogTerm`. The new commit index "
+            "must not be higher than the request's `prevLogIndex + len(entries)`."
         ),
     ),
     "Commit Within Log": RuleTexts(

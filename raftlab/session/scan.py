@@ -85,7 +85,7 @@ class Scan:
     def jump(self, kind: str, position: int, way: int) -> int | None:
         """Return the position of the nearest event of a kind after (`way` 1) or before (-1) `position`, or None.
 
-        `kind` is "election", "commit", "conflict" (in a log), "broken" (an invariant), "fault" or "important".
+        `kind` is "election", "commit", "conflict" (deleted or refused entries), "broken", "fault" or "important".
         """
         matcher = _JUMPS.get(kind)
         if matcher is not None:

@@ -36,7 +36,7 @@ def test_check_shows_both_votes(path):
     text, (document,) = run("check", path), json.loads(run("check", path, "--format", "json").stdout)
 
     assert text.exit_code == 1
-    for part in ("a votes twice in term 1.", "run.jsonl:4", "run.jsonl:6", "second vote of a", "raftlab debug"):
+    for part in ("a votes twice in term 1.", "run.jsonl:4", "run.jsonl:6", "second vote.\n\nLook", "raftlab debug"):
         assert part in text.stdout
     assert document["broken"] == [
         {"invariant": "Vote Once", "event": 12, "line": 6, "text": "a votes twice in term 1."}
@@ -552,3 +552,31 @@ def test_the_proof_of_a_missing_majority_shows_the_other_nodes(path, changes, li
 )
 def test_a_follower_without_the_committed_entries_of_its_term_gets_a_hint(path, changes, has_hint):
     assert ("`nextIndex`" in said(path, f"{ELECTED}; a log=1; {changes}")) == has_hint
+
+
+def test_a_follower_that_commits_a_wrong_entry_is_compared_with_its_leader(path):
+    rival = "b term=2 role=candidate vote=b; c term=2 vote=b; b role=leader; b log=2; c log=2; b commit=1"
+    path.write_text(recording(f"{ELECTED}; a log=1; {rival}; a term=2 role=follower vote=none; a commit=1"))
+
+    assert [it.text for it in check(path).first.steps] == [
+        "b leads term 2, and has entry 1 from term 2.",
+        "b commits entry 1 from term 2.",
+        "a raises its commit index from 0 to 1. But its entry 1 is from term 1, so its log differs from the leader's.",
+    ]
+
+
+@pytest.mark.parametrize(("role", "has_hint"), [("candidate", True), ("follower", False)])
+def test_a_candidate_that_stores_the_entries_of_a_leader_gets_a_hint(path, role, has_hint):
+    changes = f"{STORED}; c term=1 role=candidate vote=c; c log=1 role={role}"
+
+    assert ("c is still a candidate" in said(path, changes)) == has_hint
+
+
+@pytest.mark.parametrize(("change", "is_said"), [("b commit=0", True), ("b commit=0 boot=5", False)])
+def test_an_event_says_that_the_commit_index_of_a_running_node_falls(path, change, is_said):
+    path.write_text(recording(f"{STORED}; a commit=1; b commit=1; {change}"))
+    timeline = open_traces([str(path)]).timeline
+
+    sentences = map(describe, timeline.events(0, len(timeline)))
+
+    assert ("Node b lowers its commit index from 1 to 0." in sentences) == is_said

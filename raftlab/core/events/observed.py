@@ -11,6 +11,7 @@ class NodeObserved(Event, frozen=True, gc=False):
     """A log file shows a node's state, but not how the node got there. The given fields replace the old values.
 
     `unknown` lists the fields that become UNKNOWN: "vote", "commit", "applied", "last_index" or "last_term".
+    If the commit index of a running node falls, `old_commit` has the value before this event.
     """
 
     id: str = UNKNOWN
@@ -25,10 +26,11 @@ class NodeObserved(Event, frozen=True, gc=False):
     last_term: int = UNKNOWN
     config: Config = UNKNOWN
     unknown: tuple[str, ...] = ()
+    old_commit: int = UNKNOWN
 
     def importance(self) -> int:
-        """Return STEP if the event gives a role or a status, and DETAIL otherwise."""
-        return DETAIL if self.role is UNKNOWN and self.status is UNKNOWN else STEP
+        """Return STEP if the event gives a role or a status, or lowers the commit index. Otherwise return DETAIL."""
+        return DETAIL if all(it is UNKNOWN for it in (self.role, self.status, self.old_commit)) else STEP
 
     def evolve(self, cluster: Cluster) -> None:
         node = cluster.nodes[self.node]

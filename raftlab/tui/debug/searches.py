@@ -27,7 +27,10 @@ NOT_FOUND: Final = {
     "commit": (tr("There is no earlier commit."), tr("There is no later commit.")),
     "fault": (tr("There is no earlier fault."), tr("There is no later fault.")),
     "important": (tr("There is no earlier important event."), tr("There is no later important event.")),
-    "conflict": (tr("There is no earlier conflict."), tr("There is no later conflict.")),
+    "conflict": (
+        tr("No earlier event shows that a node deletes or refuses entries."),
+        tr("No later event shows that a node deletes or refuses entries."),
+    ),
     "broken": (tr("There is no earlier broken rule."), tr("There is no later broken rule.")),
 }
 """Each kind of event has two "not found" messages. The first is for a backward jump, the second for a forward jump."""

@@ -32,6 +32,9 @@ _FIELDS = {
 
 
 def _observed(event: e.NodeObserved) -> str:
+    if event.old_commit is not UNKNOWN and event.commit is not UNKNOWN:
+        text = tr("{node} lowers its commit index from {commit} to {lower}.")
+        return text.format(node=event.node, commit=event.old_commit, lower=event.commit)
     said = []
     if event.status is not UNKNOWN:
         said.append(state_word(event.status))

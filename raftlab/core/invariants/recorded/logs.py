@@ -324,15 +324,31 @@ class Logs:
         if shared > old.commit and self._differs(state, shared) and not self._found.has("State Machine Safety"):
             while shared - 1 > old.commit and self._differs(state, shared - 1):
                 shared -= 1
-            other, first = self._committed[shared]
-            text = stored("Two different entries are committed at index {shared}.", shared=shared)
-            mine = _commits(state, log.between(shared, shared)[0])
-            self._found.add("State Machine Safety", text, _commits(first, other), mine, index=shared)
+            self._different_commits(state, log.between(shared, shared)[0])
         if commit > self.highest_commit:
             for entry in log.between(self.highest_commit + 1, commit):
                 self._committed[entry.index] = (entry, state)
             self.highest_commit = commit
             self.commits.append(state)
+
+    def _different_commits(self, state: State, entry: Entry) -> None:
+        """Report a second committed entry at one index. Also show the node's leader, if it has the first entry."""
+        other, first = self._committed[entry.index]
+        proofs, mine = [_commits(first, other)], _commits(state, entry)
+        leader = self._elections.leaders.get(state.term)
+        if leader and leader.node != state.node and not state.restarted and (has := self._leader_proof(leader, other)):
+            text = stored(
+                "{node} raises its commit index from {old} to {commit}. But its entry {index} is from term {term}, so "
+                "its log differs from the leader's.",
+                node=state.node,
+                old=state.previous.commit,
+                commit=state.commit,
+                index=entry.index,
+                term=entry.term,
+            )
+            proofs, mine = in_order([*proofs, has]), Proof(state, "commit", text)
+        text = stored("Two different entries are committed at index {shared}.", shared=entry.index)
+        self._found.add("State Machine Safety", text, *proofs, mine, index=entry.index)
 
     def _differs(self, state: State, index: int) -> bool:
         entry, known = _committed_log(state).entry(index), self._committed.get(index)
