@@ -16,7 +16,7 @@ from raftlab.core.widths import cells, padded, wrap
 from raftlab.language import sentences, shown, tr, tr_as
 
 if TYPE_CHECKING:
-    from raftlab.own_raft.answer import Answer, Finding, Step
+    from raftlab.own_raft.answer import Answer, Finding, ProofLine
 
 
 def print_answer(answer: Answer, with_facts: bool) -> None:
@@ -59,7 +59,7 @@ def rule_text(finding: Finding) -> str:
     )
 
 
-def step_cells(step: Step) -> tuple[str, str, str, str]:
+def step_cells(step: ProofLine) -> tuple[str, str, str, str]:
     """Return four table cells for one step of a proof: file and line, node, term, and role."""
     return f"{Path(step.file).name}:{step.line}", step.node, tr("term {term}", term=step.term), role_word(step.role)
 

@@ -16,7 +16,7 @@ from raftlab.language import tr, tr_as
 
 if TYPE_CHECKING:
     from raftlab.lab.compare.cases import Comparison
-    from raftlab.lab.compare.side import Outcome
+    from raftlab.lab.compare.side import SideOutcome
 
 etcd_option = click.option(
     "--etcd", type=click.Path(exists=True, dir_okay=False, path_type=Path), help=tr("The etcd program to start.")
@@ -91,7 +91,7 @@ def _lines(result: Comparison) -> list[str]:
     return rows + [f"  {line}" for reason in result.explained for line in wrap(reason, 77)]
 
 
-def _cells(outcome: Outcome) -> dict[str, str]:
+def _cells(outcome: SideOutcome) -> dict[str, str]:
     return {
         "leaders": " ".join(f"{term}:{node}" for term, node in outcome.leaders.items()),
         "answers": " ".join(f"{key}:{answer}" for key, answer in outcome.answers.items()),

@@ -8,7 +8,7 @@ from typing import Any
 from msgspec.structs import replace
 
 from raftlab.core.events import ClockChanged, Event, ParameterSet
-from raftlab.core.linearizability import History, Outcome, Verdict, check
+from raftlab.core.linearizability import CheckOutcome, ClientHistory, Verdict, check
 from raftlab.core.scenario import Scenario
 from raftlab.language import shown, tr
 from raftlab.sim.campaign import LINEARIZABILITY
@@ -51,7 +51,7 @@ class FinalChecks:
     """Watch a run of a scenario, and check it when it is over. The scenario must have an `end_us`."""
 
     def __init__(self, scenario: Scenario) -> None:
-        self._history = History()
+        self._history = ClientHistory()
         self._note = self._history.handlers.get
         # Many scenarios end during a fault. So check liveness only if a rule for liveness is off.
         self._writes = LateWrites(scenario.end_us or 0) if costs_life(scenario.off) else None
@@ -71,7 +71,7 @@ class FinalChecks:
         found = [
             {"invariant": LINEARIZABILITY, "event": it.offender.complete, "text": it.words}
             for it in self._verdicts
-            if it.outcome is Outcome.VIOLATED and it.offender is not None
+            if it.outcome is CheckOutcome.VIOLATED and it.offender is not None
         ]
         if self._writes is not None and not self._writes.lives:
             found.append({"invariant": LIVENESS, "event": self._position, "text": self._writes.words()})
@@ -86,7 +86,7 @@ class FinalChecks:
 
     def doubts(self) -> list[str]:
         """Return a line for each check that has no result."""
-        return [tr("unknown: {words}", words=it.words) for it in self._verdicts if it.outcome is Outcome.UNKNOWN]
+        return [tr("unknown: {words}", words=it.words) for it in self._verdicts if it.outcome is CheckOutcome.UNKNOWN]
 
     @cached_property
     def _verdicts(self) -> tuple[Verdict, ...]:

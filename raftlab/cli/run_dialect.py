@@ -11,7 +11,7 @@ import click
 from raftlab.cli.output import print_json, say
 from raftlab.core.errors import TraceError
 from raftlab.core.origin import Origin
-from raftlab.dialect import AGREES, DIFFERS, Outcome, run_script
+from raftlab.dialect import AGREES, DIFFERS, ScriptOutcome, run_script
 from raftlab.files import read_text_file, refuse_input
 from raftlab.language import tr
 from raftlab.trace.codec import VERSION, TraceHeader
@@ -43,13 +43,13 @@ def run_scripts(files: Sequence[str], trace: str | None, form: str) -> None:
         sys.exit(1)
 
 
-def _words(outcome: Outcome) -> str:
+def _words(outcome: ScriptOutcome) -> str:
     if outcome.verdict == AGREES:
         return tr("agrees ({compared} states compared)", compared=outcome.compared)
     return tr("differs: {text}", text=outcome.text) if outcome.verdict == DIFFERS else outcome.text
 
 
-def _write(outcome: Outcome, trace: str) -> None:
+def _write(outcome: ScriptOutcome, trace: str) -> None:
     """Write raftlab's run of a script as a trace. Each event names the line of the script that caused it."""
     header = TraceHeader(VERSION, nodes=outcome.nodes, unit="step", scenario=Path(outcome.file).stem)
     with TraceWriter(trace, header) as writer:

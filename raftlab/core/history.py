@@ -1,16 +1,16 @@
 """Store the results of all applied entries, in the order of the log. All state machines share these results.
 
-A History only grows. As in etcd, changing a key adds a new version and keeps the old versions. A Machine (see
+A history only grows. As in etcd, changing a key adds a new version and keeps the old versions. A Machine (see
 machine.py) remembers only its revision and how many results it has applied. To read a key, the Machine searches the
-History for the version at that revision.
+history for the version at that revision.
 
 Positions in `results` count from 0. An empty store has revision 1. Each result that changes keys adds 1 to the
 revision.
 
 One thread can write while other threads read. This is safe because the writer appends to `results` as its last step.
 The list `pen` works as a lock: it contains one token, and a thread must take this token before it writes. A thread that
-finds no token continues with its own copy of the History. If Ctrl+C interrupts a writer, the token never comes back. So
-no thread can add to a History whose last result is incomplete.
+finds no token continues with its own copy of the history. If Ctrl+C interrupts a writer, the token never comes back. So
+no thread can add to a history whose last result is incomplete.
 """
 
 from __future__ import annotations
@@ -95,8 +95,8 @@ class KeyValue(Struct, frozen=True, gc=False, array_like=True):
 _NEVER: Final = KeyValue("", 0, 0, 0)
 
 
-class History:
-    """The results of a state machine, and all versions of its keys. Only a Machine adds to a History."""
+class MachineHistory:
+    """The results of a state machine, and all versions of its keys. Only a Machine adds to a history."""
 
     __slots__ = (
         "attached", "base", "born_empty", "compactions", "entries", "leases", "pen", "results", "sessions", "sizes",
@@ -188,9 +188,9 @@ class History:
             self.entries.extend([None] * missing)
         self.entries[start : start + len(entries)] = entries
 
-    def fork(self, length: int, revision: int) -> History:
-        """Return a new History with only the first `length` results. `revision` is the revision after these results."""
-        twin = History(self.base)
+    def fork(self, length: int, revision: int) -> MachineHistory:
+        """Return a new history with only the first `length` results. `revision` is the revision after these results."""
+        twin = MachineHistory(self.base)
         twin.born_empty = self.born_empty
         twin.results = self.results[:length]
         twin.entries = self.entries[:length]

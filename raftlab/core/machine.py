@@ -1,15 +1,15 @@
 """The replicated state machine (5.3): a small etcd with revisions, transactions, leases and client sessions.
 
-The machines of all nodes share one History. A Machine stores only its revision and its number of results.
+The machines of all nodes share one MachineHistory. A Machine stores only its revision and its number of results.
 So copying a Machine with many keys is as fast as copying an empty one. All nodes apply the same entries, so the next
-result is usually in the History already. Then the Machine only counts one more result. If the Machine's next result
-differs from the next result in the History, the Machine makes its own copy of the History.
+result is usually in the history already. Then the Machine only counts one more result. If the Machine's next result
+differs from the next result in the history, the Machine makes its own copy of the history.
 
 Applying entries takes two steps. First `plan` computes the results, and the engine puts them into an event. Then the
 event calls `record`, which stores the results in the Machine. `record` computes nothing, so a saved trace always gives
 the same Machine.
 
-`plan` also writes its results to the shared History, so that other nodes can reuse them. But a Machine sees these
+`plan` also writes its results to the shared history, so that other nodes can reuse them. But a Machine sees these
 results only after its own call of `record`.
 """
 
@@ -21,7 +21,7 @@ import msgspec
 from msgspec import Struct
 
 from raftlab.core.execution import execute
-from raftlab.core.history import NOTHING, Change, History, KeyValue, LeaseChange, Result
+from raftlab.core.history import NOTHING, Change, KeyValue, LeaseChange, MachineHistory, Result
 from raftlab.core.log import Entry
 
 if TYPE_CHECKING:
@@ -49,7 +49,7 @@ class Machine:
     __slots__ = ("_history", "_length", "_text", "revision")
 
     def __init__(self) -> None:
-        self._history = History()
+        self._history = MachineHistory()
         self.revision = 1
         self._length = 0
         self._text: str | None = None
@@ -66,7 +66,7 @@ class Machine:
     def restarted(self) -> Machine:
         """Return an empty machine for a node that restarts.
 
-        The node will apply the same entries again. So the new machine shares this History if possible, and reuses the
+        The node will apply the same entries again. So the new machine shares this history if possible, and reuses the
         results.
         """
         twin = Machine()
@@ -76,7 +76,7 @@ class Machine:
 
     @property
     def has_leases(self) -> bool:
-        """Whether the shared History has ever had a lease. This check is faster than calling `leases`."""
+        """Whether the shared history has ever had a lease. This check is faster than calling `leases`."""
         return bool(self._history.leases)
 
     def __len__(self) -> int:
@@ -154,7 +154,7 @@ class Machine:
             self.record((result,))
 
     def _continue(self, entries: Sequence[Entry]) -> tuple[Result, ...]:
-        """Apply entries at the end of the history. The caller must have the token from `History.pen`."""
+        """Apply entries at the end of the history. The caller must have the token from `MachineHistory.pen`."""
         history, start = self._history, self._length
         for entry in entries:
             if entry.client is None and entry.kind == "normal":
@@ -174,7 +174,7 @@ class Machine:
         return tuple(history.results[start:])
 
     def _write(self, start: int, results: Sequence[Result]) -> None:
-        """Add results to the History, from position `start` on. If it has different results there, first copy it."""
+        """Add results to the history, from position `start` on. If it has different results there, first copy it."""
         history = self._history
         if _take(history.pen):
             standing = history.results[start : start + len(results)]
@@ -257,18 +257,18 @@ class Machine:
 
     @classmethod
     def load(cls, text: str) -> Machine:
-        """Build a machine from the text of a snapshot. The machine gets its own History.
+        """Build a machine from the text of a snapshot. The machine gets its own history.
 
         Raises:
             msgspec.MsgspecError: The text is not a snapshot.
         """
         content = _decoder.decode(text)
         machine = cls.__new__(cls)
-        history = History(content.revision, {key: [found] for key, found in content.keys})
+        history = MachineHistory(content.revision, {key: [found] for key, found in content.keys})
         for key, found in content.keys:
             if found.lease is not None:
                 history.attached.setdefault(found.lease, {})[key] = None
-        # A History finds leases, sessions and compactions in its results. So create such results for the snapshot.
+        # A history finds leases, sessions and compactions in its results. So create such results for the snapshot.
         told = [Result("nothing", lease=LeaseChange(lease, ttl_us)) for lease, ttl_us in content.leases]
         told += [Result(it.outcome, it.answer, (), 0, it.client, it.sequence) for it in content.sessions]
         if content.compacted:
@@ -286,8 +286,8 @@ class Machine:
     def install(self, text: str) -> None:
         """Replace the state of this machine with a snapshot (section 7). Only events can call this.
 
-        A snapshot can come from the History that this machine uses. If this snapshot is still in the cache, the machine
-        keeps sharing the History.
+        A snapshot can come from the history that this machine uses. If this snapshot is still in the cache, the machine
+        keeps sharing the history.
 
         Raises:
             msgspec.MsgspecError: The text is not a snapshot.
@@ -344,7 +344,7 @@ def _take(pen: list[bool]) -> bool:
     return True
 
 
-def _keep(history: History, text: str, machine: Machine) -> None:
+def _keep(history: MachineHistory, text: str, machine: Machine) -> None:
     """Cache the machine of a snapshot, so that `install` doesn't have to parse the text. The cache is small."""
     if len(history.snapshots) >= _SNAPSHOTS_KEPT:
         history.snapshots.clear()

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import ChangeMembers
 from raftlab.core.errors import ScenarioError
-from raftlab.core.events import ClusterCreated, History
+from raftlab.core.events import ClusterCreated, InitialState
 from raftlab.core.model import DiskModel, LinkModel, Parameters, Scheduled, Workload
 from raftlab.language import tr
 
@@ -81,7 +81,7 @@ class Scenario(Struct, frozen=True):
     seed: int = 1
     parameters: Parameters = Parameters()
     link: LinkModel = LinkModel()
-    histories: dict[str, History] = {}
+    histories: dict[str, InitialState] = {}
     script: tuple[Scheduled, ...] = ()
     workloads: tuple[Workload, ...] = ()
     end_us: int | None = None

@@ -15,8 +15,8 @@ from raftlab.diagnose.case import Case
 from raftlab.diagnose.changes import Change
 from raftlab.diagnose.filling import fill
 from raftlab.diagnose.finding import Finding
-from raftlab.diagnose.history import MOMENT, UNNAMED, History, is_majority
-from raftlab.diagnose.outcome import Outcome, State, comeback
+from raftlab.diagnose.history import MOMENT, UNNAMED, ClusterHistory, is_majority
+from raftlab.diagnose.outcome import CaseOutcome, State, comeback
 from raftlab.diagnose.playbook import Action, Advice, System, kinds
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.language import listed, sentences, tr
@@ -80,11 +80,11 @@ class Adviser:
 
     def __init__(
         self,
-        history: History,
+        history: ClusterHistory,
         system: System,
         voters: set[str],
         ending: dict[str, Any],
-        outcomes: dict[Case, Outcome],
+        outcomes: dict[Case, CaseOutcome],
         *,
         plain_clients: bool,
     ) -> None:
@@ -392,7 +392,7 @@ def _how_to_undo(node: str, changes: list[Change]) -> str:
     return tr("If it was a mistake, undo the changes of {flags} together. Then restart the node.", flags=listed(names))
 
 
-def _advice_for(case: Case, outcome: Outcome, system: System, applies: Callable[[Advice], object]) -> list[Advice]:
+def _advice_for(case: Case, outcome: CaseOutcome, system: System, applies: Callable[[Advice], object]) -> list[Advice]:
     """Return the actions for a case, but only those for which `applies` is true."""
     advice = system.advice.get(case.kind, system.advice["other"])
     last = max((place for place, it in enumerate(advice) if it.wipes), default=len(advice))
@@ -405,7 +405,7 @@ def _advice_for(case: Case, outcome: Outcome, system: System, applies: Callable[
     return [it for it in _with_own_commands(advice, case.history, system) if applies(it)]
 
 
-def _with_own_commands(advice: tuple[Advice, ...], history: History, system: System) -> list[Advice]:
+def _with_own_commands(advice: tuple[Advice, ...], history: ClusterHistory, system: System) -> list[Advice]:
     """Return the actions with the commands of the program that wrote the files."""
     program = _program(history, system) if any(it.commands for it in advice) else ""
     if not program:
@@ -413,7 +413,7 @@ def _with_own_commands(advice: tuple[Advice, ...], history: History, system: Sys
     return [replace(it, command=it.commands.get(program, it.command)) for it in advice]
 
 
-def _program(history: History, system: System) -> str:
+def _program(history: ClusterHistory, system: System) -> str:
     """Return the program that wrote the files, such as "nomad". Return "" if the files don't show one program."""
     text = " ".join([*history.files, *(f"{it.peer} {it.values.get('text', '')}" for it in history.signs[:1000])])
     found = [name for name, pattern in system.programs.items() if re.search(pattern, text)]
@@ -476,7 +476,7 @@ def nodes_with_data(case: Case, voters: list[str], running: list[str]) -> dict[s
     }
 
 
-def _still_without_data(history: History, names: tuple[str, ...]) -> set[str]:
+def _still_without_data(history: ClusterHistory, names: tuple[str, ...]) -> set[str]:
     """Return the nodes that log one of these signs, and don't work again after that."""
     signs = sorted((it for name in names for it in history.all(name)), key=lambda it: it.at_us)
     last_us = {it.node: it.at_us for it in signs}
@@ -504,7 +504,7 @@ def raft_address(case: Case, url: str, first_urls: dict[str, str]) -> dict[str, 
     return {"tested": node, "raft_host": "RAFT_HOST", "raft_port": "RAFT_PORT"}
 
 
-def _stopped_by_signal(history: History, nodes: set[str]) -> list[str]:
+def _stopped_by_signal(history: ClusterHistory, nodes: set[str]) -> list[str]:
     """Return the nodes whose last stop came from a signal, and that haven't tried to start since then."""
     stops = (it for node in sorted(nodes) if (it := history.last("down", node)))
     return [it.node for it in stops if it.values["is_signal"] and not history.first("flags", it.node, it.at_us)]

@@ -41,9 +41,9 @@ from raftlab.diagnose.ending import (
     stopped_by_removal,
 )
 from raftlab.diagnose.filling import fill, shown_keys
-from raftlab.diagnose.finding import Finding, Step
-from raftlab.diagnose.history import MOMENT, OLD_NEWS, UNNAMED, History, is_majority
-from raftlab.diagnose.outcome import Outcome, State, later_start, outcome_of
+from raftlab.diagnose.finding import Finding, ProofStep
+from raftlab.diagnose.history import MOMENT, OLD_NEWS, UNNAMED, ClusterHistory, is_majority
+from raftlab.diagnose.outcome import CaseOutcome, State, later_start, outcome_of
 from raftlab.diagnose.periods import Period, has_known_start, periods
 from raftlab.diagnose.playbook import Action, System, kinds, system_of
 from raftlab.diagnose.signs import SECOND, Sign, read_signs
@@ -144,18 +144,18 @@ def id_warning(findings: Sequence[Finding]) -> str:
     return next((sentences(it.headline, text) for it in findings if it.kind in MIXED_IDS), "")
 
 
-def history_of(timeline: Timeline, broken: Sequence[Broken] = ()) -> History:
-    """Pick the events that matter from a whole trace, and return them as a `History`."""
+def history_of(timeline: Timeline, broken: Sequence[Broken] = ()) -> ClusterHistory:
+    """Pick the events that matter from a whole trace, and return them as a `ClusterHistory`."""
     simulated = len(timeline) > 1 and timeline.header.unit == "us" and timeline.origin(1) is None
     system = system_of("simulator" if simulated else timeline.header.source)
-    return History(timeline, read_signs(timeline, system, broken), simulated=simulated)
+    return ClusterHistory(timeline, read_signs(timeline, system, broken), simulated=simulated)
 
 
 def diagnose(
     timeline: Timeline,
     name: str = "trace",
     broken: Sequence[Broken] = (),
-    history: History | None = None,
+    history: ClusterHistory | None = None,
     *,
     has_picture: bool = False,
 ) -> Diagnosis:
@@ -258,10 +258,10 @@ def _with_name_notes(findings: tuple[Finding, ...], writer: _Writer, *, has_pict
 def diagnose_clusters(timelines: dict[str, Timeline]) -> Diagnosis:
     """Report that the files come from several clusters. `timelines` maps each cluster ID to its trace."""
     kind, system = kinds()["several-clusters"], system_of("etcd-log")
-    steps: list[Step] = []
+    steps: list[ProofStep] = []
     nodes: set[str] = set()
     for cluster, timeline in timelines.items():
-        history = History(timeline, read_signs(timeline, system, ()), simulated=False)
+        history = ClusterHistory(timeline, read_signs(timeline, system, ()), simulated=False)
         nodes.update(history.files)
         if sign := history.last("leads") or history.last("follows") or history.last("started"):
             text = fill(kind.steps[sign.name], {**sign.values, "node": sign.node, "cluster": cluster})
@@ -277,7 +277,7 @@ def diagnose_clusters(timelines: dict[str, Timeline]) -> Diagnosis:
     return Diagnosis(None, finding.headline, (finding,))
 
 
-def _repeats_start(step: Step, changes: list[Change], kept: list[Step]) -> bool:
+def _repeats_start(step: ProofStep, changes: list[Change], kept: list[ProofStep]) -> bool:
     """Return whether a step only says that a node restarts, and a `kept` step for a change describes this start."""
     starts = (it.sign for it in changes if it.sign.name == "setting" and it.sign.at_us in {new.at_us for new in kept})
     return any(
@@ -310,7 +310,7 @@ class _Writer:
     """Writes the sentences of the diagnosis for one trace."""
 
     def __init__(
-        self, timeline: Timeline, name: str, history: History, system: System, outcomes: dict[Case, Outcome]
+        self, timeline: Timeline, name: str, history: ClusterHistory, system: System, outcomes: dict[Case, CaseOutcome]
     ) -> None:
         self.timeline, self.name, self.history, self.outcomes = timeline, name, history, outcomes
         self.is_live = timeline.header.source == LIVE_ETCD
@@ -360,7 +360,7 @@ class _Writer:
         kind, values = kinds()[case.kind], self._values(case)
         if case.kind in ("wiped", "files-gone", "already-bootstrapped"):  # Their first action looks for the data.
             values["misplaced"] = [it for it in values["misplaced"] if it not in together]
-        steps: dict[int, Step] = {}
+        steps: dict[int, ProofStep] = {}
         for mark, choices in kind.steps.items():
             sign = case.marks.get(mark.removesuffix("_begins"))
             if sign and len(steps) < MOST_STEPS and (text := fill(choices, values)):
@@ -396,7 +396,7 @@ class _Writer:
             named_times=named_times, leaderless_us=leaderless_us, last_when=self._last_when(case, values, ranked),
         )  # fmt: skip
 
-    def _last_when(self, case: Case, values: dict[str, Any], steps: list[Step]) -> str:
+    def _last_when(self, case: Case, values: dict[str, Any], steps: list[ProofStep]) -> str:
         """Return when the last node of the headline gets the trouble, if this is after the main step. Or return ""."""
         if shown_keys(kinds()[case.kind].headline, values).isdisjoint(("nodes", "how_many", "size")):
             return ""
@@ -493,7 +493,7 @@ class _Writer:
         kept = [it for it in kept if it.event == finding.main or not _repeats_start(it, changes, new[:1])]
         return replace(finding, steps=tuple(sorted(kept, key=lambda it: (it.at_us, it.event))))
 
-    def _change_step(self, change: Change, finding: Finding) -> Step:
+    def _change_step(self, change: Change, finding: Finding) -> ProofStep:
         """Return the step for a change. If the headline doesn't name the changed node, add a sentence of doubt."""
         text = fill(change.text, change.values)
         if self._is_about_another_node(change, finding):
@@ -902,14 +902,14 @@ class _Writer:
         is_mixed = any(it.start_us <= case.end_us and case.start_us <= it.end_us for it in mixed)
         return is_mixed or bool(self.history.first("cut", end_us=case.end_us))
 
-    def step(self, text: str, sign: Sign, at_us: int) -> Step:
+    def step(self, text: str, sign: Sign, at_us: int) -> ProofStep:
         """Return a step with this text, and with the file and line that prove the event `sign`."""
         proof = sign.values.get("proof", sign.position)
         origin = None if self.is_live else self.timeline.origin(proof)
         file, line = (origin.file, origin.line) if origin else (self.name, sign.position + 2)
         # The steps of a finding have their own numbers, so a second "step 8" would confuse the reader.
         when = "" if self.timeline.header.unit == "step" else self._time(at_us)
-        return Step(text, proof if origin else sign.position, at_us, when, file, line)
+        return ProofStep(text, proof if origin else sign.position, at_us, when, file, line)
 
     def _span(self, time_us: int) -> str:
         if time_us <= 0 or self.timeline.header.unit == "step":

@@ -11,7 +11,7 @@ from raftlab.diagnose.signs import SECOND
 from raftlab.view.quorum import majority
 
 if TYPE_CHECKING:
-    from raftlab.diagnose.history import History
+    from raftlab.diagnose.history import ClusterHistory
     from raftlab.diagnose.signs import Sign
 
 _AFTER_A_START: Final = 10 * SECOND
@@ -26,7 +26,7 @@ class Case:
     `nodes`.
     """
 
-    def __init__(self, kind: str, node: str, signs: list[Sign], history: History) -> None:
+    def __init__(self, kind: str, node: str, signs: list[Sign], history: ClusterHistory) -> None:
         self.kind, self.node, self.signs, self.history = kind, node, signs, history
         self.first, self.last = signs[0], signs[-1]
         self.start_us, self.end_us = min(it.start_us for it in signs), max(it.end_us for it in signs)
@@ -109,14 +109,14 @@ class Case:
                 self.marks.setdefault("back", start)
 
 
-def election_before(history: History, new: Sign, start_us: int = -EVER) -> Sign | None:
+def election_before(history: ClusterHistory, new: Sign, start_us: int = -EVER) -> Sign | None:
     """Return the new leader's last election. Return None if this election has a higher term than the win."""
     election = history.last("election", new.node, start_us, new.at_us)
     won_term = new.values.get("term")
     return None if election and won_term and (election.values.get("term") or 0) > won_term else election
 
 
-def is_handover(history: History, new: Sign) -> bool:
+def is_handover(history: ClusterHistory, new: Sign) -> bool:
     """Return whether the old leader transferred its leadership to the new leader on purpose."""
     asked = history.last("handover", new.peer, new.at_us - 2 * SECOND, new.at_us + SECOND)
     election = history.last("election", new.node, end_us=new.at_us)

@@ -16,7 +16,7 @@ from raftlab.diagnose.signs import SECOND, Sign
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-    from raftlab.diagnose.history import History
+    from raftlab.diagnose.history import ClusterHistory
 
 _MINUTE: Final = 60 * SECOND
 _AFTER_EFFECTS: Final = {
@@ -58,7 +58,7 @@ _INCLUDES: Final = {
 """A finding of the first kind in a pair makes a finding of the second kind about the same nodes unnecessary."""
 
 
-def find_cases(history: History) -> list[Case]:
+def find_cases(history: ClusterHistory) -> list[Case]:
     """Return all cases in the order of kinds.yaml, but move minor or finished trouble further back."""
     found: list[Case] = []
     for name, kind in kinds().items():
@@ -329,7 +329,7 @@ def _explains(cause: Case, kind: Kind, node: str, sign: Sign) -> bool:
     return cause.start_us - before_us <= sign.at_us and sign.start_us <= cause.end_us + after_us
 
 
-def _subjects(kind: Kind, signs: list[Sign], history: History) -> list[str]:
+def _subjects(kind: Kind, signs: list[Sign], history: ClusterHistory) -> list[str]:
     """Return for each event in `signs` the node that has the trouble, or "" for the whole cluster."""
     if kind.about != "odd-one":
         return [{"node": it.node, "peer": it.peer, "cluster": ""}[kind.about] for it in signs]

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from msgspec.structs import replace
 
 from raftlab.core.etcd_flags import SHARED
-from raftlab.diagnose.history import OLD_NEWS, History
+from raftlab.diagnose.history import OLD_NEWS, ClusterHistory
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.language import tr
 
@@ -70,7 +70,7 @@ class Change(NamedTuple):
         return str(self.values.get("node", self.sign.peer))
 
 
-def changes_before(history: History, start_us: int, end_us: int) -> list[Change]:
+def changes_before(history: ClusterHistory, start_us: int, end_us: int) -> list[Change]:
     """Return the changes from ten minutes before `start_us` until `end_us`, the newest one first.
 
     Also return a setting in which one node differs from all others, even if this setting is older.
@@ -82,7 +82,7 @@ def changes_before(history: History, start_us: int, end_us: int) -> list[Change]
     return sorted(found, key=lambda it: -it.sign.at_us)
 
 
-def is_added_again(history: History, node: str, start_us: int, end_us: int) -> bool:
+def is_added_again(history: ClusterHistory, node: str, start_us: int, end_us: int) -> bool:
     """Return whether somebody removed the node, and then added it again between these times."""
     found = (it for it in _commands(history) if it.values.get("node") == node and it.sign.at_us <= end_us)
     changes = sorted((it for it in found if _leads(history, it.sign)), key=lambda it: it.sign.at_us)
@@ -92,13 +92,13 @@ def is_added_again(history: History, node: str, start_us: int, end_us: int) -> b
     )
 
 
-def never_answered(history: History, node: str) -> bool:
+def never_answered(history: ClusterHistory, node: str) -> bool:
     """Return whether somebody added the node as a voter, and the files show no connection to it."""
     added = (it for it in _commands(history) if it.kind == "new-voter" and it.values["node"] == node)
     return any(_leads(history, it.sign) for it in added) and all(it.peer != node for it in history.all("connected"))
 
 
-def has_returned(history: History, node: str) -> bool:
+def has_returned(history: ClusterHistory, node: str) -> bool:
     """Return whether a removed node was added again. When such a node joins, it logs its old removal."""
     start = history.last("started", node)
     is_new = (
@@ -109,7 +109,7 @@ def has_returned(history: History, node: str) -> bool:
     )
 
 
-def added_nodes(history: History) -> dict[str, int]:
+def added_nodes(history: ClusterHistory) -> dict[str, int]:
     """Return when a leader adds each node. Leave out the nodes that the cluster has listed before."""
     found = (it for it in _commands(history) if it.kind in ("new-voter", "new-learner"))
     added = {it.values["node"]: it.sign for it in found if _leads(history, it.sign)}
@@ -120,14 +120,14 @@ def added_nodes(history: History) -> dict[str, int]:
     }
 
 
-def is_correction(history: History, change: Change) -> bool:
+def is_correction(history: ClusterHistory, change: Change) -> bool:
     """Return whether the change replaces a value that etcd refused at an earlier start."""
     errors = history.all("wrong-flags", change.sign.node, change.sign.at_us - _SHORTLY, change.sign.at_us - 1)
     texts = (it.values["text"].replace('\\"', '"') for it in errors)  # JSON log files have a backslash before a quote.
     return change.is_new_flag and any(f'"{change.values["old"]}"' in it for it in texts)
 
 
-def version_change(history: History, start_us: int, end_us: int) -> dict[str, Any]:
+def version_change(history: ClusterHistory, start_us: int, end_us: int) -> dict[str, Any]:
     """Return the new etcd version, the nodes that got it in this time, and the running voters with the old version.
 
     Return {} if there isn't exactly one new version.
@@ -143,7 +143,7 @@ def version_change(history: History, start_us: int, end_us: int) -> dict[str, An
     return {"version": found[0]["new"], "changed": changed, "unchanged": unchanged}
 
 
-def _of_settings(history: History, since_us: int, end_us: int) -> Iterator[Change]:
+def _of_settings(history: ClusterHistory, since_us: int, end_us: int) -> Iterator[Change]:
     for (flag, _), nodes in _settings(history, end_us).items():
         changed, odd = ("new-version", "odd-version") if flag == "etcd-version" else ("new-flag", "odd-flag")
         for node, starts in nodes.items():
@@ -158,7 +158,7 @@ def _of_settings(history: History, since_us: int, end_us: int) -> Iterator[Chang
                 yield Change(starts[-1], odd, values | {"old": usual.pop(), "others": sorted(others)})
 
 
-def _settings(history: History, end_us: int) -> dict[tuple[str, bool], dict[str, list[Sign]]]:
+def _settings(history: ClusterHistory, end_us: int) -> dict[tuple[str, bool], dict[str, list[Sign]]]:
     """Return the values of each flag on each node, with one event for each start of the node.
 
     The key is the flag, and whether its value is a URL.
@@ -182,7 +182,7 @@ def _settings(history: History, end_us: int) -> dict[tuple[str, bool], dict[str,
     return found
 
 
-def _commands(history: History) -> Iterator[Change]:
+def _commands(history: ClusterHistory) -> Iterator[Change]:
     for kind in _COMMANDS:
         yield from (Change(it, kind, it.values) for it in history.all(kind))
     for node in history.files:
@@ -199,7 +199,7 @@ def _commands(history: History) -> Iterator[Change]:
                 yield from (Change(sign, kind, {"node": it}) for it in sorted(names))
 
 
-def _leads(history: History, sign: Sign) -> bool:
+def _leads(history: ClusterHistory, sign: Sign) -> bool:
     """Return whether the leader logged this event. Other nodes also log old commands when they start or catch up."""
     leader = history.leaders_around(sign)[0]
     if not leader or leader.node != sign.node:

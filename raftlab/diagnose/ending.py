@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, Final
 
-from raftlab.diagnose.history import History, is_majority
+from raftlab.diagnose.history import ClusterHistory, is_majority
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.language import tr
 
@@ -66,7 +66,7 @@ SAME_TERM: Final = (
 )
 
 
-def leaders_of_one_term(history: History) -> dict[str, Any]:
+def leaders_of_one_term(history: ClusterHistory) -> dict[str, Any]:
     """Return the values for `SAME_TERM`, if a restore or a second cluster explains two leaders of one term."""
     firsts = {it.values.get("term"): it for it in reversed(history.all("leads"))}
     for second in history.all("leads"):
@@ -87,7 +87,7 @@ def leaders_of_one_term(history: History) -> dict[str, Any]:
     return {}
 
 
-def leader_changes_in_shutdown(history: History) -> bool:
+def leader_changes_in_shutdown(history: ClusterHistory) -> bool:
     """Return whether another node becomes the leader during the shutdown at the end of the files."""
     leader = history.last("new-leader")
     if not (history.shutdown and leader):
@@ -96,7 +96,7 @@ def leader_changes_in_shutdown(history: History) -> bool:
     return any(it.name in ("leads", "follows") and it.peer != leader.node for it in later)
 
 
-def rival_of(history: History, node: str, forced_us: int) -> Sign | None:
+def rival_of(history: ClusterHistory, node: str, forced_us: int) -> Sign | None:
     """Return the old leader's last log line, if it still leads 2 s after `node` has forced a new cluster."""
     won = history.last("new-leader", end_us=forced_us)
     if not won or won.node == node or any(history.first(name, won.node, won.at_us + 1) for name in _NO_LONGER_LEADS):
@@ -104,7 +104,7 @@ def rival_of(history: History, node: str, forced_us: int) -> Sign | None:
     return history.last("line", won.node, forced_us + 2 * SECOND)
 
 
-def old_side_leader(history: History, node: str) -> Sign | None:
+def old_side_leader(history: ClusterHistory, node: str) -> Sign | None:
     """Return the last election that a node won after `node` had removed it with `--force-new-cluster`."""
     forced = history.last("forced-new-cluster", node)
     if not forced:
@@ -114,7 +114,7 @@ def old_side_leader(history: History, node: str) -> Sign | None:
     return next((it for it in wins if node in history.voters(it.node, it.at_us)), None)
 
 
-def has_left(history: History, node: str) -> bool:
+def has_left(history: ClusterHistory, node: str) -> bool:
     """Return whether the node has forced a new cluster, and the old cluster has had a leader since then."""
     forced = history.last("forced-new-cluster", node)
     if not forced or history.first("wiped", node, forced.at_us):
@@ -122,7 +122,7 @@ def has_left(history: History, node: str) -> bool:
     return bool(old_side_leader(history, node) or rival_of(history, node, forced.at_us))
 
 
-def _has_rival(history: History, leader: str) -> bool:
+def _has_rival(history: ClusterHistory, leader: str) -> bool:
     """Return whether the files also show another cluster that still has a leader."""
     forced = history.last("forced-new-cluster", leader)
     if forced and rival_of(history, leader, forced.at_us):
@@ -139,20 +139,20 @@ def _has_rival(history: History, leader: str) -> bool:
     )
 
 
-def _is_replaced(history: History, node: str) -> bool:
+def _is_replaced(history: ClusterHistory, node: str) -> bool:
     """Return whether, at the end of the files, another cluster answers at the address of a stopped node."""
     stop = history.last("down", node)
     answers = history.all("other-cluster", "", history.end_us - 3 * SECOND)
     return any(stop and it.peer == node and it.at_us > stop.at_us + SECOND for it in answers)
 
 
-def _is_from_before_a_restore(history: History, leader: Sign) -> bool:
+def _is_from_before_a_restore(history: ClusterHistory, leader: Sign) -> bool:
     """Return whether a restored node later follows another leader. This leader's term doesn't have to be higher."""
     starts = (it for it in history.all("started", "", leader.at_us) if it.values.get("restored"))
     return any(it.peer != leader.node for start in starts for it in history.all("follows", start.node, start.at_us))
 
 
-def _has_lost_its_role(history: History, leader: Sign) -> bool:
+def _has_lost_its_role(history: ClusterHistory, leader: Sign) -> bool:
     """Return whether the leader later stops or steps down. With whole seconds, a later line can have the same time."""
     if any(history.first(it, leader.node, leader.at_us + 1) for it in _NO_LONGER_LEADS):
         return True
@@ -160,13 +160,13 @@ def _has_lost_its_role(history: History, leader: Sign) -> bool:
     return any(it and it.position > leader.position for it in reasons)
 
 
-def _has_left_its_term(history: History, leader: Sign) -> bool:
+def _has_left_its_term(history: ClusterHistory, leader: Sign) -> bool:
     """Return whether the leader later sends a message with a higher term, as when it asks for votes again."""
     terms = (it.values.get("term", 0) for it in history.all("higher-term", "", leader.at_us) if it.peer == leader.node)
     return "term" in leader.values and any(term > leader.values["term"] for term in terms)
 
 
-def stopped_copy(history: History) -> list[str]:
+def stopped_copy(history: ClusterHistory) -> list[str]:
     """Return the node whose process used the ID of another node, if this process has stopped with a fatal error."""
     wrong = history.last("wrong-id")
     if not wrong or wrong.peer in (wrong.values["owner"], *history.gone()):
@@ -179,13 +179,13 @@ def stopped_copy(history: History) -> list[str]:
     return [] if any(it.peer == wrong.peer for it in history.all("connected", "", panic.at_us)) else [wrong.peer]
 
 
-def stopped_by_removal(history: History) -> list[str]:
+def stopped_by_removal(history: ClusterHistory) -> list[str]:
     """Return the nodes that stopped because another node told them that they were removed, and that stay down."""
     told = (it for node in history.files if (it := history.last("removed-still-running", node)))
     return [it.node for it in told if not history.first("started", history.heir(it.node), it.at_us)]
 
 
-def _is_cut(history: History, follows: Sign) -> bool:
+def _is_cut(history: ClusterHistory, follows: Sign) -> bool:
     """Return whether the last news about the connection between this follower and its leader is a failure."""
     signs = (it for name in _CONNECTION_NEWS for it in history.all(name, "", follows.at_us))
     own = (it for it in signs if {it.node, it.peer} == {follows.node, follows.peer})
@@ -193,14 +193,14 @@ def _is_cut(history: History, follows: Sign) -> bool:
     return last is not None and last.name != "connected"
 
 
-def _unreached(history: History, voters: set[str]) -> list[str]:
+def _unreached(history: ClusterHistory, voters: set[str]) -> list[str]:
     """Return the voters without log lines, if the last news about a connection to them is a failed attempt."""
     news = sorted((it for name in _CONNECTION_NEWS for it in history.all(name)), key=lambda it: it.position)
     last = {it.peer: it.name for it in news}
     return sorted(it for it in voters.difference(history.files) if last.get(it) == "unreachable")
 
 
-def _supporters(history: History, leader: Sign) -> set[str]:
+def _supporters(history: ClusterHistory, leader: Sign) -> set[str]:
     """Return the leader and the nodes that follow it in its term, unless they later started or looked for a leader."""
     found = set()
     for node in history.files:
@@ -214,13 +214,13 @@ def _supporters(history: History, leader: Sign) -> set[str]:
     return found if leader.node in found else set()
 
 
-def _borrowed_ids(history: History) -> dict[str, str]:
+def _borrowed_ids(history: ClusterHistory) -> dict[str, str]:
     """Return each node whose last process has the ID of another node, and the owner of this ID."""
     own = (it for it in history.all("wrong-id") if it.node == it.peer != it.values["owner"])
     return {it.node: it.values["owner"] for it in own if not history.first("started", it.node, it.at_us + 1)}
 
 
-def state_at_the_end(history: History) -> dict[str, Any]:
+def state_at_the_end(history: ClusterHistory) -> dict[str, Any]:
     """Return the values for `SENTENCES` and `LAST_LEADER`.
 
     `down` has all nodes that are down, and `searching` has the running nodes that find no leader.

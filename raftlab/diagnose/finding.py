@@ -7,7 +7,7 @@ from msgspec import Struct
 from raftlab.diagnose.playbook import Action
 
 
-class Step(Struct, frozen=True):
+class ProofStep(Struct, frozen=True):
     """A step is one thing that happened, with the file and line that prove it. `when` is the time as text."""
 
     text: str
@@ -27,7 +27,7 @@ class Finding(Struct, frozen=True):
     nodes: tuple[str, ...]
     from_us: int
     to_us: int
-    steps: tuple[Step, ...]
+    steps: tuple[ProofStep, ...]
     main: int
     do_first: tuple[Action, ...]
     can_be_earlier: bool = False

@@ -61,7 +61,7 @@ def is_majority(nodes: Iterable[str], voters: Collection[str]) -> bool:
     return 2 * len(set(nodes).intersection(voters)) > len(voters)
 
 
-class History:
+class ClusterHistory:
     """A history finds the events that matter by name, node and time. Use the name "line" to find all events of a node.
 
     `files` lists the nodes whose own log lines are in the trace. If somebody stopped all nodes at the end, `shutdown`

@@ -10,7 +10,7 @@ from msgspec import Struct
 
 from raftlab.core.model import original_name
 from raftlab.diagnose.case import Case
-from raftlab.diagnose.history import OLD_NEWS, History
+from raftlab.diagnose.history import OLD_NEWS, ClusterHistory
 from raftlab.diagnose.playbook import System, kinds
 from raftlab.diagnose.signs import Sign
 
@@ -36,7 +36,7 @@ class State(Enum):
     """raftlab has looked for a repair, and has found none."""
 
 
-class Outcome(Struct, frozen=True):
+class CaseOutcome(Struct, frozen=True):
     """An outcome says how a case ended.
 
     With `WORKS_AGAIN`, `sign` proves the end, and `nodes` are the nodes that work again, perhaps with new IDs.
@@ -54,7 +54,7 @@ class Outcome(Struct, frozen=True):
         return self.state is State.WORKS_AGAIN
 
 
-def outcome_of(case: Case, system: System) -> Outcome:
+def outcome_of(case: Case, system: System) -> CaseOutcome:
     """Return how a case ended. Look for a repair only if the kind has `until`, and the system has advice for it."""
     until = kinds()[case.kind].until if "works-again" in system.advice else ""
     if until == "works-again" and (repair := _repair(case)):
@@ -63,15 +63,15 @@ def outcome_of(case: Case, system: System) -> Outcome:
     starts = _later_starts(case) or _start_before_other_trouble(case) if until and not is_back else []
     start, nodes = starts[-1] if starts else None, tuple(sorted({it.node for it in starts}))
     if _is_removed_later(case):
-        return Outcome(State.REMOVED, start, nodes)
+        return CaseOutcome(State.REMOVED, start, nodes)
     if is_back or start:
-        return Outcome(State.PERHAPS_REPAIRED, start, nodes)
+        return CaseOutcome(State.PERHAPS_REPAIRED, start, nodes)
     if not until or "corrected" in case.marks:
-        return Outcome(State.NOTHING_TO_SAY)
-    return Outcome(State.NO_SIGN_OF_AN_END)
+        return CaseOutcome(State.NOTHING_TO_SAY)
+    return CaseOutcome(State.NO_SIGN_OF_AN_END)
 
 
-def later_start(case: Case, outcome: Outcome) -> Sign | None:
+def later_start(case: Case, outcome: CaseOutcome) -> Sign | None:
     """Return the last start that was perhaps a repair of this case, or None."""
     if not (outcome.works_again or "back" in case.marks):
         return outcome.sign
@@ -81,20 +81,20 @@ def later_start(case: Case, outcome: Outcome) -> Sign | None:
     return max(filter(None, starts), key=lambda it: it.at_us, default=None)
 
 
-def _repair(case: Case) -> Outcome | None:
+def _repair(case: Case) -> CaseOutcome | None:
     """Return the outcome `WORKS_AGAIN` if all nodes of the case are in the cluster again. Otherwise return None."""
     history = case.history
     if case.kind == "forced-new-cluster":
         if sign := _replacement(case):
-            return Outcome(State.WORKS_AGAIN, sign, (sign.node,))
+            return CaseOutcome(State.WORKS_AGAIN, sign, (sign.node,))
         sign = _reunion(history, case.node, case.last.at_us)
-        return Outcome(State.WORKS_AGAIN, sign, (case.node,)) if sign else None
+        return CaseOutcome(State.WORKS_AGAIN, sign, (case.node,)) if sign else None
     nodes = tuple(history.heir(it) for it in ([case.node] if case.node else case.nodes))
     after_us = max(_shown_us(case), _last_trouble_us(case))
     signs = [sign for node in nodes if (sign := comeback(history, node, after_us))]
     if not signs or len(signs) < len(nodes):
         return None
-    return Outcome(State.WORKS_AGAIN, max(signs, key=lambda it: it.at_us), nodes)
+    return CaseOutcome(State.WORKS_AGAIN, max(signs, key=lambda it: it.at_us), nodes)
 
 
 def _last_trouble_us(case: Case) -> int:
@@ -145,7 +145,7 @@ def _start_before_other_trouble(case: Case) -> list[Sign]:
     return starts[:1] if any(it.peer != node for it in follows) else []
 
 
-def comeback(history: History, node: str, after_us: int) -> Sign | None:
+def comeback(history: ClusterHistory, node: str, after_us: int) -> Sign | None:
     """Return the event in which a node works with other nodes again, if its last start is later and succeeds."""
     start = history.last("started", node, after_us + 1) if node else None
     if not start or any(history.first(it, "", start.at_us) for it in ("other-cluster", "stranger", "wrong-id")):
@@ -170,7 +170,7 @@ def _replacement(case: Case) -> Sign | None:
     return next((it for it in history.all("follows", heir, after_us) if it.peer in old), None)
 
 
-def _reunion(history: History, node: str, forced_us: int) -> Sign | None:
+def _reunion(history: ClusterHistory, node: str, forced_us: int) -> Sign | None:
     """Return the event in which a node that forced a new cluster is in one cluster with an old voter again.
 
     The node must have joined the old voters without its data, or all old voters with a log file must have joined it.

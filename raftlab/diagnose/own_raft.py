@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from raftlab.core.events import InvariantBroken
 from raftlab.core.times import format_clock
 from raftlab.diagnose.answer import Diagnosis
-from raftlab.diagnose.finding import Finding, Step
+from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.playbook import Action
 from raftlab.language import sentences, shown, tr
 from raftlab.own_raft import timers
@@ -65,8 +65,8 @@ def _sentence(text: str) -> str:
     return tr("{text}.", text=shown(text))
 
 
-def _step(timeline: Timeline, name: str, position: int, text: str) -> Step:
+def _step(timeline: Timeline, name: str, position: int, text: str) -> ProofStep:
     at_us, origin = timeline.time_of(position), timeline.origin(position)
     when = format_clock(at_us) if timeline.header.unit == "clock" else tr("step {number}", number=at_us)
     file, line = (origin.file, origin.line) if origin else (name, position + 2)
-    return Step(shown(text), position, at_us, when, file, line)
+    return ProofStep(shown(text), position, at_us, when, file, line)

@@ -23,8 +23,8 @@ from raftlab.core.events import (
     VoteCounted,
 )
 from raftlab.diagnose.changes import added_nodes
-from raftlab.diagnose.finding import Finding, Step
-from raftlab.diagnose.history import EVER, LOCK_WARNING, MOMENT, History
+from raftlab.diagnose.finding import Finding, ProofStep
+from raftlab.diagnose.history import EVER, LOCK_WARNING, MOMENT, ClusterHistory
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.trace import Timeline
 
@@ -53,7 +53,7 @@ class Period(Struct):
     term: int = 0
 
 
-def periods(history: History, findings: Sequence[Finding], end_us: int) -> list[Period]:
+def periods(history: ClusterHistory, findings: Sequence[Finding], end_us: int) -> list[Period]:
     """Return all periods of a trace that ends at `end_us`."""
     leads = _leads(history, findings, end_us)
     if leads:
@@ -103,7 +103,7 @@ def periods(history: History, findings: Sequence[Finding], end_us: int) -> list[
     ]
 
 
-def lifetimes(history: History, timeline: Timeline) -> tuple[dict[str, int], list[Period]]:
+def lifetimes(history: ClusterHistory, timeline: Timeline) -> tuple[dict[str, int], list[Period]]:
     """Return when each node's line in the picture begins, and the "unknown" periods before and after its log file."""
     begins_us, unknown = history.added_us(), []
     if history.simulated or timeline.header.unit != "clock":
@@ -125,7 +125,7 @@ def lifetimes(history: History, timeline: Timeline) -> tuple[dict[str, int], lis
     return begins_us, unknown
 
 
-def _first_gap(history: History, findings: Sequence[Finding], leads: list[Period]) -> Iterator[Period]:
+def _first_gap(history: ClusterHistory, findings: Sequence[Finding], leads: list[Period]) -> Iterator[Period]:
     """Yield the time before the first known leader, if a finding says that elections fail in this time."""
     to_us = leads[0].from_us if leads else history.end_us
     from_us = min((it.from_us for it in findings if it.kind in _FAILED_ELECTIONS), default=to_us)
@@ -133,7 +133,7 @@ def _first_gap(history: History, findings: Sequence[Finding], leads: list[Period
         yield Period("gap", "", from_us, to_us)
 
 
-def _followed_since(history: History, lead: Period) -> int:
+def _followed_since(history: ClusterHistory, lead: Period) -> int:
     """Return when the first known leader's bar begins. A follower's file can name this leader before its own file."""
     for lost in history.all("lost-leader", end_us=lead.from_us):
         election = history.last("election", lost.node, lost.at_us - MOMENT, lost.at_us)
@@ -144,7 +144,7 @@ def _followed_since(history: History, lead: Period) -> int:
     return lead.from_us
 
 
-def _before_the_file(history: History, findings: Sequence[Finding], leads: list[Period]) -> Iterator[Period]:
+def _before_the_file(history: ClusterHistory, findings: Sequence[Finding], leads: list[Period]) -> Iterator[Period]:
     """Yield the time from the first hint of a node to its first log line, if the node already leads at this line."""
     for lead in leads:
         sign = history.first("follows", lead.node, lead.from_us, lead.from_us)
@@ -156,7 +156,7 @@ def _before_the_file(history: History, findings: Sequence[Finding], leads: list[
             yield Period("unsure", lead.node, from_us, lead.from_us, lead.term)
 
 
-def _silences(history: History, pauses: list[Period], lead: Period) -> Iterator[tuple[Period, bool]]:
+def _silences(history: ClusterHistory, pauses: list[Period], lead: Period) -> Iterator[tuple[Period, bool]]:
     """Yield the periods in which a leader logs nothing, while other nodes start elections.
 
     The second value is true if the leader can't have a majority in this period.
@@ -176,7 +176,7 @@ def _silences(history: History, pauses: list[Period], lead: Period) -> Iterator[
             yield Period("unsure", lead.node, search.at_us, to_us, lead.term), is_alone
 
 
-def has_known_start(history: History, times: Sequence[Period], gap: Period) -> bool:
+def has_known_start(history: ClusterHistory, times: Sequence[Period], gap: Period) -> bool:
     """Return whether the files show the moment at which the leader before this gap stops or steps down."""
     ended = [it for it in times if it.kind == "leads" and it.to_us == gap.from_us and it.node in history.files]
     return bool(ended) and not any(it.kind == "unsure" and it.from_us <= gap.from_us <= it.to_us for it in times)
@@ -188,7 +188,7 @@ def hidden_losses(times: Sequence[Period], timeline: Timeline) -> set[int]:
     return {last for first, last in places if timeline.state(last).leader() or not timeline.state(first - 1).leader()}
 
 
-def shown_at(step: Step, history: History, timeline: Timeline) -> int:
+def shown_at(step: ProofStep, history: ClusterHistory, timeline: Timeline) -> int:
     """Return the trace position at which the picture shows a step. The step's log line can be earlier or later."""
     event = timeline.event(step.event)
     if step.at_us < event.at_us:
@@ -210,7 +210,7 @@ def _first_at(timeline: Timeline, at_us: int) -> int:
     return bisect_left(range(len(timeline)), at_us, key=timeline.time_of)
 
 
-def _pauses(history: History, findings: Sequence[Finding]) -> Iterator[Period]:
+def _pauses(history: ClusterHistory, findings: Sequence[Finding]) -> Iterator[Period]:
     for it in findings:
         if it.kind == "paused":  # Some log lines have only whole seconds, so the pause can seem to end earlier.
             wakes = history.first("line", it.nodes[0], max(it.from_us + MOMENT, it.to_us - SECOND), it.to_us)
@@ -223,13 +223,13 @@ def _pauses(history: History, findings: Sequence[Finding]) -> Iterator[Period]:
                 yield Period("paused", node, *silence)
 
 
-def _is_second_process(history: History, sign: Sign) -> bool:
+def _is_second_process(history: ClusterHistory, sign: Sign) -> bool:
     """Return whether a node only seems to stop, because a second process writes to its log file."""
     locked = sign.name == "ended" and history.first("already-running", sign.node, sign.at_us, sign.at_us + LOCK_WARNING)
     return bool(locked) and not history.period("down", sign.node, sign.at_us)
 
 
-def _leads(history: History, findings: Sequence[Finding], end_us: int) -> list[Period]:
+def _leads(history: ClusterHistory, findings: Sequence[Finding], end_us: int) -> list[Period]:
     found: list[Period] = []
     leading: dict[str, Period] = {}
     new = {it.position for it in history.all("new-leader")}
@@ -247,7 +247,7 @@ def _leads(history: History, findings: Sequence[Finding], end_us: int) -> list[P
     return found
 
 
-def _end_of_support(history: History, lead: Period) -> Sign | None:
+def _end_of_support(history: ClusterHistory, lead: Period) -> Sign | None:
     """Return the event in which a leader without a log file loses its last follower, or None."""
     if history.simulated or lead.node in history.files:
         return None
@@ -294,7 +294,7 @@ def _try(election: Sign) -> Period:
     return Period("lost", election.node, election.at_us, election.at_us, term)
 
 
-def _lost_without_a_line(history: History) -> Iterator[Period]:
+def _lost_without_a_line(history: ClusterHistory) -> Iterator[Period]:
     """Yield the elections that only a voter's file shows: a vote request raises its term, and the voter answers."""
     own = (it for it in history.signs if it.name == "election" and "real" in it.values)
     known = {(it.node, it.values.get("term")) for it in (*own, *history.all("new-leader"))}
@@ -306,7 +306,9 @@ def _lost_without_a_line(history: History) -> Iterator[Period]:
             yield Period("lost", sign.peer, raised.at_us, raised.at_us, key[1] or 0)
 
 
-def down_ranges(history: History, timeline: Timeline, findings: Sequence[Finding] = ()) -> list[tuple[Event, range]]:
+def down_ranges(
+    history: ClusterHistory, timeline: Timeline, findings: Sequence[Finding] = ()
+) -> list[tuple[Event, range]]:
     """Return corrections for the status of real nodes, such as a crash that only the diagnosis finds.
 
     Each correction is an event, with the trace positions at which a screen must apply this event.
@@ -334,7 +336,7 @@ def down_ranges(history: History, timeline: Timeline, findings: Sequence[Finding
     return found
 
 
-def _ends(history: History, findings: Sequence[Finding]) -> Iterator[tuple[str, Sign, Sign | None]]:
+def _ends(history: ClusterHistory, findings: Sequence[Finding]) -> Iterator[tuple[str, Sign, Sign | None]]:
     """Yield a tuple for each process that ends: the kind of period, the end, and the next start (or None)."""
     for down in history.all("down"):
         kind = {"signal": "stopped", "unknown": "down"}.get(down.values["how"], "crashed")
@@ -346,7 +348,7 @@ def _ends(history: History, findings: Sequence[Finding]) -> Iterator[tuple[str, 
             yield "stopped", sign, min(filter(None, starts), key=lambda it: it.position, default=None)
 
 
-def _end_of_process(history: History, down: Sign, findings: Sequence[Finding] = ()) -> Sign:
+def _end_of_process(history: ClusterHistory, down: Sign, findings: Sequence[Finding] = ()) -> Sign:
     """Return the event at which the picture shows the end of this process.
 
     After a signal, that is the process's last line. If no line shows the end, it is the earliest evidence of the end.
@@ -375,7 +377,7 @@ def _end_of_process(history: History, down: Sign, findings: Sequence[Finding] = 
     return down
 
 
-def _missed_start(history: History, down: Sign) -> Sign | None:
+def _missed_start(history: ClusterHistory, down: Sign) -> Sign | None:
     """Return another node's start if this node doesn't log the election after that start. Otherwise return None.
 
     A running node would log the election, so this node was probably already down.
@@ -389,7 +391,7 @@ def _missed_start(history: History, down: Sign) -> Sign | None:
     return min(filter(None, starts), key=lambda it: it.position, default=None)
 
 
-def _silent(history: History, findings: Sequence[Finding], unsure: list[Period]) -> Iterator[Period]:
+def _silent(history: ClusterHistory, findings: Sequence[Finding], unsure: list[Period]) -> Iterator[Period]:
     """Yield the periods between a node's last log line and the first proof that this node has ended."""
     leaders = {(it.node, it.to_us) for it in unsure}
     for down in (it for it in history.all("down") if "unseen" in it.values):
@@ -399,7 +401,7 @@ def _silent(history: History, findings: Sequence[Finding], unsure: list[Period])
             yield Period("silent", down.node, line.at_us, to_us)
 
 
-def _stops(history: History, findings: Sequence[Finding], end_us: int) -> Iterator[Period]:
+def _stops(history: ClusterHistory, findings: Sequence[Finding], end_us: int) -> Iterator[Period]:
     for kind, end, back in _ends(history, findings):
         to_us = back.at_us if back else end_us
         yield Period(kind, end.node, end.at_us, to_us)
@@ -422,7 +424,7 @@ def _stops(history: History, findings: Sequence[Finding], end_us: int) -> Iterat
                 yield Period("stopped", node, max(at_us, history.last_us.get(node, 0)), end_us)
 
 
-def _cut_off(history: History, findings: Sequence[Finding]) -> Iterator[Period]:
+def _cut_off(history: ClusterHistory, findings: Sequence[Finding]) -> Iterator[Period]:
     """Yield the periods in which a finding says that a node was cut off. Log files don't show the network itself."""
     for finding in findings:
         for search in history.all("search", finding.nodes[0]) if finding.kind == "cut-off" else ():
@@ -430,7 +432,7 @@ def _cut_off(history: History, findings: Sequence[Finding]) -> Iterator[Period]:
                 yield Period("cut", search.node, search.at_us, search.end_us)
 
 
-def _cut_links(history: History) -> Iterator[Period]:
+def _cut_links(history: ClusterHistory) -> Iterator[Period]:
     """Yield the periods in which a simulated node has no links to a majority."""
     links: set[tuple[str, str]] = set()
     since: dict[str, int] = {}

@@ -5,6 +5,6 @@ that our engine lacks: the Ready cycle (see `ready`), storage threads and ticks.
 behaves differently.
 """
 
-from raftlab.dialect.run import AGREES, DIFFERS, UNSUPPORTED, Outcome, run_script
+from raftlab.dialect.run import AGREES, DIFFERS, UNSUPPORTED, ScriptOutcome, run_script
 
-__all__ = ["AGREES", "DIFFERS", "UNSUPPORTED", "Outcome", "run_script"]
+__all__ = ["AGREES", "DIFFERS", "UNSUPPORTED", "ScriptOutcome", "run_script"]

@@ -23,7 +23,7 @@ from raftlab.language import tr
 AGREES, DIFFERS, UNSUPPORTED = "agrees", "differs", "unsupported"
 
 
-class Outcome(Struct, frozen=True):
+class ScriptOutcome(Struct, frozen=True):
     """The result of a script.
 
     `verdict` is "agrees", "differs" or "unsupported", and `text` explains it. `line` is the script's line with the
@@ -42,7 +42,7 @@ class Outcome(Struct, frozen=True):
     lines: tuple[int, ...]
 
 
-def run_script(text: str, file: str, *, only_agreeing: bool = False) -> Outcome:
+def run_script(text: str, file: str, *, only_agreeing: bool = False) -> ScriptOutcome:
     """Run a script. `file` is its name for error messages.
 
     With `only_agreeing`, the events end before the first command whose output differs.
@@ -74,7 +74,9 @@ def run_script(text: str, file: str, *, only_agreeing: bool = False) -> Outcome:
     if only_agreeing:
         del world.events[agreeing:], world.lines[agreeing:]
     verdict, line, words = found or (AGREES, None, tr("all {compared} states agree", compared=compared))
-    return Outcome(file, verdict, line, words, compared, tuple(world.members), tuple(world.events), tuple(world.lines))
+    return ScriptOutcome(
+        file, verdict, line, words, compared, tuple(world.members), tuple(world.events), tuple(world.lines)
+    )
 
 
 def _carry_out(world: World, block: Block) -> list[str]:

@@ -29,7 +29,7 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import ChangeMembers, SetParameters
 from raftlab.core.errors import ScenarioError
-from raftlab.core.events import History
+from raftlab.core.events import InitialState
 from raftlab.core.model import DiskModel, Entry, LinkModel, Parameters, Scheduled, Workload
 from raftlab.core.operations import wrong_key
 from raftlab.core.scenario import MOST_NODES, TOPICS, Scenario, is_alias, names_in
@@ -235,8 +235,8 @@ def check_names(at: Reader, scheduled: Scheduled, nodes: tuple[str, ...]) -> Non
 # -- Terms and logs at the start ----------------------------------------------------------------------------------
 
 
-def _histories(reader: Reader, nodes: tuple[str, ...]) -> dict[str, History]:
-    histories: dict[str, History] = {}
+def _histories(reader: Reader, nodes: tuple[str, ...]) -> dict[str, InitialState]:
+    histories: dict[str, InitialState] = {}
     for name, value in _by_node(reader, nodes).items():
         fields = value.fields(("log",), ("term", "vote"))
         items = fields["log"].items() if "log" in fields else []
@@ -255,7 +255,7 @@ def _histories(reader: Reader, nodes: tuple[str, ...]) -> dict[str, History]:
                     term=term,
                 )
             )
-        histories[name] = History(term, fields["vote"].text() if "vote" in fields else None, log)
+        histories[name] = InitialState(term, fields["vote"].text() if "vote" in fields else None, log)
     return histories
 
 

@@ -17,7 +17,7 @@ from msgspec.structs import astuple, fields
 
 from raftlab.core.commands import AnyCommand, SetParameters
 from raftlab.core.errors import ScenarioError
-from raftlab.core.events import History
+from raftlab.core.events import InitialState
 from raftlab.core.model import DiskModel, Entry, LinkModel, Parameters, Scheduled, Workload
 from raftlab.core.scenario import Scenario
 from raftlab.core.settings import PRESETS
@@ -159,7 +159,7 @@ def _load(load: Workload, number: int) -> str:
     )
 
 
-def _history(history: History) -> str:
+def _history(history: InitialState) -> str:
     found = {"term": str(history.term)}
     if history.vote is not None:
         found["vote"] = write_text(history.vote)

@@ -52,7 +52,7 @@ class Message(Struct, frozen=True):
     to: int
     term: int
 
-    def handle(self, node: Node) -> Iterator[Outcome]:
+    def handle(self, node: Node) -> Iterator[StepOutcome]:
         """Yield the possible results when `node` gets this message.
 
         The node's term must be at least the message's term.
@@ -60,7 +60,7 @@ class Message(Struct, frozen=True):
         raise NotImplementedError
 
 
-class Outcome(NamedTuple):
+class StepOutcome(NamedTuple):
     """The node after a step, the message that it sends, and the message that leaves the network."""
 
     node: Node
@@ -74,11 +74,11 @@ class RequestVote(Message, frozen=True):
     last_term: int
     last_index: int
 
-    def handle(self, node: Node) -> Iterator[Outcome]:
+    def handle(self, node: Node) -> Iterator[StepOutcome]:
         up_to_date = (self.last_term, self.last_index) >= (node.term_at(len(node.log)), len(node.log))
         granted = self.term == node.term and up_to_date and node.voted_for in (None, self.sender)
         reply = RequestVoteReply(node.name, self.sender, node.term, granted)
-        yield Outcome(replace(node, voted_for=self.sender) if granted else node, reply, self)
+        yield StepOutcome(replace(node, voted_for=self.sender) if granted else node, reply, self)
 
 
 class RequestVoteReply(Message, frozen=True):
@@ -86,10 +86,10 @@ class RequestVoteReply(Message, frozen=True):
 
     granted: bool
 
-    def handle(self, node: Node) -> Iterator[Outcome]:
+    def handle(self, node: Node) -> Iterator[StepOutcome]:
         if self.term == node.term:
             node = node.noting(self.sender, answered=True, granted=self.granted or node.peers[self.sender].granted)
-        yield Outcome(node, removed=self)
+        yield StepOutcome(node, removed=self)
 
 
 class AppendEntries(Message, frozen=True):
@@ -100,19 +100,19 @@ class AppendEntries(Message, frozen=True):
     entries: tuple[int, ...]
     commit_index: int
 
-    def handle(self, node: Node) -> Iterator[Outcome]:
+    def handle(self, node: Node) -> Iterator[StepOutcome]:
         fits = node.term_at(self.previous_index) == self.previous_term
         end = self.previous_index + len(self.entries)
         if self.term < node.term or (node.role == "follower" and not fits):
-            yield Outcome(node, AppendEntriesReply(node.name, self.sender, node.term, False, 0), self)
+            yield StepOutcome(node, AppendEntriesReply(node.name, self.sender, node.term, False, 0), self)
         elif node.role == "candidate":
-            yield Outcome(replace(node, role="follower"))
+            yield StepOutcome(replace(node, role="follower"))
         elif node.role == "follower" and node.log[self.previous_index : end] == self.entries:
             reply = AppendEntriesReply(node.name, self.sender, node.term, True, end)
-            yield Outcome(replace(node, commit_index=self.commit_index), reply, self)
+            yield StepOutcome(replace(node, commit_index=self.commit_index), reply, self)
         elif node.role == "follower":
             conflict = len(node.log) >= end
-            yield Outcome(replace(node, log=node.log[:-1] if conflict else node.log + self.entries))
+            yield StepOutcome(replace(node, log=node.log[:-1] if conflict else node.log + self.entries))
 
 
 class AppendEntriesReply(Message, frozen=True):
@@ -121,51 +121,53 @@ class AppendEntriesReply(Message, frozen=True):
     success: bool
     match_index: int
 
-    def handle(self, node: Node) -> Iterator[Outcome]:
+    def handle(self, node: Node) -> Iterator[StepOutcome]:
         if self.term == node.term and self.success:
             node = node.noting(self.sender, next_index=self.match_index + 1, match_index=self.match_index)
         elif self.term == node.term:
             node = node.noting(self.sender, next_index=max(node.peers[self.sender].next_index - 1, 1))
-        yield Outcome(node, removed=self)
+        yield StepOutcome(node, removed=self)
 
 
-def steps(node: Node, messages: tuple[Message, ...]) -> Iterator[Outcome]:
+def steps(node: Node, messages: tuple[Message, ...]) -> Iterator[StepOutcome]:
     """Yield the result of each step that `node` can take. `messages` are on their way to this node."""
     if node.role == "leader":
         yield from _lead(node)
     else:  # Timeout
         peers = tuple(replace(peer, answered=False, granted=False) for peer in node.peers)
-        yield Outcome(replace(node, role="candidate", term=node.term + 1, voted_for=None, peers=peers))
+        yield StepOutcome(replace(node, role="candidate", term=node.term + 1, voted_for=None, peers=peers))
     if node.role == "candidate":
         yield from _collect_votes(node)
     for message in messages:
         if message.term > node.term:  # UpdateTerm
-            yield Outcome(replace(node, role="follower", term=message.term, voted_for=None))
+            yield StepOutcome(replace(node, role="follower", term=message.term, voted_for=None))
         else:
             yield from message.handle(node)
-        yield Outcome(node, removed=message)  # DropMessage
+        yield StepOutcome(node, removed=message)  # DropMessage
 
 
-def _collect_votes(node: Node) -> Iterator[Outcome]:
+def _collect_votes(node: Node) -> Iterator[StepOutcome]:
     last = len(node.log)
     for name, peer in enumerate(node.peers):
         if not peer.answered:
-            yield Outcome(node, RequestVote(node.name, name, node.term, node.term_at(last), last))
+            yield StepOutcome(node, RequestVote(node.name, name, node.term, node.term_at(last), last))
     if 2 * sum(peer.granted for peer in node.peers) > len(node.peers):  # BecomeLeader
         peers = tuple(replace(peer, next_index=last + 1, match_index=0) for peer in node.peers)
-        yield Outcome(replace(node, role="leader", peers=peers))
+        yield StepOutcome(replace(node, role="leader", peers=peers))
 
 
-def _lead(node: Node) -> Iterator[Outcome]:
-    yield Outcome(replace(node, log=(*node.log, node.term)))  # ClientRequest
+def _lead(node: Node) -> Iterator[StepOutcome]:
+    yield StepOutcome(replace(node, log=(*node.log, node.term)))  # ClientRequest
     others = {name: peer for name, peer in enumerate(node.peers) if name != node.name}
     stored = sorted([len(node.log), *(peer.match_index for peer in others.values())], reverse=True)
     index = stored[len(stored) // 2]
-    yield Outcome(replace(node, commit_index=index) if node.term_at(index) == node.term else node)  # AdvanceCommitIndex
+    yield StepOutcome(
+        replace(node, commit_index=index) if node.term_at(index) == node.term else node
+    )  # AdvanceCommitIndex
     for name, peer in others.items():
         previous, last = peer.next_index - 1, min(len(node.log), peer.next_index)
         content = previous, node.term_at(previous), node.log[previous:last], min(node.commit_index, last)
-        yield Outcome(node, AppendEntries(node.name, name, node.term, *content))
+        yield StepOutcome(node, AppendEntries(node.name, name, node.term, *content))
 
 
 def broken_between(one: Node, other: Node) -> str | None:

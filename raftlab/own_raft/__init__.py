@@ -3,5 +3,3 @@
 `recording` reads the lines, and `core.invariants.recorded` checks them. `reader` turns them into events for the other
 commands. `answer` returns the result as data, for the terminal, the site and HTML pages.
 """
-
-import raftlab.importers  # noqa: F401 (its list of formats imports `reader`, so it must load first)

@@ -56,7 +56,7 @@ _UNCHECKED: Final = {
 }
 
 
-class Step(Struct, frozen=True):
+class ProofLine(Struct, frozen=True):
     """A line that helps to prove a broken rule. `fields` and `marked` quote its JSON. Only `marked` is highlighted."""
 
     text: str
@@ -81,7 +81,7 @@ class Finding(Struct, frozen=True):
     line: int
     text: str
     rule: RuleTexts
-    steps: tuple[Step, ...]
+    steps: tuple[ProofLine, ...]
     votes: dict[str, tuple[str, ...]] = {}
 
 
@@ -344,7 +344,7 @@ def _finding(violation: Violation, position: int, event: InvariantBroken, record
     return Finding(event.invariant, position, state.line, shown(violation.text), RULES[event.invariant], steps, votes)
 
 
-def _step(proof: Proof, event: int, index: int, recording: Recording) -> Step:
+def _step(proof: Proof, event: int, index: int, recording: Recording) -> ProofLine:
     state = proof.state
     line = json.loads(
         recording.texts[state.file][state.line - 1].decode(errors="replace").lstrip("\ufeff"),
@@ -356,7 +356,9 @@ def _step(proof: Proof, event: int, index: int, recording: Recording) -> Step:
         first = [f"[{it.index},{it.term},{json.dumps(cut(it.text, 8), ensure_ascii=False)}]" for it in entries[:2]]
         marked = f'"log":[{"…" * (len(line["log"]) > len(entries))}{",".join(first)}{"…" * (len(entries) > 2)}]'
     role = LEADER if state.steps_down else state.role
-    return Step(shown(proof.text), state.file, state.line, event, state.node, state.term, role.value, fields, marked)
+    return ProofLine(
+        shown(proof.text), state.file, state.line, event, state.node, state.term, role.value, fields, marked
+    )
 
 
 def _field(line: dict[str, Any], name: str) -> str:

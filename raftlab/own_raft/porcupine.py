@@ -65,7 +65,7 @@ class Moment(NamedTuple):
         return SourceNoted(self.at_us, None, None, None, self.text)
 
 
-class History(NamedTuple):
+class PorcupineHistory(NamedTuple):
     """The sorted requests and notes of a page. `is_placed` is true if their times match the recording's clock."""
 
     moments: list[Moment]
@@ -79,7 +79,7 @@ def recognises(head: bytes) -> bool:
     return b"<title>Porcupine</title>" in head[:1000]
 
 
-def read_history(source: Source, trace: Imported | None) -> History:
+def read_history(source: Source, trace: Imported | None) -> PorcupineHistory:
     """Read a page, and match its times with the trace. Raise TraceError for a damaged or unrelated page."""
     page, origin = _decode(source)
     rows = sorted(_rows(page), key=lambda it: it[0])
@@ -98,7 +98,7 @@ def read_history(source: Source, trace: Imported | None) -> History:
         if trace is None:
             note = stored("To see the states of the nodes, also give raftlab the recording of the same run.")
         end = trace.events[-1].at_us if trace else 0
-        return History([Moment(end + at, *row[1:]) for at, row in enumerate(rows, 1)], origin, False, note)
+        return PorcupineHistory([Moment(end + at, *row[1:]) for at, row in enumerate(rows, 1)], origin, False, note)
     first, last = trace.events[0].at_us, trace.events[-1].at_us
     start, note = 0, ""
     if not since_1970:
@@ -117,7 +117,7 @@ def read_history(source: Source, trace: Imported | None) -> History:
     elif real and page.annotations:
         note = stored("The notes of the test have no times. So raftlab gives each note the time of a nearby request.")
     moments = [Moment(max(first, start + min(ns, 1 << 63) // 1000), text, is_wrong) for ns, text, is_wrong in rows]
-    return History(sorted(moments, key=lambda it: it.at_us), origin, True, note)
+    return PorcupineHistory(sorted(moments, key=lambda it: it.at_us), origin, True, note)
 
 
 def with_history(trace: Imported | None, source: Source) -> Imported:

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Final
 from raftlab.core.errors import QueryError
 from raftlab.language import tr
 from raftlab.session.criteria import WORDS, is_criteria, parse_criteria
-from raftlab.session.search import Search, Tracks
+from raftlab.session.hit_search import HitSearch, Tracks
 from raftlab.trace.query import Query
 from raftlab.trace.scope import field_hint
 from raftlab.view.describe import describe
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
     from raftlab.core.events import Event
     from raftlab.core.model import Cluster
-    from raftlab.session.search import Track
+    from raftlab.session.hit_search import Track
     from raftlab.trace import Timeline
     from raftlab.trace.postings import Alternatives
 
@@ -205,12 +205,12 @@ class Breakpoints:
         """
         return [breakpoint for breakpoint in self.enabled if breakpoint.track.has(position)]
 
-    def search(self, position: int, way: int) -> Search:
+    def search(self, position: int, way: int) -> HitSearch:
         """Start a search for the next (`way` 1) or previous (`way` -1) event that matches an enabled breakpoint."""
         text = tr("searching for a breakpoint {part:.0%} · esc stops")
         if way < 0:
             text = tr("searching back for a breakpoint {part:.0%} · esc stops")
-        return Search(self.tracks, [breakpoint.track for breakpoint in self.enabled], position, way, text.format)
+        return HitSearch(self.tracks, [breakpoint.track for breakpoint in self.enabled], position, way, text.format)
 
     def hit_words(self, position: int) -> str:
         """Return a text that names the breakpoints at `position`, such as "breakpoint 2: kind BecameLeader"."""

@@ -26,8 +26,8 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster
     from raftlab.diagnose import Diagnosis
     from raftlab.session import Lane
+    from raftlab.session.event_index import EventIndex
     from raftlab.session.event_list import Listing
-    from raftlab.session.scan import Scan
     from raftlab.session.workbench import Workbench
     from raftlab.trace import Timeline
 
@@ -60,7 +60,7 @@ class View(Struct, frozen=True):
     event: Event | None
     causes: Mapping[int, str]
     term: int
-    scan: Scan
+    event_index: EventIndex
     workbench: Workbench
     level: int = 0
     listing: Listing | None = None
@@ -90,7 +90,7 @@ class View(Struct, frozen=True):
     @property
     def listed(self) -> Sequence[int]:
         """Return the positions of the events in the filtered list. The list can still grow (see `is_behind`)."""
-        return self.scan.listed(self.level) if self.listing is None else self.listing.positions
+        return self.event_index.listed(self.level) if self.listing is None else self.listing.positions
 
     @property
     def effects(self) -> list[int]:
@@ -114,14 +114,14 @@ class View(Struct, frozen=True):
 
     def row_of(self, position: int) -> int:
         """Return the row of the last listed event at or before `position`, or -1 if there is none."""
-        return self.scan.row_of(self.level, position) if self.listing is None else self.listing.row_of(position)
+        return self.event_index.row_of(self.level, position) if self.listing is None else self.listing.row_of(position)
 
     @property
     def is_behind(self) -> bool:
         """Return whether the list can still get more events."""
         if self.listing is not None:
             return self.listing.behind
-        return self.scan.behind or not len(self.timeline)
+        return self.event_index.behind or not len(self.timeline)
 
 
 def words_of(event: Event) -> str:
@@ -139,7 +139,9 @@ def with_ends(cluster: Cluster, position: int, down: Sequence[tuple[Event, range
     return cluster
 
 
-def look(lane: Lane, scan: Scan, workbench: Workbench, down: Sequence[tuple[Event, range]] = (), **more: Any) -> View:
+def look(
+    lane: Lane, event_index: EventIndex, workbench: Workbench, down: Sequence[tuple[Event, range]] = (), **more: Any
+) -> View:
     """Return the view of the current event of a run. `more` has further fields of `View`."""
     timeline, position, cluster, event = lane.timeline, lane.position, lane.state(), lane.event()
     causes = {reason.position: reason.words for reason in explain(timeline, position)} if event is not None else {}
@@ -153,7 +155,7 @@ def look(lane: Lane, scan: Scan, workbench: Workbench, down: Sequence[tuple[Even
         event,
         causes,
         term,
-        scan,
+        event_index,
         workbench,
         down=down,
         **more,

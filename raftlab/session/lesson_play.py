@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from raftlab.tutor.judge import Verdict
     from raftlab.tutor.lesson import Action, Lesson
     from raftlab.tutor.progress import Progress
-    from raftlab.tutor.steps import Step
+    from raftlab.tutor.steps import LessonStep
     from raftlab.tutor.text_file import StepWords, Words
 
 
@@ -72,7 +72,7 @@ class LessonPlay:
     # -- what a screen shows ---------------------------------------------------------------------------------
 
     @property
-    def step(self) -> Step:
+    def step(self) -> LessonStep:
         return self._current.step
 
     @property
@@ -377,7 +377,7 @@ class LessonPlay:
             self._living[name] = (lane, 0)
         return self._living[name][0]
 
-    def _enter(self, step: Step) -> None:
+    def _enter(self, step: LessonStep) -> None:
         """Begin a step for the first time. The step gets the clusters of the earlier steps, and runs its setup."""
         if self._played:
             self._current.save_view(self.session)

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster
     from raftlab.session.session import Session
     from raftlab.trace import Timeline
-    from raftlab.tutor.steps import Step
+    from raftlab.tutor.steps import LessonStep
     from raftlab.tutor.text_file import StepWords
 
 
@@ -35,7 +35,9 @@ class PlayedStep:
     - `result_saved` means that `LessonPlay` doesn't need to save the step's result any more.
     """
 
-    def __init__(self, step: Step, words: StepWords, lanes: dict[str, Lane], now_us: int, board: Board | None) -> None:
+    def __init__(
+        self, step: LessonStep, words: StepWords, lanes: dict[str, Lane], now_us: int, board: Board | None
+    ) -> None:
         self.step = step
         self.names = list(lanes)
         self.lanes = list(lanes.values())

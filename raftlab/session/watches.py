@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 from raftlab.core.errors import QueryError
 from raftlab.core.log import UNKNOWN
 from raftlab.language import tr
-from raftlab.session.search import Search, Tracks
+from raftlab.session.hit_search import HitSearch, Tracks
 from raftlab.trace.expression import Expression, value_text
 from raftlab.view.describe import describe
 
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
     from raftlab.core.events import Event
     from raftlab.core.model import Cluster
-    from raftlab.session.search import Track
+    from raftlab.session.hit_search import Track
     from raftlab.trace.postings import Alternatives
 
 
@@ -133,14 +133,14 @@ class Watches:
         self.all.remove(watch)
         self.tracks.remove(watch.track)
 
-    def search(self, watches: Iterable[Watch], position: int, way: int) -> Search:
+    def search(self, watches: Iterable[Watch], position: int, way: int) -> HitSearch:
         """Start a search for the next (`way` 1) or previous (`way` -1) change of some watches."""
         wanted = list(watches)
         text = tr("searching for a change of {names} {part:.0%} · esc stops")
         if way < 0:
             text = tr("searching back for a change of {names} {part:.0%} · esc stops")
         status = partial(text.format, names=", ".join(it.words for it in wanted))
-        return Search(self.tracks, [it.track for it in wanted], position, way, status)
+        return HitSearch(self.tracks, [it.track for it in wanted], position, way, status)
 
     def last_change(self, watch: Watch, position: int) -> int | None:
         """Return the position of the value's last change up to `position`, or None if no such change is known yet."""

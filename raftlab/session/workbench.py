@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 from raftlab.core.errors import QueryError
 from raftlab.session.breakpoints import Breakpoints
 from raftlab.session.criteria import KINDS, MESSAGES, WORDS
+from raftlab.session.hit_search import Tracks, times_of
 from raftlab.session.notes import Notes
-from raftlab.session.search import Tracks, times_of
 from raftlab.session.stepping import Trail
 from raftlab.session.watches import Watches
 

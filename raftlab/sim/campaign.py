@@ -13,8 +13,7 @@ from typing import TYPE_CHECKING
 from msgspec import Struct
 
 from raftlab.core.invariants import Checker
-from raftlab.core.linearizability import History, check
-from raftlab.core.linearizability import Outcome as Verdicts
+from raftlab.core.linearizability import CheckOutcome, ClientHistory, check
 from raftlab.core.model import LEADER, UP
 from raftlab.core.scenario import Scenario
 from raftlab.language import shown, tr
@@ -58,7 +57,7 @@ class Campaign(Struct, frozen=True):
     calms: tuple[Calm, ...]
 
 
-class Outcome(Struct, frozen=True):
+class CampaignOutcome(Struct, frozen=True):
     """The result of one run. `problems` is empty if the run is safe and the cluster works at the end."""
 
     seed: int
@@ -69,9 +68,9 @@ class Outcome(Struct, frozen=True):
 
 def play(
     what: Campaign, sink: Callable[[Event], object] = lambda event: None, *, rules: Rules | None = None
-) -> Outcome:
+) -> CampaignOutcome:
     """Run a campaign, and check its invariants, its liveness and the linearizability of the clients' requests."""
-    checker, history = Checker(), History()
+    checker, history = Checker(), ClientHistory()
     note, position = history.handlers.get, -1
 
     def take(event: Event) -> None:
@@ -101,9 +100,11 @@ def play(
         for it in checker.broken
     ]
     verdicts = check(history.operations())
-    problems += [f"{shown(LINEARIZABILITY)}: {it.words}" for it in verdicts if it.outcome is not Verdicts.LINEARIZABLE]
+    problems += [
+        f"{shown(LINEARIZABILITY)}: {it.words}" for it in verdicts if it.outcome is not CheckOutcome.LINEARIZABLE
+    ]
     cluster = simulation.cluster
-    return Outcome(what.scenario.seed, cluster.position, cluster.now_us, tuple(problems))
+    return CampaignOutcome(what.scenario.seed, cluster.position, cluster.now_us, tuple(problems))
 
 
 def run_calm(simulation: Simulation, calm: Calm) -> list[str]:

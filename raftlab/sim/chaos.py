@@ -10,14 +10,14 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from raftlab.core.chance import Chance
-from raftlab.sim.drawing import Drawing
+from raftlab.sim.random_campaign import RandomCampaign
 from raftlab.sim.subjects import Disks, FigureEight, Leases, Leaving, Members, Reads, Snapshots
 
 if TYPE_CHECKING:
     from raftlab.sim.campaign import Campaign
 
-_SUBJECTS: tuple[type[Drawing], ...] = (
-    *[Drawing] * 10, Members, Members, Leases, Leaving, Reads, Disks, Disks, FigureEight, FigureEight, Snapshots,
+_SUBJECTS: tuple[type[RandomCampaign], ...] = (
+    *[RandomCampaign] * 10, Members, Members, Leases, Leaving, Reads, Disks, Disks, FigureEight, FigureEight, Snapshots,
 )  # fmt: skip
 """Each seed picks one of these classes."""
 
@@ -27,6 +27,6 @@ def campaign(seed: int) -> Campaign:
     return subject(seed)(seed).campaign()
 
 
-def subject(seed: int) -> type[Drawing]:
+def subject(seed: int) -> type[RandomCampaign]:
     """Return the class that builds the campaign for this seed."""
     return _SUBJECTS[Chance(seed).between(0, len(_SUBJECTS) - 1, "flavour", "", 0)]

@@ -24,13 +24,13 @@ from raftlab.core.commands import (
     TransferLeadership,
 )
 from raftlab.core.model import LinkModel, Parameters, Workload
-from raftlab.sim.drawing import Drawing
+from raftlab.sim.random_campaign import RandomCampaign
 
 _FAULTS_PER_SEQUENCE = 16
 """This many ordinary faults cause about as many events as one fixed sequence of commands."""
 
 
-class Sequences(Drawing):
+class Sequences(RandomCampaign):
     """A campaign that repeats a sequence of commands, with random faults in between. A subclass defines `sequence`."""
 
     def chaos(self, now_us: int, faults: int) -> int:
@@ -289,7 +289,7 @@ class Leases(Reads):
         return self.wait(now_us, 4, 8)
 
 
-class Snapshots(Drawing):
+class Snapshots(RandomCampaign):
     """A campaign in which nodes take many snapshots, and messages come late or twice (§7)."""
 
     def draw_parameters(self) -> Parameters:

@@ -19,7 +19,7 @@ from raftlab.scene.cells import BOLD
 from raftlab.scene.moment import Moments
 from raftlab.session.clock import short_time
 from raftlab.session.debug_view import look
-from raftlab.session.scan import Scan
+from raftlab.session.event_index import EventIndex
 from raftlab.session.what_if import compared, course, first_difference
 from raftlab.session.workbench import Workbench
 from raftlab.tui.bars import TitleLine
@@ -61,7 +61,7 @@ class CompareScreen(Screen[None]):
         super().__init__()
         self.session = session
         self.playing = Playing(self, session, self.update_views)
-        self._scans = [Scan(lane.timeline) for lane in session.lanes]
+        self._event_indexes = [EventIndex(lane.timeline) for lane in session.lanes]
         self._benches = [Workbench(lane.timeline) for lane in session.lanes]
         self._moments = [Moments(lane.timeline) for lane in session.lanes]
         self._parted = first_difference(session.lanes[0].timeline, session.lanes[1].timeline)
@@ -92,10 +92,10 @@ class CompareScreen(Screen[None]):
             when = short_time(session.lanes[0].timeline.time_of(self._parted), "us")
             notes = tr("the first difference is at event {parted:,}, {when}", parted=self._parted, when=when)
         self.query_one(TitleLine).show(tr("what if"), notes, short_time(session.now_us, "us"))
-        for number, (lane, scan) in enumerate(zip(session.lanes, self._scans, strict=True)):
-            scan.catch_up(LOOK_S)
+        for number, (lane, event_index) in enumerate(zip(session.lanes, self._event_indexes, strict=True)):
+            event_index.catch_up(LOOK_S)
             self.query_one(f"#run-{number}").set_class(session.focus == number, "-chosen")
-            view = look(lane, scan, self._benches[number])
+            view = look(lane, event_index, self._benches[number])
             name = lane.title if number else tr("what happened")
             sentence = view.sentence
             place = f"{name}   " + tr(

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, ClassVar, Final
 
 from textual.binding import BindingType
 
-from raftlab.core.linearizability import History, Outcome, Verdict, check, partitions
+from raftlab.core.linearizability import CheckOutcome, ClientHistory, Verdict, check, partitions
 from raftlab.language import tr, tr_count
 from raftlab.scene.cells import BOLD
 from raftlab.tui.fitting import wrap
@@ -35,7 +35,7 @@ def inspect(timeline: Timeline, verdicts: list[Verdict]) -> Iterator[str]:
 
     After each piece of work, yield a text about the progress. The last text is the result.
     """
-    history, at = History(), 0
+    history, at = ClientHistory(), 0
     while at < len(timeline) or not timeline.complete:
         yield tr("reading the clients' requests {part:.0%}", part=at / max(1, len(timeline)))
         news = timeline.events(at, at + _EACH)
@@ -91,7 +91,7 @@ class HistoriesScreen(Modal[int]):
         width = min(72, self.app.size.width - 12)
         found: list[Line] = [(Said(row, "ink", BOLD),) for row in wrap(self._words, width)]
         for verdict in self.verdicts:
-            if verdict.outcome is not Outcome.LINEARIZABLE:
+            if verdict.outcome is not CheckOutcome.LINEARIZABLE:
                 ink = "bad_text" if _is_wrong(verdict) else "muted"
                 found += [(), *((Said(row, ink),) for row in wrap(verdict.words, width))]
         hint = (
@@ -106,4 +106,4 @@ class HistoriesScreen(Modal[int]):
 
 
 def _is_wrong(verdict: Verdict) -> bool:
-    return verdict.outcome is Outcome.VIOLATED
+    return verdict.outcome is CheckOutcome.VIOLATED

@@ -15,7 +15,7 @@ from raftlab.tutor.course import Entry, course
 if TYPE_CHECKING:
     from raftlab.tutor.lesson import Lesson
     from raftlab.tutor.progress import LessonRecord
-    from raftlab.tutor.steps import Step
+    from raftlab.tutor.steps import LessonStep
 
 Mark = Literal["right", "hint", "wrong", "shown", "open"]
 MARKS: Final[dict[Mark, str]] = {
@@ -31,7 +31,7 @@ class Question(Struct, frozen=True):
     """One question of an exam, with the learner's first `answer`. `number` counts from 1."""
 
     number: int
-    step: Step
+    step: LessonStep
     mark: Mark
     answer: str = ""
 
@@ -41,7 +41,7 @@ def questions(lesson: Lesson, record: LessonRecord) -> list[Question]:
     return [_question(number, step, record) for number, step in enumerate(lesson.exam, 1)]
 
 
-def _question(number: int, step: Step, record: LessonRecord) -> Question:
+def _question(number: int, step: LessonStep, record: LessonRecord) -> Question:
     first = record.first_tries.get(step.id)
     if first is None:
         return Question(number, step, "open")

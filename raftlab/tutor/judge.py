@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from raftlab.boards.board import Board
     from raftlab.core.events import Event
     from raftlab.core.model import Cluster
-    from raftlab.tutor.steps import Step
+    from raftlab.tutor.steps import LessonStep
     from raftlab.tutor.text_file import StepWords
 
 FULL_CREDIT = 3
@@ -51,7 +51,7 @@ class Judge:
     `open` means that the judge is checking the goal, so the next event or a deadline can bring a verdict.
     """
 
-    def __init__(self, step: Step, words: StepWords) -> None:
+    def __init__(self, step: LessonStep, words: StepWords) -> None:
         self.step = step
         self.words = words
         self.tries = 0

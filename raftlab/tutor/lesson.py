@@ -18,7 +18,7 @@ from raftlab.core.scenario import Scenario
 from raftlab.trace.query import Query
 
 if TYPE_CHECKING:
-    from raftlab.tutor.steps import Step
+    from raftlab.tutor.steps import LessonStep
 
 GENERAL = ""
 """This is the name of the default text for a wrong try."""
@@ -94,7 +94,7 @@ class Lesson(Struct, frozen=True):
     name: str
     minutes: int
     clusters: dict[str, Scenario]
-    steps: tuple[Step, ...]
+    steps: tuple[LessonStep, ...]
     file: str = "lesson.yaml"
     boards: dict[str, Board] = {}
     folder: Path | None = None
@@ -105,10 +105,10 @@ class Lesson(Struct, frozen=True):
     has_short_commits: bool = False
 
     @property
-    def exam(self) -> tuple[Step, ...]:
+    def exam(self) -> tuple[LessonStep, ...]:
         """Return the steps that are exam questions. Most lessons have none."""
         return tuple(step for step in self.steps if step.taught_in)
 
-    def step(self, identifier: str) -> Step | None:
+    def step(self, identifier: str) -> LessonStep | None:
         """Return the step with this id, or None."""
         return next((step for step in self.steps if step.id == identifier), None)

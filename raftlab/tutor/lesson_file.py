@@ -31,7 +31,7 @@ from raftlab.tutor.text_file import CLUSTERS
 if TYPE_CHECKING:
     from raftlab.boards.board import Board
     from raftlab.tutor.lesson import Action
-    from raftlab.tutor.steps import Step
+    from raftlab.tutor.steps import LessonStep
 
 NAME = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
 _COMMON = ("show", "focus", "do", "tables", "beats", "on-the-way", "real-etcd")
@@ -115,11 +115,11 @@ def _grown(cluster: Scenario, commands: list[AnyCommand]) -> Scenario:
     return replace(cluster, nodes=tuple(dict.fromkeys((*cluster.nodes, *new))))
 
 
-def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Board]) -> tuple[Step, ...]:
+def _steps(reader: Reader, clusters: dict[str, Scenario], boards: dict[str, Board]) -> tuple[LessonStep, ...]:
     """Return the steps. Report each mistake, and leave out a step that lacks its kind or a required key."""
     # These copies only track which node names a step can use. A step that adds a node also adds it to the copy.
     clusters = {name: _grown(it, [line.command for line in it.script]) for name, it in clusters.items()}
-    steps: list[Step] = []
+    steps: list[LessonStep] = []
     show: tuple[str, ...] = (next(iter(clusters)),)
     focus = show[0]
     for item in reader.items():

@@ -1,8 +1,8 @@
 """A lesson has these kinds of steps: read, watch, ask, predict, order, numbers and act.
 
 Each kind is one class. The class defines its keys in lesson.yaml, its sections in the text, and its valid answers. It
-also decides when the learner can go on. Most other code uses only the fields of `Step`. To add a kind, write a class
-here and put it into KINDS.
+also decides when the learner can go on. Most other code uses only the fields of `LessonStep`. To add a kind, write a
+class here and put it into KINDS.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from raftlab.tutor.lesson_file import StepFields
 
 
-class Step(Struct, frozen=True, kw_only=True):
+class LessonStep(Struct, frozen=True, kw_only=True):
     """The data that all kinds of steps have. Each kind fills in the fields that it needs.
 
     `line` is the step's line in lesson.yaml. `show` names the clusters beside the text. `board` names the step's board,
@@ -141,7 +141,7 @@ def _bold(text: str) -> str:
     return f"**{text}**" if text else ""
 
 
-class ReadStep(Step, frozen=True, kw_only=True):
+class ReadStep(LessonStep, frozen=True, kw_only=True):
     """This step shows a text beside a cluster that doesn't move."""
 
     kind = "read"
@@ -155,7 +155,7 @@ class ReadStep(Step, frozen=True, kw_only=True):
         return True
 
 
-class WatchStep(Step, frozen=True, kw_only=True):
+class WatchStep(LessonStep, frozen=True, kw_only=True):
     """In this step, the learner watches the clusters run until they reach the goal."""
 
     kind = "watch"
@@ -175,7 +175,7 @@ class WatchStep(Step, frozen=True, kw_only=True):
         return right is not None
 
 
-class AskStep(Step, frozen=True, kw_only=True):
+class AskStep(LessonStep, frozen=True, kw_only=True):
     """This step asks a question. The answer is an option or a whole number. Only subclasses use `parts`."""
 
     parts: tuple[str, ...] = ()
@@ -348,7 +348,7 @@ class NumbersStep(AskStep, frozen=True, kw_only=True):
         before, space, last = typed.rpartition(" ")
         if key == " " and last and self.missing(typed):
             return typed + key
-        return before + space + Step.type_key(self, last, key)
+        return before + space + LessonStep.type_key(self, last, key)
 
     def missing(self, typed: str) -> str:
         return "" if len(typed.split()) == len(self.parts) else tr("Type a number first.")
@@ -378,7 +378,7 @@ def _question(fields: StepFields, answer: str, wrong: Mapping[str, str]) -> dict
     }
 
 
-class ActStep(Step, frozen=True, kw_only=True):
+class ActStep(LessonStep, frozen=True, kw_only=True):
     """The learner gives commands until the clusters reach the goal."""
 
     kind = "act"
@@ -414,6 +414,6 @@ class ActStep(Step, frozen=True, kw_only=True):
         return ("goal", "right", "wrong", *(f"wrong {fail.name}" for fail in self.fails))  # not for people
 
 
-KINDS: dict[str, type[Step]] = {
+KINDS: dict[str, type[LessonStep]] = {
     kind.kind: kind for kind in (ReadStep, WatchStep, AskStep, PredictStep, OrderStep, NumbersStep, ActStep)
 }

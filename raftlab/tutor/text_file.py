@@ -33,7 +33,7 @@ from raftlab.view.markdown import fence_after
 
 if TYPE_CHECKING:
     from raftlab.tutor.lesson import Lesson
-    from raftlab.tutor.steps import Step
+    from raftlab.tutor.steps import LessonStep
 
 _HEADING = re.compile(r"(#{1,3})\s++((?:\s*+\S++)*?)(?:\s++#++)?\s*+")
 CLUSTERS = "clusters"
@@ -201,7 +201,7 @@ class _Check:
                 )
         return {name: self._filled(part) for name, part in parts.items()}
 
-    def _step(self, step: Step, section: _Section) -> StepWords:
+    def _step(self, step: LessonStep, section: _Section) -> StepWords:
         hints = [part for part in section.parts if part.title == "hint"]
         if len(hints) != step.hints:
             place = f"{self._lesson.file}:{step.line}"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from raftlab.core.linearizability import Outcome
+from raftlab.core.linearizability import CheckOutcome
 from raftlab.language import tr, tr_count
 from raftlab.view.clauses import followed_by
 
@@ -19,8 +19,8 @@ def histories_line(verdicts: Sequence[Verdict], left_out: Mapping[str, str], ser
 
     The line also names the keys and reads that were not checked, and the keys for which the search gave up.
     """
-    violated = [it for it in verdicts if it.outcome is Outcome.VIOLATED]
-    unknown = [key for it in verdicts if it.outcome is Outcome.UNKNOWN for key in it.keys]
+    violated = [it for it in verdicts if it.outcome is CheckOutcome.VIOLATED]
+    unknown = [key for it in verdicts if it.outcome is CheckOutcome.UNKNOWN for key in it.keys]
     count = sum(it.operations for it in verdicts)
     if not verdicts:
         said = tr("client histories: nothing to check")

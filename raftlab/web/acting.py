@@ -21,7 +21,7 @@ from raftlab.web.elements import Child, Element, button, marked, tag
 from raftlab.web.stage import Stage
 
 if TYPE_CHECKING:
-    from raftlab.tutor.steps import Step
+    from raftlab.tutor.steps import LessonStep
 
 _BUTTONS: Final = (
     ("crash", "c", tr("Crash a node"), Menus.crash),
@@ -51,7 +51,7 @@ class Acting:
         cluster: Callable[[], Cluster],
         give: Callable[[AnyCommand], object],
         hold: Callable[[], object] = lambda: None,
-        step: Callable[[], Step] | None = None,
+        step: Callable[[], LessonStep] | None = None,
         resume: Callable[[], object] = lambda: None,
     ) -> None:
         self._cluster, self._give, self._hold, self._step, self._resume = cluster, give, hold, step, resume

@@ -9,7 +9,7 @@ from typing import Final
 
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import Diagnosis
-from raftlab.diagnose.finding import Finding, Step
+from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.playbook import Action
 from raftlab.diagnose.rendering import AFTER_MAIN, numbered
 from raftlab.language import tr
@@ -26,7 +26,9 @@ class Findings:
     None, the steps can't be clicked.
     """
 
-    def __init__(self, diagnosis: Diagnosis, place: Callable[[Step], str], go: Callable[[int], None] | None) -> None:
+    def __init__(
+        self, diagnosis: Diagnosis, place: Callable[[ProofStep], str], go: Callable[[int], None] | None
+    ) -> None:
         self.diagnosis, self._place, self._go = diagnosis, place, go
         self.chosen = next(iter(diagnosis.findings), None)
         self._shows_all = False
@@ -82,7 +84,7 @@ class Findings:
         if self._go:
             self._go(finding.main)
 
-    def _step(self, number: int, step: Step, position: int) -> Element:
+    def _step(self, number: int, step: ProofStep, position: int) -> Element:
         words = tag("time", step.when), " ", tag("span", _words(step.text)), " ", tag("cite", self._place(step))
         return tag(
             "button.proof" if self._go else "div.proof", tag("i", str(number)), " ", words, data_keys=str(number),

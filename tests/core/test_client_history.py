@@ -14,11 +14,11 @@ from raftlab.core.events import (
     ClusterCreated,
     EntriesAppended,
     Event,
+    InitialState,
     ReadAnswered,
     RequestAccepted,
 )
-from raftlab.core.events import History as Disk
-from raftlab.core.linearizability import NOBODY, History, Operation, Outcome, check, overwritten
+from raftlab.core.linearizability import NOBODY, CheckOutcome, ClientHistory, Operation, check, overwritten
 from raftlab.core.log import Entry
 from raftlab.core.model import LEADER, Parameters, Scheduled, Workload
 from raftlab.core.scenario import Scenario
@@ -40,8 +40,8 @@ def read_answered(sequence: int, value: str | None, consistency: str = "lineariz
     return ReadAnswered(2500, "n1", None, None, "read", "x", value, "c1", sequence, consistency)
 
 
-def history_of(*events: Event) -> History:
-    history = History()
+def history_of(*events: Event) -> ClientHistory:
+    history = ClientHistory()
     for position, event in enumerate(events):
         history.observe(position, event)
     return history
@@ -120,7 +120,9 @@ def test_a_request_that_is_repeated_is_one_operation() -> None:
 
 def test_entries_that_nobody_asked_for_may_be_seen() -> None:
     log = (Entry(1, 1, text="x=1"), Entry(2, 1, "noop"), Entry(3, 1, text="get x"))
-    created = ClusterCreated(0, None, None, None, ("n1", "n2"), histories={"n1": Disk(1, None, log), "n2": Disk(1)})
+    created = ClusterCreated(
+        0, None, None, None, ("n1", "n2"), histories={"n1": InitialState(1, None, log), "n2": InitialState(1)}
+    )
     batch = EntriesAppended(0, "n1", None, "accept_proposal", (Entry(4, 1, text="x=2"),))
     followed = EntriesAppended(0, "n2", None, "append_entries", (Entry(4, 1, text="x=2"),))
 
@@ -158,13 +160,13 @@ def test_sentences_tell_times() -> None:
 # --- whole runs ------------------------------------------------------------------------------------------------------
 
 
-def play(scenario: Scenario, rules: Rules | None = None) -> History:
+def play(scenario: Scenario, rules: Rules | None = None) -> ClientHistory:
     events: list[Event] = []
     Simulation.begin(scenario, events.append, rules=rules).run(scenario.end_us or 0)
     return history_of(*events)
 
 
-def outcomes(history: History) -> set[Outcome]:
+def outcomes(history: ClientHistory) -> set[CheckOutcome]:
     return {verdict.outcome for verdict in check(history.operations(), when=history.when)}
 
 
@@ -181,7 +183,7 @@ def test_a_true_cluster_is_linearizable_whatever_happens_to_it(seed: int) -> Non
 
     history = play(replace(scenario, workloads=tuple(loads)))
 
-    assert outcomes(history) == {Outcome.LINEARIZABLE}
+    assert outcomes(history) == {CheckOutcome.LINEARIZABLE}
     assert any(it.kind == "read" for it in history.operations())
 
 
@@ -220,9 +222,9 @@ def test_a_deposed_leader_that_answers_reads_at_once_is_found() -> None:
 
     honest, lying = play(scenario), play(scenario, broken)
 
-    assert outcomes(honest) == {Outcome.LINEARIZABLE}
+    assert outcomes(honest) == {CheckOutcome.LINEARIZABLE}
     (verdict,) = check(lying.operations(), when=lying.when)
-    assert verdict.outcome is Outcome.VIOLATED
+    assert verdict.outcome is CheckOutcome.VIOLATED
     assert verdict.words.startswith("c2 read an old value of x. ")
     (stale,) = honest.serializable
     found = overwritten(stale, honest.operations())
@@ -236,5 +238,7 @@ def test_a_machine_that_remembers_no_session_counts_twice() -> None:
 
     scenario = replace(faulted(2), workloads=(COUNTING,))
 
-    assert outcomes(play(scenario)) == {Outcome.LINEARIZABLE}
-    assert outcomes(play(scenario, Rules(("forgetful",), {"forgetful": {"execute": execute}}))) == {Outcome.VIOLATED}
+    assert outcomes(play(scenario)) == {CheckOutcome.LINEARIZABLE}
+    assert outcomes(play(scenario, Rules(("forgetful",), {"forgetful": {"execute": execute}}))) == {
+        CheckOutcome.VIOLATED
+    }

@@ -408,7 +408,7 @@ def test_a_cluster_begins_with_what_its_first_event_says() -> None:
         [
             e.ClusterCreated(
                 50, None, None, None, ("n1", "n2", "n3"), 7, ("vote-twice",), Parameters(snapshot_count=9), LIMPS,
-                {"n2": e.History(4, "n1", log)}, script, loads, 800, ("n3",), {"n1": {"n3": LinkModel(9)}},
+                {"n2": e.InitialState(4, "n1", log)}, script, loads, 800, ("n3",), {"n1": {"n3": LinkModel(9)}},
                 {"n1": 1_000_001}, {"n2": DiskModel(5)},
             )
         ]
@@ -437,7 +437,7 @@ def test_a_cluster_begins_with_what_its_first_event_says() -> None:
 
 
 def test_a_configuration_that_counts_when_it_is_applied_doesnt_count_in_a_first_log() -> None:
-    histories = {"n1": e.History(1, None, (Entry(1, 1, "config", "voters n1"),))}
+    histories = {"n1": e.InitialState(1, None, (Entry(1, 1, "config", "voters n1"),))}
     cluster = Cluster()
     parameters = Parameters(config_on="apply")
     cluster.fold([e.ClusterCreated(0, None, None, None, ("n1", "n2"), parameters=parameters, histories=histories)])

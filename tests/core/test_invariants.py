@@ -14,7 +14,7 @@ from raftlab.core.events import (
     EntriesAppended,
     EntryAppended,
     Event,
-    History,
+    InitialState,
     LogTruncated,
     NodeObserved,
     NodeRestarted,
@@ -203,7 +203,7 @@ def test_a_log_with_holes_is_compared_with_no_other() -> None:
 
 
 def test_logs_that_nodes_begin_with_count() -> None:
-    histories = {"n1": History(1, None, (A,)), "n2": History(1, None, (Entry(1, 1, "normal", "b"),))}
+    histories = {"n1": InitialState(1, None, (A,)), "n2": InitialState(1, None, (Entry(1, 1, "normal", "b"),))}
     created = ClusterCreated(0, None, None, None, ("n1", "n2", "n3"), histories=histories)
 
     assert broken(created) == ["Log Matching"]
@@ -217,7 +217,7 @@ def test_a_configuration_in_a_log_that_a_node_begins_with_counts_if_the_cluster_
     kind: str, config_on: str, found: list[str]
 ) -> None:
     log = (Entry(1, 1, kind, "voters n1,n2,n3"),)
-    histories = {name: History(1, None, log) for name in ("n1", "n2", "n3")}
+    histories = {name: InitialState(1, None, log) for name in ("n1", "n2", "n3")}
     nodes, parameters = ("n1", "n2", "n3", "n4", "n5"), Parameters(config_on=config_on)
     created = ClusterCreated(0, None, None, None, nodes, parameters=parameters, histories=histories)
     acknowledged = [appends("n1", 2, 2), appends("n2", 2, 2), acknowledges("n2", 2), commits("n1", 2)]

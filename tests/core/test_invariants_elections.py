@@ -5,7 +5,7 @@ from __future__ import annotations
 from raftlab.core.events import (
     BecameLeader,
     ClusterCreated,
-    History,
+    InitialState,
     NodeCrashed,
     NodeJoined,
     NodeRestarted,
@@ -37,7 +37,7 @@ def test_monotonic_term() -> None:
     assert broken(reaches("n1", 2), reaches("n1", 3)) == []
     assert broken(reaches("n1", 2), reaches("n1", 1)) == ["Monotonic Term"]
     assert broken(reaches("n1", 2), reaches("n1", 2)) == broken(IMPORTED, reaches("n1", 2), reaches("n1", 1)) == []
-    begun = ClusterCreated(0, None, None, None, ("n1",), histories={"n1": History(3)})
+    begun = ClusterCreated(0, None, None, None, ("n1",), histories={"n1": InitialState(3)})
     assert broken(begun, reaches("n1", 2)) == ["Monotonic Term"]
     # A crash may take a term from the disk that wasn't durable yet.
     assert broken(SLOW_DISKS, reaches("n1", 3), crashes("n1", term=1), reaches("n1", 2)) == []
@@ -63,7 +63,7 @@ def test_vote_once_looks_past_later_terms_and_restarts() -> None:
 
 
 def test_vote_once_counts_a_vote_that_a_server_began_with() -> None:
-    created = ClusterCreated(0, None, None, None, ("n1", "n2", "n3"), histories={"n3": History(1, "n1")})
+    created = ClusterCreated(0, None, None, None, ("n1", "n2", "n3"), histories={"n3": InitialState(1, "n1")})
 
     assert broken(created, grants("n3", "n2", 1)) == ["Vote Once"]
     assert broken(created, grants("n3", "n1", 1)) == []
@@ -208,7 +208,7 @@ def test_candidate_term() -> None:
 
 
 def test_candidate_term_of_a_winner_is_in_no_log() -> None:
-    histories = {"n3": History(1, None, (Entry(1, 1),))}
+    histories = {"n3": InitialState(1, None, (Entry(1, 1),))}
     created = ClusterCreated(0, None, None, None, ("n1", "n2", "n3"), histories=histories)
 
     assert broken(created, leads("n1", 1)) == ["Candidate Term"]

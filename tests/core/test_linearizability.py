@@ -12,8 +12,8 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from raftlab.core.linearizability import (
+    CheckOutcome,
     Operation,
-    Outcome,
     Verdict,
     check,
     nearby,
@@ -34,7 +34,7 @@ from tests.core.histories import (
     wrote,
 )  # fmt: skip
 
-LINEARIZABLE, VIOLATED, UNKNOWN = Outcome.LINEARIZABLE, Outcome.VIOLATED, Outcome.UNKNOWN
+LINEARIZABLE, VIOLATED, UNKNOWN = CheckOutcome.LINEARIZABLE, CheckOutcome.VIOLATED, CheckOutcome.UNKNOWN
 
 
 def only(*operations: Operation, **how: Any) -> Verdict:

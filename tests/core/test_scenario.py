@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from raftlab.core.commands import AnyCommand, ChangeMembers, Crash, Partition, Propose, Restart, SetLink
 from raftlab.core.errors import LessonError, ScenarioError
-from raftlab.core.events import History
+from raftlab.core.events import InitialState
 from raftlab.core.model import DiskModel, LinkModel, Scheduled, Workload
 from raftlab.core.scenario import Scenario, is_alias, names_in
 from raftlab.core.screen_text import screen_text
@@ -21,7 +21,10 @@ def script(*commands: AnyCommand) -> tuple[Scheduled, ...]:
     ("scenario", "names"),
     [
         (Scenario(), set()),
-        (Scenario(histories={"a": History()}, learners=("b",), clocks={"c": 1}, disks={"d": DiskModel()}), set("abcd")),
+        (
+            Scenario(histories={"a": InitialState()}, learners=("b",), clocks={"c": 1}, disks={"d": DiskModel()}),
+            set("abcd"),
+        ),
         (Scenario(links={"a": {"b": LinkModel()}}, workloads=(Workload(1, node="c"), Workload(1))), set("abc")),
         (Scenario(script=script(Crash("a"), SetLink("b", "c"), Propose("x=1", "d"), Propose("x=1"))), set("abcd")),
         (Scenario(script=script(Partition((("a", "b"), ("c",))))), set("abc")),

@@ -120,7 +120,7 @@
   old: 'if all(cluster.nodes[name].commit_index <= commit_before for name in leaders):'
   new: 'if all(cluster.nodes[name].commit_index < commit_before for name in leaders):'
   why: A cluster with a leader that commits nothing new in the calm counts as alive.
-- file: raftlab/sim/drawing.py
+- file: raftlab/sim/random_campaign.py
   old: "# A node whose disk has lost saved entries refuses to start, so it can't be in the majority.\n        away = max(away, len(self.torn))\n        rest = list(everybody)"
   new: rest = list(everybody)
   why: 'A campaign about disks in which a disk has lost data and all nodes shall be up in the calm: no node is left to choose, so drawing this seed raises an IndexError.'

@@ -11,7 +11,7 @@ from raftlab.core.events import LeadConfirmed, MessageReceived, MessageSent, Sna
 from raftlab.core.invariants import Checker
 from raftlab.core.messages import AppendEntries
 from raftlab.core.model import Cluster
-from raftlab.dialect import AGREES, DIFFERS, UNSUPPORTED, Outcome, run_script
+from raftlab.dialect import AGREES, DIFFERS, UNSUPPORTED, ScriptOutcome, run_script
 from raftlab.trace.codec import decode_block, encode_block
 from tests.dialect.scripts import ELECTION, SCRIPTS
 from tests.importers.recordings import NO_SHARED, SHARED
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 FILES = sorted((SHARED / "third-party" / "etcd-raft").glob("*.txt"))
 
 
-def is_sound(outcome: Outcome) -> None:
+def is_sound(outcome: ScriptOutcome) -> None:
     """The run is a trace like any other: it folds to the same state once it is decoded, and breaks no invariant."""
     live, decoded, checker = Cluster.empty(), Cluster.empty(), Checker()
     live.fold(outcome.events)

@@ -36,7 +36,7 @@ from raftlab.core.commands import (
     TransferLeadership,
     Watch,
 )
-from raftlab.core.events import History
+from raftlab.core.events import InitialState
 from raftlab.core.model import DiskModel, Entry, LinkModel, Parameters, Scheduled, Workload
 from raftlab.core.scenario import Scenario
 from raftlab.core.settings import ETCD, PAPER
@@ -254,7 +254,7 @@ def test_a_client_of_the_usual_name_is_not_named() -> None:
 
 def test_histories_come_back() -> None:
     log = (Entry(1, 1), Entry(2, 4, "normal", "x=1"), Entry(3, 5, "noop"), Entry(4, 5, "config", "voters on,b auto"))
-    scenario = Scenario(nodes=("on", "b"), histories={"on": History(6, "b", log), "b": History()})
+    scenario = Scenario(nodes=("on", "b"), histories={"on": InitialState(6, "b", log), "b": InitialState()})
 
     assert back(scenario) == scenario
 
@@ -280,7 +280,10 @@ PLAIN = Scenario()
         ({"off": ("no-such",)}, "there is no variant 'no-such'"),
         ({"script": (Scheduled(0, SetParameters({"election_timeout_min_us": 7})),)}, "can't contain SetParameters"),
         ({"script": (Scheduled(0, Crash("n9")),)}, "there is no node 'n9'"),
-        ({"histories": {"n1": History(1, None, (Entry(1, 1, "normal", "x=1", "c1", 1),))}}, "can't contain all of"),
+        (
+            {"histories": {"n1": InitialState(1, None, (Entry(1, 1, "normal", "x=1", "c1", 1),))}},
+            "can't contain all of",
+        ),
         ({"parameters": Parameters(back_off="by_luck")}, "can't contain back_off='by_luck'"),
     ],
 )

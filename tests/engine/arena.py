@@ -13,7 +13,7 @@ from raftlab.core.events import (
     Event,
     FsyncDone,
     FsyncStarted,
-    History,
+    InitialState,
     NodeJoined,
     NodeRestarted,
     TermAdvanced,
@@ -51,7 +51,9 @@ class Arena:
         self.events: list[Event] = []
         self.sent: list[Sent] = []
         names = tuple(f"n{number}" for number in range(1, self.size + 1))
-        histories = {name: History(max(terms, default=0), None, entries(terms)) for name, terms in self.logs.items()}
+        histories = {
+            name: InitialState(max(terms, default=0), None, entries(terms)) for name, terms in self.logs.items()
+        }
         self.step = Step(self.cluster, self.rules, Chance(self.seed), self)
         settings = (names, self.seed, (), self.parameters)
         self.emit(ClusterCreated(0, None, None, None, *settings, histories=histories, learners=self.learners))

@@ -9,12 +9,12 @@ import pytest
 from msgspec.structs import replace
 
 from raftlab.lab.compare.cases import compare, play_on_etcd, read_cases
-from raftlab.lab.compare.side import Outcome
+from raftlab.lab.compare.side import SideOutcome
 
 CASES = read_cases()
 # The "etcd" parts of `raftlab etcd compare --format json`, with etcd 3.5.1.
 RECORDED = msgspec.json.decode(
-    (Path(__file__).parents[1] / "data" / "etcd-outcomes.json").read_bytes(), type=dict[str, Outcome]
+    (Path(__file__).parents[1] / "data" / "etcd-outcomes.json").read_bytes(), type=dict[str, SideOutcome]
 )
 
 
@@ -24,9 +24,9 @@ def test_the_simulation_does_what_etcd_did(name: str) -> None:
 
 
 def test_every_part_of_the_outcome_is_compared() -> None:
-    other = Outcome({2: "A", 3: "B"}, {"a": "ok", "b": "unknown"}, {"A": ["a"]}, ["A"], ["C"])
+    other = SideOutcome({2: "A", 3: "B"}, {"a": "ok", "b": "unknown"}, {"A": ["a"]}, ["A"], ["C"])
 
-    assert compare(CASES["election"], other).different == list(Outcome.__struct_fields__)
+    assert compare(CASES["election"], other).different == list(SideOutcome.__struct_fields__)
 
 
 def test_a_known_difference_excuses_no_other_answer() -> None:

@@ -1,9 +1,9 @@
 """Searches without a screen."""
 
-from raftlab.session.search import Search
+from raftlab.session.hit_search import HitSearch
 
 
-def find_now(search: Search) -> int | None:
+def find_now(search: HitSearch) -> int | None:
     """Run a search to its end, without a pause."""
     while not search.over:
         search.step(1.0)

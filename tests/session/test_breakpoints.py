@@ -13,7 +13,7 @@ from raftlab.core.events import BecameLeader, InvariantBroken, MessageDropped, V
 from raftlab.session import open_traces
 from raftlab.session.breakpoints import Breakpoints, Condition
 from raftlab.session.criteria import Criteria, is_criteria, message_of, parse_criteria
-from raftlab.session.search import Track, Tracks, look_through, times_of
+from raftlab.session.hit_search import Track, Tracks, look_through, times_of
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import BLOCK, VERSION
 from raftlab.trace.terms import event_terms
@@ -160,7 +160,7 @@ def test_a_search_goes_on_in_slices_and_folds_no_block_twice(monkeypatch: pytest
         looked.append(number)
         look_through(timeline, number, length, tracks)
 
-    monkeypatch.setattr("raftlab.session.search.look_through", look)
+    monkeypatch.setattr("raftlab.session.hit_search.look_through", look)
 
     search = found.search(-1, 1)
     slices = 0

@@ -8,7 +8,7 @@ import pytest
 
 from raftlab.core.errors import QueryError
 from raftlab.core.log import UNKNOWN
-from raftlab.session.search import Tracks
+from raftlab.session.hit_search import Tracks
 from raftlab.session.watches import Watches
 from raftlab.trace.expression import Expression, value_text
 from tests.session.searches import find_now

@@ -8,7 +8,7 @@ from raftlab.core.messages import PreVote, RequestVote
 from raftlab.engine import Rules, Step, election, leadership
 from raftlab.sim.campaign import NO_LEADER, play
 from raftlab.sim.chaos import campaign, subject
-from raftlab.sim.drawing import Drawing
+from raftlab.sim.random_campaign import RandomCampaign
 from raftlab.sim.subjects import Disks, FigureEight, Leases, Leaving, Members, Reads, Snapshots
 
 
@@ -28,7 +28,7 @@ from raftlab.sim.subjects import Disks, FigureEight, Leases, Leaving, Members, R
         ("append-compacted-again", 44, "Log Matching", Snapshots),
     ],
 )
-def test_a_subject_catches_what_it_is_about(variant: str, seed: int, problem: str, drawn: type[Drawing]) -> None:
+def test_a_subject_catches_what_it_is_about(variant: str, seed: int, problem: str, drawn: type[RandomCampaign]) -> None:
     what = campaign(seed)
 
     assert subject(seed) is drawn
@@ -74,5 +74,5 @@ def test_leaving_catches_a_learner_whose_log_blocks_every_election(seed: int) ->
 def test_every_subject_is_drawn_and_half_of_all_are_general() -> None:
     drawn = [subject(seed) for seed in range(1000)]
 
-    assert set(drawn) == {Drawing, Members, Leases, Leaving, Reads, Disks, FigureEight, Snapshots}
-    assert 450 < drawn.count(Drawing) < 550
+    assert set(drawn) == {RandomCampaign, Members, Leases, Leaving, Reads, Disks, FigureEight, Snapshots}
+    assert 450 < drawn.count(RandomCampaign) < 550

@@ -23,7 +23,7 @@ from raftlab.core.commands import (
     SetTimer,
     StallDisk,
 )
-from raftlab.core.events import History
+from raftlab.core.events import InitialState
 from raftlab.core.log import UNKNOWN
 from raftlab.core.model import DiskModel, Entry, LinkModel, Parameters, Scheduled, Workload
 from raftlab.core.scenario import Scenario
@@ -155,12 +155,14 @@ def test_a_change_of_members_follows_when_nodes_go() -> None:
 
 
 def test_what_single_nodes_begin_with_goes_or_follows_its_node() -> None:
-    old = History(3, None, (Entry(1, 3),))
+    old = InitialState(3, None, (Entry(1, 3),))
 
     def begins_with_an_entry(scenario: Scenario) -> Failure | None:
         return Failure("old", "", 0) if old in scenario.histories.values() else None
 
-    start = Scenario(histories={"n2": History(9), "n4": old, "n5": History(9)}, workloads=(Workload(1, "y", 7),))
+    start = Scenario(
+        histories={"n2": InitialState(9), "n4": old, "n5": InitialState(9)}, workloads=(Workload(1, "y", 7),)
+    )
 
     small = shrink(start, begins_with_an_entry, budget=200).scenario
 
@@ -248,7 +250,7 @@ RICH = Scenario(
     nodes=("n1", "n2", "n3", "n4"),
     parameters=Parameters(100_000, 400_000, 40_000, pre_vote=True, max_inflight=3),
     link=LinkModel(20_000, 3_000, 1_000, 2_000, True, "normal", 1_000_000),
-    histories={"n1": History(2, None, (Entry(1, 1),)), "n3": History(1)},
+    histories={"n1": InitialState(2, None, (Entry(1, 1),)), "n3": InitialState(1)},
     clocks={"n2": 900_000, "n4": 1_100_000},
     disks={"n2": DiskModel(1, 2, 3)},
     workloads=(

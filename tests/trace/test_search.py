@@ -8,8 +8,8 @@ from hypothesis import strategies as st
 
 from raftlab.core.errors import QueryError
 from raftlab.core.events import TURN, Event, SourceNoted, TimerFired
-from raftlab.session.hunt import Hunt
-from raftlab.session.scan import Scan
+from raftlab.session.event_index import EventIndex
+from raftlab.session.text_search import TextSearch
 from raftlab.trace import Timeline
 from raftlab.trace.codec import BLOCK
 from raftlab.trace.query import Query
@@ -214,35 +214,35 @@ def test_a_search_folds_a_block_once_and_asks_for_no_single_state(monkeypatch: p
 # -- in slices -------------------------------------------------------------------------------------------------
 
 
-def test_a_hunt_looks_at_one_block_a_slice_and_shows_how_far_it_is() -> None:
-    hunt = Hunt(TIMELINE, "no such text", -1, 1)
+def test_a_text_search_looks_at_one_block_a_slice_and_shows_how_far_it_is() -> None:
+    search = TextSearch(TIMELINE, "no such text", -1, 1)
     slices, parts = 0, []
-    while not hunt.over:
-        hunt.step(0)
+    while not search.over:
+        search.step(0)
         slices += 1
-        parts.append(int(hunt.words.split("%")[0].split()[-1]))
-    assert hunt.found is None
+        parts.append(int(search.words.split("%")[0].split()[-1]))
+    assert search.found is None
     assert slices - 1 == -(-len(EVENTS) // BLOCK)
     assert parts == sorted(parts)
     assert parts[-1] == 100
 
 
 @pytest.mark.parametrize("way", [1, -1])
-def test_a_hunt_finds_the_nearest_one_beside_where_it_begins(way: int) -> None:
+def test_a_text_search_finds_the_nearest_one_beside_where_it_begins(way: int) -> None:
     places = [at for at, said in enumerate(SENTENCES) if "becomes the leader" in said]
     for start in (-1, 0, places[0], places[-1], len(EVENTS) - 1):
-        hunt = Hunt(TIMELINE, "becomes the LEADER", start, way)
-        while not hunt.over:
-            hunt.step(0)
+        search = TextSearch(TIMELINE, "becomes the LEADER", start, way)
+        while not search.over:
+            search.step(0)
         beside = [at for at in places if (at > start if way > 0 else at < start)]
-        assert hunt.found == (None if not beside else min(beside) if way > 0 else max(beside))
+        assert search.found == (None if not beside else min(beside) if way > 0 else max(beside))
 
 
 @pytest.mark.parametrize(
     ("jump", "kinds"), [("election", ("BecameCandidate", "BecamePreCandidate")), ("commit", ("CommitAdvanced",))]
 )
 def test_jumps_reach_what_nobody_has_looked_at_yet(jump: str, kinds: tuple[str, ...]) -> None:
-    scan = Scan(TIMELINE)
+    scan = EventIndex(TIMELINE)
     assert scan.seen == 0
     places = [
         at

@@ -209,7 +209,7 @@ async def test_the_filter_hides_noise_and_rows_step_over_what_is_left() -> None:
         assert isinstance(app.screen, DebugScreen)
         await pilot.press("h", "h", "h", "home", "down", "down")
 
-        turns = app.screen.scan.listed(3)
+        turns = app.screen.event_index.listed(3)
         assert app.screen.session.position == turns[1]
         assert "elections, commits, faults" in words_in(app, "#events")
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from msgspec.structs import replace
 
-from raftlab.core.linearizability import Outcome, Verdict
+from raftlab.core.linearizability import CheckOutcome, Verdict
 from raftlab.session import Lane, Session, open_scenario
 from raftlab.trace import Timeline
 from raftlab.tui import histories
@@ -63,7 +63,7 @@ async def test_a_stale_answer_is_told_in_words_and_enter_goes_there() -> None:
 
 
 async def test_a_search_that_gave_up_is_no_violation(monkeypatch: pytest.MonkeyPatch) -> None:
-    gave_up = Verdict(("x",), Outcome.UNKNOWN, 7, 2, "no order was found within 10 steps")
+    gave_up = Verdict(("x",), CheckOutcome.UNKNOWN, 7, 2, "no order was found within 10 steps")
     monkeypatch.setattr(histories, "check", lambda *_, **__: (gave_up,))
     async with showing(lambda: debugger(recorded())) as (app, pilot):
         await pilot.press("H")

@@ -8,8 +8,8 @@ from raftlab.core.errors import RaftlabError
 from raftlab.core.events import BecameCandidate, CommitAdvanced
 from raftlab.scene.cells import BOLD
 from raftlab.session.clock import parse_place, round_times, row_time, scale_time, short_time
-from raftlab.session.hunt import Hunt
-from raftlab.session.scan import LEVELS, Scan
+from raftlab.session.event_index import LEVELS, EventIndex
+from raftlab.session.text_search import TextSearch
 from raftlab.trace import Timeline, TraceHeader
 from raftlab.trace.codec import VERSION
 from raftlab.trace.query import Query
@@ -21,15 +21,15 @@ from tests.trace.causality import why
 from tests.tui.screens import recorded
 
 
-def scanned(timeline: Timeline) -> Scan:
-    scan = Scan(timeline)
+def scanned(timeline: Timeline) -> EventIndex:
+    scan = EventIndex(timeline)
     while scan.catch_up(0.0):
         pass
     return scan
 
 
 def test_a_scan_goes_on_in_slices_until_it_has_seen_all() -> None:
-    scan = Scan(recorded())
+    scan = EventIndex(recorded())
 
     scan.catch_up(0.0)
     first = scan.seen
@@ -66,8 +66,8 @@ def test_jumps_find_the_nearest_one_each_way() -> None:
     assert type(timeline.event(fault)).__name__ == "NodeCrashed"
 
 
-def hunt(timeline: Timeline, what: str, start: int, way: int = 1, *, query: bool = False) -> int | None:
-    it = Hunt(timeline, what, start, way, query=Query(what) if query else None)
+def find_text(timeline: Timeline, what: str, start: int, way: int = 1, *, query: bool = False) -> int | None:
+    it = TextSearch(timeline, what, start, way, query=Query(what) if query else None)
     while not it.over:
         it.step(0.0)
     return it.found
@@ -75,23 +75,23 @@ def hunt(timeline: Timeline, what: str, start: int, way: int = 1, *, query: bool
 
 def test_a_text_is_found_forward_and_backward() -> None:
     timeline = recorded()
-    first = hunt(timeline, "BECOMES THE LEADER", -1)
+    first = find_text(timeline, "BECOMES THE LEADER", -1)
     assert first is not None
-    second = hunt(timeline, "becomes the leader", first)
+    second = find_text(timeline, "becomes the leader", first)
 
     assert second is not None
-    assert hunt(timeline, "becomes the leader", second, -1) == first
-    assert hunt(timeline, "no such words", -1) is None
+    assert find_text(timeline, "becomes the leader", second, -1) == first
+    assert find_text(timeline, "no such words", -1) is None
 
 
 def test_a_predicate_about_the_state_is_found_where_it_comes_to_hold() -> None:
     timeline = recorded()
-    found = hunt(timeline, "n5.term >= 2", -1, query=True)
+    found = find_text(timeline, "n5.term >= 2", -1, query=True)
     assert found is not None
 
     assert timeline.state(found).nodes["n5"].current_term == 2
     assert timeline.state(found - 1).nodes["n5"].current_term == 1
-    assert hunt(timeline, "n5.term >= 2", found, query=True) is None
+    assert find_text(timeline, "n5.term >= 2", found, query=True) is None
 
 
 def test_times_are_short_in_every_unit() -> None:

@@ -11,11 +11,11 @@ from raftlab.session.lesson_play import LessonPlay
 from raftlab.tutor import Progress, open_lesson
 from raftlab.tutor.lesson import Answer, WrongPath
 from raftlab.tutor.lesson_file import StepFields
-from raftlab.tutor.steps import KINDS, Step
+from raftlab.tutor.steps import KINDS, LessonStep
 from tests.tutor.small import small
 
 
-class NumbersStep(Step, frozen=True, kw_only=True):
+class NumbersStep(LessonStep, frozen=True, kw_only=True):
     """A question with several numbers as its answer, in any order."""
 
     kind = "numbers"

@@ -17,7 +17,7 @@ from raftlab.content import data_path
 from raftlab.core.commands import Crash
 from raftlab.core.events import CommandGiven
 from raftlab.diagnose.answer import Diagnosis, diagnose, history_of
-from raftlab.diagnose.finding import Finding, Step
+from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.periods import Period, lifetimes, periods, shown_at
 from raftlab.diagnose.playbook import Action
 from raftlab.scene.colours import DARK
@@ -717,7 +717,7 @@ def test_the_legend_has_the_colour_of_a_lost_election():
 def test_on_the_time_scale_only_a_step_is_a_circle_with_a_number():
     timeline = open_traces([str(LOGS[0])]).timeline
     lost = Period("lost", "n1", timeline.end_us, timeline.end_us, 7)
-    step = Step("n1 asks for votes.", 1, timeline.end_us, "", "n1.log", 1)
+    step = ProofStep("n1 asks for votes.", 1, timeline.end_us, "", "n1.log", 1)
 
     view = TimeScale(Browser(), timeline, {"n1": True}, [lost]).view([step], 0, print)
 
@@ -1726,7 +1726,7 @@ def test_the_table_of_nodes_marks_no_change_of_a_node_without_a_log_file():
 
 
 def test_a_link_has_both_times_even_if_the_later_time_comes_first_in_the_alphabet():
-    step = Step("n1 stops.", 7, 900_000, "900 ms", "trace", 9)
+    step = ProofStep("n1 stops.", 7, 900_000, "900 ms", "trace", 9)
     finding = Finding("stopped", "Two nodes stopped.", "", (), 0, 0, (step,), 7, (), last_when="1.2 s")
 
     view = Findings(Diagnosis(False, "", (replace(finding, last_when=""), finding)), lambda _: "", None).view()

@@ -31,7 +31,7 @@ from raftlab.core.model import (
 )
 
 
-class History(Struct, frozen=True):
+class InitialState(Struct, frozen=True):
     """The term, the vote and the log that a node starts with. A scenario can set these values."""
 
     term: int = 0
@@ -55,7 +55,7 @@ class ClusterCreated(Event, frozen=True, gc=False):
     off: tuple[str, ...] = ()
     parameters: Parameters = Parameters()
     link: LinkModel = LinkModel()
-    histories: dict[str, History] = {}
+    histories: dict[str, InitialState] = {}
     script: tuple[Scheduled, ...] = ()
     workloads: tuple[Workload, ...] = ()
     end_us: int | None = None

@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from msgspec import UNSET, UnsetType
 
 from raftlab.core.linearizability import explanations, nearby, unique_values
-from raftlab.core.linearizability.operation import READ, WRITE, Operation, Outcome, Value, Verdict
+from raftlab.core.linearizability.operation import READ, WRITE, CheckOutcome, Operation, Value, Verdict
 from raftlab.core.linearizability.search import Search
 from raftlab.core.linearizability.transitions import initial_state, transition_of, value_in
 
@@ -95,7 +95,7 @@ def _check(
     explained = _answered_before(members, offender)
     if not found.proved:
         text = explanations.gave_up(keys, found.steps, explained, offender, when)
-        return Verdict(keys, Outcome.UNKNOWN, len(members), explained, text)
+        return Verdict(keys, CheckOutcome.UNKNOWN, len(members), explained, text)
     values: tuple[Value, ...] = ()
     if len(offender.keys) == 1:
         key = offender.keys[0]
@@ -103,7 +103,7 @@ def _check(
         held += [it.value for it in members if it.kind == WRITE and it.key == key and _was_lost(it, offender)]
         values = tuple(dict.fromkeys(held))
     reason = explanations.explain(offender, members, values, initial, when)
-    return Verdict(keys, Outcome.VIOLATED, len(members), explained, reason, offender, values)
+    return Verdict(keys, CheckOutcome.VIOLATED, len(members), explained, reason, offender, values)
 
 
 def _check_unique(
@@ -118,7 +118,7 @@ def _check_unique(
         return _linearizable(keys, members)
     reason = explanations.explain(found.offender, members, (), {keys[0]: initial}, when, found)
     explained = _answered_before(members, found.offender)
-    return Verdict(keys, Outcome.VIOLATED, len(members), explained, reason, found.offender)
+    return Verdict(keys, CheckOutcome.VIOLATED, len(members), explained, reason, found.offender)
 
 
 def _telling(members: list[Operation]) -> list[Operation]:
@@ -149,7 +149,7 @@ def _was_lost(operation: Operation, offender: Operation) -> bool:
 
 def _linearizable(keys: tuple[str, ...], members: Sequence[Operation]) -> Verdict:
     answered = sum(operation.complete is not None for operation in members)
-    return Verdict(keys, Outcome.LINEARIZABLE, len(members), answered, explanations.agrees(keys, len(members)))
+    return Verdict(keys, CheckOutcome.LINEARIZABLE, len(members), answered, explanations.agrees(keys, len(members)))
 
 
 def _answered_before(members: Sequence[Operation], offender: Operation) -> int:

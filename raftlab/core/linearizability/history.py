@@ -50,7 +50,7 @@ class _Request(Struct):
     accepted: bool = False
 
 
-class History:
+class ClientHistory:
     """Collects the operations of clients from a trace, for `check`. Trace positions serve as times.
 
     Pass each event to `observe`. For more speed, call `handlers[type(event)]` yourself.

@@ -58,7 +58,7 @@ class Operation(Struct, frozen=True, gc=False, omit_defaults=True):
         return tuple(dict.fromkeys(part.key for part in parts))
 
 
-class Outcome(Enum):
+class CheckOutcome(Enum):
     """The result of a check. UNKNOWN means that the search needed too many steps."""
 
     LINEARIZABLE = "linearizable"
@@ -75,7 +75,7 @@ class Verdict(Struct, frozen=True):
     """
 
     keys: tuple[str, ...]
-    outcome: Outcome
+    outcome: CheckOutcome
     operations: int
     explained: int
     words: str

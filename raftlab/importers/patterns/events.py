@@ -27,7 +27,7 @@ from raftlab.language import listed, stored, tr
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
-    from raftlab.importers.patterns.format_file import Format, LinePattern, Step
+    from raftlab.importers.patterns.format_file import EventTemplate, Format, LinePattern
     from raftlab.importers.source import Progress, Source
 
 _YEAR_US: Final = 365 * 86_400_000_000
@@ -201,7 +201,7 @@ class _EventMaker:
                     break
         return values, events, reason or stored("matches no pattern")
 
-    def _plan_step(self, line: LogLine, step: Step, groups: dict[str, str]) -> list[Planned]:
+    def _plan_step(self, line: LogLine, step: EventTemplate, groups: dict[str, str]) -> list[Planned]:
         values = groups.copy() if step.given or step.find_all else groups
         for key, text in step.given.items():
             values[key] = _GROUP.sub(lambda it: groups.get(it[1], ""), text) if "{" in text else text

@@ -41,7 +41,7 @@ _STEP_KEYS: Final = ("message", "with", "find_all", "unknown", "steps_down")
 _STATE: Final = ("role", "term", "vote", "leader", "commit", "applied", "last_index", "last_term")
 
 
-class Step(Struct, frozen=True):
+class EventTemplate(Struct, frozen=True):
     """One event that a pattern gives. `given` holds the YAML key `with`."""
 
     event: type[Event]
@@ -56,7 +56,7 @@ class LinePattern(Struct, frozen=True):
     """One pattern, with its events or with a reason to `skip` the line. `used` has the groups that the events need."""
 
     match: re.Pattern[str]
-    steps: tuple[Step, ...]
+    steps: tuple[EventTemplate, ...]
     skip: str
     unless: re.Pattern[str] | None
     go_on: bool = False
@@ -199,7 +199,7 @@ def _line_pattern(reader: Reader, parts: dict[str, str], shared: set[str]) -> Li
     return LinePattern(match, steps, "", unless, "go_on" in keys and keys["go_on"].boolean(), used)
 
 
-def _step(keys: dict[str, Reader], parts: dict[str, str], groups: set[str]) -> Step:
+def _step(keys: dict[str, Reader], parts: dict[str, str], groups: set[str]) -> EventTemplate:
     event = _EVENTS[keys["event"].choice(_EVENTS)]
     message = _MESSAGES[keys["message"].choice(_MESSAGES)] if "message" in keys else None
     if message is not None and "message" not in event.__struct_fields__:
@@ -221,7 +221,7 @@ def _step(keys: dict[str, Reader], parts: dict[str, str], groups: set[str]) -> S
             "{event} needs {fields}. Add a group (?<{field}>...) to the pattern, or set the value under the key 'with'"
         )
         keys["event"].wrong(problem.format(event=event.__name__, fields=", ".join(missing), field=missing[0]))
-    return Step(
+    return EventTemplate(
         event,
         fields,
         {name: value.text() for name, value in given.items()},

@@ -9,7 +9,7 @@ from msgspec import Struct
 from raftlab.core.events import MessageSent
 from raftlab.core.messages import RequestVote, RequestVoteReply
 from raftlab.importers.clocks import SLACK_US
-from raftlab.importers.patterns.format_file import Step
+from raftlab.importers.patterns.format_file import EventTemplate
 from raftlab.importers.text_log import Line
 
 ANY_SENDER: Final = "?"
@@ -20,7 +20,7 @@ class Planned(Struct, eq=False):
     """An event that a line will give. A sent message and its arrival are each other's `partner`."""
 
     line: Line
-    step: Step
+    step: EventTemplate
     fields: dict[str, Any]
     values: dict[str, str]
     partner: Planned | None = None

@@ -10,7 +10,7 @@ from msgspec import Struct
 
 from raftlab.lab.cluster import EtcdCluster
 from raftlab.lab.compare.real import RealSide
-from raftlab.lab.compare.side import SNAPSHOT_COUNT, Outcome
+from raftlab.lab.compare.side import SNAPSHOT_COUNT, SideOutcome
 from raftlab.lab.compare.simulated import SimulatedSide
 from raftlab.language import tr
 
@@ -41,8 +41,8 @@ class Comparison(Struct, frozen=True):
     `explained` has the reasons for known differences. `different` names the fields that differ without a known reason.
     """
 
-    simulation: Outcome
-    etcd: Outcome
+    simulation: SideOutcome
+    etcd: SideOutcome
     explained: list[str]
     different: list[str]
 
@@ -52,14 +52,14 @@ def read_cases() -> dict[str, Case]:
     return msgspec.yaml.decode(Path(__file__).with_suffix(".yaml").read_bytes(), type=dict[str, Case])
 
 
-def play_on_etcd(case: Case, etcd: Path | None = None) -> Outcome:
+def play_on_etcd(case: Case, etcd: Path | None = None) -> SideOutcome:
     """Play a case on a new etcd cluster."""
     flags = [f"--pre-vote={case.pre_vote}", f"--snapshot-count={SNAPSHOT_COUNT}", "--strict-reconfig-check=false"]
     with EtcdCluster(etcd=etcd, flags=flags, proxy="heal" in case.steps) as cluster:
         return RealSide(cluster).play(case.steps)
 
 
-def compare(case: Case, real: Outcome) -> Comparison:
+def compare(case: Case, real: SideOutcome) -> Comparison:
     """Simulate a case, and compare the outcome with `real`. Try several seeds, until both have the same leaders."""
     for seed in range(1, SEEDS + 1):
         simulated = SimulatedSide(case.pre_vote, seed).play(case.steps)

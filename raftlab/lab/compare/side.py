@@ -22,7 +22,7 @@ class State(NamedTuple):
     applied: int
 
 
-class Outcome(Struct, frozen=True):
+class SideOutcome(Struct, frozen=True):
     """The result of a case. Nodes are named by the letters A to D.
 
     `leaders` maps each term to its leader. `answers` maps each key to what its client knows: "ok", "refused" or
@@ -46,14 +46,14 @@ class Side(ABC):
         self.names = {"A": "n1", "B": "n2", "C": "n3", "D": "n4"}
         self.answers: dict[str, str] = {}
 
-    def play(self, steps: Sequence[str]) -> Outcome:
+    def play(self, steps: Sequence[str]) -> SideOutcome:
         """Do the steps, wait until all nodes agree, and return the outcome."""
         for step in ("elect A B C", "settle", *steps, "settle"):  # not for people
             method, *words = step.split()
             getattr(self, method)(*(self.names.get(word, word) for word in words))
         letters, events = {name: letter for letter, name in self.names.items()}, list(self.events())
         running = sorted(self.running(), key=letters.__getitem__)
-        return Outcome(
+        return SideOutcome(
             dict(sorted((it.term, letters[it.node]) for it in events if isinstance(it, BecameLeader) and it.node)),
             self.answers,
             {letters[name]: [key for key in self.answers if self.has(name, key)] for name in running},

@@ -22,9 +22,9 @@ from raftlab.scene.moment import Moments
 from raftlab.session.clock import short_time
 from raftlab.session.criteria import parse_criteria
 from raftlab.session.debug_view import FILTERS, View, look
+from raftlab.session.event_index import EventIndex
 from raftlab.session.event_list import Listing
 from raftlab.session.following import same_place
-from raftlab.session.scan import Scan
 from raftlab.session.stepping import back_over, into, out, over
 from raftlab.session.workbench import Workbench
 from raftlab.trace import TraceHeader
@@ -94,7 +94,7 @@ class DebugScreen(Screen[None]):
         broken = {it.position for it in opened.broken} if opened is not None else ()
         self.session = session
         self.seen = len(timeline)
-        self.scan = Scan(timeline)
+        self.event_index = EventIndex(timeline)
         self.workbench = Workbench(timeline, timeline.header.nodes, broken, notes)
         self.playing = Playing(self, session, self.show_frame)
         self._frames = 0
@@ -161,7 +161,7 @@ class DebugScreen(Screen[None]):
         If a rule is broken, `i` takes the place of `f`. If another screen opened the debugger, `q` says "back".
         """
         if action in ("jump('fault', 1)", "jump('broken', 1)"):
-            marks = self.scan.overview.marks
+            marks = self.event_index.overview.marks
             is_broken = bool(self._opened and self._opened.broken) or any(it.kind == "broken" for it in marks)
             return "" if is_broken == ("broken" in action) else None
         return ""
@@ -238,13 +238,13 @@ class DebugScreen(Screen[None]):
     @property
     def named(self) -> tuple[str, ...]:
         """All nodes that are known so far."""
-        return tuple(dict.fromkeys((*self.session.timeline.header.nodes, *self.scan.overview.nodes)))
+        return tuple(dict.fromkeys((*self.session.timeline.header.nodes, *self.event_index.overview.nodes)))
 
     @property
     def view(self) -> View:
         """The current event and all data that the widgets need to show it."""
         return look(
-            self.session.lane, self.scan, self.workbench, self._down, level=self._level, listing=self._listing,
+            self.session.lane, self.event_index, self.workbench, self._down, level=self._level, listing=self._listing,
             needle=self.searches.needle, node=self._node, diagnosis=self._diagnosis,
         )  # fmt: skip
 
@@ -309,9 +309,9 @@ class DebugScreen(Screen[None]):
             self._wants_end = self.session.position if is_loading else None
         else:
             self._wants_end = None
-        if self.scan.timeline is not timeline:
-            self.scan = Scan(timeline)
-        self.scan.catch_up()
+        if self.event_index.timeline is not timeline:
+            self.event_index = EventIndex(timeline)
+        self.event_index.catch_up()
         if workbench.timeline is timeline:
             workbench.know(self.named)
         else:
@@ -345,9 +345,9 @@ class DebugScreen(Screen[None]):
     def _scene(self, view: View) -> Scene:
         """Return the picture of the cluster at the current event."""
         timeline = view.timeline
-        key = (timeline, len(timeline), view.scan.behind)
+        key = (timeline, len(timeline), view.event_index.behind)
         if self._moments is None or self._moments[0] != key:
-            cuts = [mark.position for mark in view.scan.overview.marks if mark.kind == "partition"]
+            cuts = [mark.position for mark in view.event_index.overview.marks if mark.kind == "partition"]
             self._moments = key, Moments(timeline, cuts)
         if view.event is None:
             return self._moments[1].scene(-1, view.sentence, tr("→ goes to the first event."))
@@ -418,7 +418,7 @@ class DebugScreen(Screen[None]):
         """Whether there is background work left, such as loading or searching."""
         listing = self._listing is not None and self._listing.behind
         return (
-            self._is_loading or self.searches.search is not None or self.scan.behind or listing
+            self._is_loading or self.searches.search is not None or self.event_index.behind or listing
             or self.workbench.tracks.behind
         )  # fmt: skip
 
@@ -430,8 +430,8 @@ class DebugScreen(Screen[None]):
         """Do a short piece of background work. A search that the user has started comes first."""
         if self.searches.search is not None:
             self.searches.step()
-        elif self.scan.behind:
-            self.scan.catch_up(SLICE_S)
+        elif self.event_index.behind:
+            self.event_index.catch_up(SLICE_S)
         elif self._listing is not None and self._listing.behind:
             self._listing.catch_up(SLICE_S)
         else:
@@ -459,8 +459,8 @@ class DebugScreen(Screen[None]):
             words = self._said
         elif self._is_loading:
             words = tr("loading {progress:.0%}", progress=timeline.progress)
-        elif self.scan.behind:
-            words = tr("reading {part:.0%}", part=self.scan.seen / max(1, len(timeline)))
+        elif self.event_index.behind:
+            words = tr("reading {part:.0%}", part=self.event_index.seen / max(1, len(timeline)))
         else:
             words = self.playing.words if self.session.playing else ""
         self.query_one(KeyLine).say(words)
@@ -531,9 +531,9 @@ class DebugScreen(Screen[None]):
     def action_jump(self, kind: str, way: int) -> None:
         """Go to the next (`way` = 1) or the previous (-1) event of a kind, such as "election"."""
         position = self.session.position
-        found = self.scan.jump(kind, position, way)
+        found = self.event_index.jump(kind, position, way)
         if kind == "broken" and self._opened is not None:
-            # In imported files, a broken rule has no event of its own. So `scan` doesn't find it.
+            # In imported files, a broken rule has no event of its own. So `event_index` doesn't find it.
             beside = [it.position for it in self._opened.broken if (it.position - position) * way > 0]
             near = [*beside, *([found] if found is not None else [])]
             found = min(near, key=lambda place: abs(place - position), default=None)
@@ -544,7 +544,7 @@ class DebugScreen(Screen[None]):
         else:
             earlier, later = NOT_FOUND[kind]
             reading = tr("raftlab is still reading the trace, and has found no match yet.")
-            self.say(earlier if way < 0 else reading if self.scan.behind else later)
+            self.say(earlier if way < 0 else reading if self.event_index.behind else later)
 
     def action_row(self, way: int) -> None:
         self._go_on(self.query_one(EventList).step(way))

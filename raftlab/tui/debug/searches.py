@@ -11,14 +11,14 @@ from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
 from raftlab.session.breakpoints import checked_query
 from raftlab.session.clock import parse_place
-from raftlab.session.hunt import Hunt
+from raftlab.session.text_search import TextSearch
 from raftlab.tui.prompt import Prompt
 from raftlab.view.describe import describe
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from raftlab.session.search import Search
+    from raftlab.session.hit_search import HitSearch
     from raftlab.trace.query import Query
     from raftlab.tui.debug.screen import DebugScreen
 
@@ -41,7 +41,7 @@ class Searches:
 
     def __init__(self, screen: DebugScreen) -> None:
         self.screen = screen
-        self.search: Hunt | Search | None = None
+        self.search: TextSearch | HitSearch | None = None
         self.needle = ""
         self._last: tuple[str, bool] = ("", False)
         self._nothing = ""
@@ -49,7 +49,7 @@ class Searches:
 
     # -- what goes on ---------------------------------------------------------------------------------------------
 
-    def begin(self, search: Hunt | Search, nothing: str, arrived: Callable[[int], str] | None = None) -> None:
+    def begin(self, search: TextSearch | HitSearch, nothing: str, arrived: Callable[[int], str] | None = None) -> None:
         """Start a search. When it finds an event, go there.
 
         If the search finds no event, the screen shows the message `nothing`. After a match, it shows the result of
@@ -135,7 +135,7 @@ class Searches:
                 if way > 0
                 else tr("There is no earlier event with {text!r}.", text=text)
             )
-            self.begin(Hunt(session.timeline, text, session.position, way, query=query), nothing)
+            self.begin(TextSearch(session.timeline, text, session.position, way, query=query), nothing)
 
     def go(self) -> None:
         """Ask for an event's number or for a time, and go there."""

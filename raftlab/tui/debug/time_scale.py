@@ -52,7 +52,7 @@ class TimeScale(Cells):
             self._choose(self._view.timeline.index_at(start + round((end - start) * part)))
 
     def _bounds(self, view: View) -> tuple[int, int]:
-        overview = view.scan.overview
+        overview = view.event_index.overview
         return overview.start_us, max(overview.end_us, view.now_us, overview.start_us + 1)
 
     def _x(self, view: View, time_us: int) -> int:
@@ -63,7 +63,7 @@ class TimeScale(Cells):
         view = self._view
         if view is None:
             return None
-        canvas, overview = self.blank(), view.scan.overview
+        canvas, overview = self.blank(), view.event_index.overview
         palette = self.palette
         canvas.text(1, 1, "─" * (canvas.width - 2), palette.faint)
         for span in overview.spans:
@@ -85,9 +85,9 @@ class TimeScale(Cells):
 
         The result is cached, because a run can have many faults.
         """
-        key = (len(view.scan.overview.marks), self._bounds(view), self.size.width)
+        key = (len(view.event_index.overview.marks), self._bounds(view), self.size.width)
         if self._found[0] != key:
-            marks = (mark for mark in view.scan.overview.marks if mark.kind in SIGNS)
+            marks = (mark for mark in view.event_index.overview.marks if mark.kind in SIGNS)
             self._found = key, {self._x(view, mark.at_us): SIGNS[mark.kind] for mark in marks}
         return self._found[1]
 

@@ -13,8 +13,8 @@ from raftlab.language import sentences, tr, tr_as, tr_count
 from raftlab.scene.cells import BOLD
 from raftlab.session.clock import short_time
 from raftlab.session.criteria import message_of
+from raftlab.session.hit_search import HitSearch
 from raftlab.session.notes import Note, fits, note_for
-from raftlab.session.search import Search
 from raftlab.tui.chooser import Chooser, Option, RowAction
 from raftlab.tui.fitting import join
 from raftlab.tui.pane import Line, Said
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
     from raftlab.session.breakpoints import Breakpoint
     from raftlab.session.debug_view import View
-    from raftlab.session.search import Track
+    from raftlab.session.hit_search import Track
     from raftlab.session.watches import Watch
     from raftlab.session.workbench import Workbench
     from raftlab.trace import Timeline
@@ -123,7 +123,7 @@ class Breaks:
             words = tr("breakpoint {number}: {words}", number=it.number, words=it.words)
             text = tr("searching for breakpoint {number}: {words} {part:.0%} · esc stops")
             status = partial(text.format, number=it.number, words=it.words)
-            search = Search(self.screen.workbench.tracks, [it.track], self.screen.session.position, way, status)
+            search = HitSearch(self.screen.workbench.tracks, [it.track], self.screen.session.position, way, status)
             nothing = tr("{words}: no later event matches.") if way > 0 else tr("{words}: no earlier event matches.")
             self.screen.searches.begin(search, nothing.format(words=words), lambda _: words)
 

@@ -14,7 +14,7 @@ from raftlab.core.errors import TraceError
 from raftlab.core.origin import OWN_RAFT
 from raftlab.core.screen_text import screen_text
 from raftlab.language import shown, tr, tr_count
-from raftlab.own_raft.answer import Answer, Finding, Step, check, join_nodes
+from raftlab.own_raft.answer import Answer, Finding, ProofLine, check, join_nodes
 from raftlab.scene.scene import Scene
 from raftlab.session import Lane, open_traces
 from raftlab.web.elements import Child, Element, button, header, marked, menu, tag
@@ -209,7 +209,7 @@ def _place(answer: Answer, file: str, line: int) -> str:
     return f"{_name(file)}:{line}" if len(answer.files) > 1 else tr("line {line}", line=line)
 
 
-def _step(answer: Answer, stepper: Stepper, number: int, step: Step) -> Element:
+def _step(answer: Answer, stepper: Stepper, number: int, step: ProofLine) -> Element:
     line = tag("cite", _place(answer, step.file, step.line), "  ", step.fields, " ", tag("mark", step.marked))
     proof = tag(
         "button.proof", tag("i", str(number)), " ", tag("span", marked(step.text)), " ", line, data_keys=str(number),

@@ -15,8 +15,8 @@ from raftlab.core.commands import AnyCommand
 from raftlab.core.model import is_etcd_id, original_name
 from raftlab.diagnose.answer import Diagnosis, diagnose, history_of
 from raftlab.diagnose.ending import state_at_the_end
-from raftlab.diagnose.finding import Finding, Step
-from raftlab.diagnose.history import UNNAMED, History
+from raftlab.diagnose.finding import Finding, ProofStep
+from raftlab.diagnose.history import UNNAMED, ClusterHistory
 from raftlab.diagnose.periods import Period, down_ranges, hidden_losses, lifetimes, periods, shown_at
 from raftlab.language import sentences, shown, tr
 from raftlab.scene.picture import short_name
@@ -120,7 +120,7 @@ class RunView:
             labels=labels | self._short,
         )  # fmt: skip
 
-    def _as_shown(self, finding: Finding, history: History) -> Finding:
+    def _as_shown(self, finding: Finding, history: ClusterHistory) -> Finding:
         """Return a copy of the finding, in which each step points to the event that shows the step's effect."""
         moved = {it.event: shown_at(it, history, self.stepper.lane.timeline) for it in finding.steps}
         proofs = {replace(it, event=moved[it.event]): it.event for it in finding.steps}
@@ -130,7 +130,7 @@ class RunView:
         drawn = (it for it in (main, *moved.values()) if self.stepper.lane.timeline.state(it).nodes)
         return replace(finding, steps=tuple(proofs), main=next(drawn, main))
 
-    def _proof(self, step: Step) -> str:
+    def _proof(self, step: ProofStep) -> str:
         return self.stepper.place(self.stepper.proofs[step])
 
     def _go(self, position: int, *, scrolls: bool = True) -> None:

@@ -27,7 +27,7 @@ from raftlab.core.events import (
 from raftlab.core.model import UNKNOWN, Cluster, Status, is_etcd_id, original_name
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import id_warning
-from raftlab.diagnose.finding import Finding, Step
+from raftlab.diagnose.finding import Finding, ProofStep
 from raftlab.diagnose.periods import Period
 from raftlab.diagnose.playbook import kinds
 from raftlab.importers.etcd.raft_lines import voters_last_entry
@@ -41,9 +41,9 @@ from raftlab.session import Lane, Opened
 from raftlab.session.breakpoints import Breakpoint, Breakpoints
 from raftlab.session.clock import position_at, row_time, short_time
 from raftlab.session.debug_view import FILTERS, View, line_of, look, with_ends
-from raftlab.session.hunt import Hunt
-from raftlab.session.scan import Scan
-from raftlab.session.search import Search
+from raftlab.session.event_index import EventIndex
+from raftlab.session.hit_search import HitSearch
+from raftlab.session.text_search import TextSearch
 from raftlab.session.time_of_day import typed_time_us
 from raftlab.session.workbench import Workbench
 from raftlab.trace import Timeline
@@ -91,9 +91,9 @@ class Stepper:
         self._reveals = 0  # When this number grows, the page scrolls to the picture.
         self._panel_reveals = 0  # When this number grows, the page scrolls to the panel.
         self._workbench = Workbench(lane.timeline, broken={it.position for it in opened.broken})
-        self._search: Hunt | Search | None = None
+        self._search: TextSearch | HitSearch | None = None
         # If the first search finds nothing, this search starts at the other end of the trace.
-        self._second_search: Hunt | None = None
+        self._second_search: TextSearch | None = None
         self._level = 0
         self._typed = {"find": "", "break": ""}
         self.down: list[tuple[Event, range]] = []
@@ -102,7 +102,7 @@ class Stepper:
         self.missing: tuple[str, ...] = ()  # These voters have no lines in the files.
         self.without_lines: list[str] = []  # The diagnosis names these nodes, but they have no log lines.
         self.unnamed: dict[str, str] = {}  # This maps a name such as "unnamed-1" to the node's log file.
-        self.proofs: dict[Step, int] = {}
+        self.proofs: dict[ProofStep, int] = {}
         self.front = "why"
         self.panels: dict[str, tuple[str, Callable[[], Child]]] = {
             "why": (tr("Why?"), self._why),
@@ -118,9 +118,9 @@ class Stepper:
 
     def turn_to(self, lane: Lane) -> None:
         """Show another run. The breakpoints stay."""
-        self.lane, self._scan = lane, Scan(lane.timeline)
-        self._scan.catch_up(inf)
-        overview = self._scan.overview
+        self.lane, self._event_index = lane, EventIndex(lane.timeline)
+        self._event_index.catch_up(inf)
+        overview = self._event_index.overview
         self.nodes = tuple(dict.fromkeys((*lane.timeline.header.nodes, *overview.nodes)))
         self._workbench.move_to(lane.timeline, self.nodes)
         self._moments = Moments(lane.timeline, [it.position for it in overview.marks if it.kind == "partition"])
@@ -135,7 +135,7 @@ class Stepper:
         if len(self._now.causes) == 1 and (effects := self._now.effects):
             lane = Lane(self.lane.timeline)
             lane.position = effects[-1]
-            later = look(lane, self._scan, self._workbench)
+            later = look(lane, self._event_index, self._workbench)
             if min(later.causes) < self._asked and self._asked in later.causes:
                 self._explained = later
 
@@ -173,7 +173,7 @@ class Stepper:
         self._step_line = None
         self._marked = position  # The lists highlight this event. It differs if the card shows a step's text.
         self._found_line: Child = None
-        self._now = look(self.lane, self._scan, self._workbench, self.down, level=self._level)
+        self._now = look(self.lane, self._event_index, self._workbench, self.down, level=self._level)
         self._now = replace(self._now, cluster=self._with_missing(self._with_whole_line(self._now.cluster)))
         when = self._in_seconds_if_needed(short_time(self._now.now_us, timeline.header.unit), position)
         reason = tr("{when} · event {position:,} of {count:,}", when=when, position=position, count=len(timeline))
@@ -319,18 +319,18 @@ class Stepper:
                 self._said = _WENT_ON[search.way]
             else:
                 self._find_lines(search)
-        elif search.found is None and isinstance(search, Hunt):
+        elif search.found is None and isinstance(search, TextSearch):
             start = -1 if search.way > 0 else len(self.lane.timeline)
-            self._search = self._second_search = self._hunt(search.what, start, search.way)
+            self._search = self._second_search = self._text_search(search.what, start, search.way)
         elif search.found is None:
             self._said = tr("No later event matches.") if search.way > 0 else tr("No earlier event matches.")
         else:
             self.seek(search.found)
             self._said = self._workbench.breakpoints.hit_words(search.found)
 
-    def _find_lines(self, hunt: Hunt) -> None:
+    def _find_lines(self, search: TextSearch) -> None:
         """Find the search text in the raw log files. List the first matching lines, and show the first one in full."""
-        if lines := [(file, line) for file in self._files for line in sorted(hunt.lines_in(file))]:
+        if lines := [(file, line) for file in self._files for line in sorted(search.lines_in(file))]:
             places = ", ".join(self._place(*it) for it in lines[:_NAMED_LINES]) + " …" * (len(lines) > _NAMED_LINES)
             self._said = tr(
                 "No event matches. But your text is in these lines of the log files: {places}", places=places
@@ -346,11 +346,11 @@ class Stepper:
             # "12:00:05" means a whole second. If this second has events, go to the first one.
             self.seek(position + (is_early and timeline.index_at(typed_us + 999_999) > position))
         elif text:
-            self._search = self._hunt(text, self.lane.position, way)
+            self._search = self._text_search(text, self.lane.position, way)
 
-    def _hunt(self, text: str, start: int, way: int) -> Hunt:
+    def _text_search(self, text: str, start: int, way: int) -> TextSearch:
         place = self._place if self._has_lines else None
-        return Hunt(self.lane.timeline, text, start, way, place=place, is_hidden=self._tells_nothing)
+        return TextSearch(self.lane.timeline, text, start, way, place=place, is_hidden=self._tells_nothing)
 
     def _run(self, way: int) -> None:
         self._search = self._workbench.breakpoints.search(self.lane.position, way)
@@ -454,7 +454,7 @@ class Stepper:
         go: Callable[[int], None],
         note: str = "",
         *,
-        step: Step | None = None,
+        step: ProofStep | None = None,
         **attributes: object,
     ) -> Element:
         """Return an event's row. A `step` of the diagnosis replaces the event's own sentence and time."""

@@ -8,7 +8,7 @@ from math import ceil
 from typing import Final
 
 from raftlab.core.widths import cells
-from raftlab.diagnose.finding import Step
+from raftlab.diagnose.finding import ProofStep
 from raftlab.diagnose.periods import Period
 from raftlab.language import tr, tr_count
 from raftlab.scene.colours import term_colour, term_line, text_on_term
@@ -62,7 +62,7 @@ class TimeScale:
         periods: list[Period],
         *,
         is_unsure: bool = False,
-        steps: Sequence[Step] = (),
+        steps: Sequence[ProofStep] = (),
         added_us: dict[str, int] | None = None,
         labels: dict[str, str] | None = None,
     ) -> None:
@@ -118,7 +118,7 @@ class TimeScale:
             return self._x(period.to_us) - self._x(period.from_us) >= _SMALLEST_MARK
         return self._has(period.from_us, period.to_us)
 
-    def view(self, steps: Sequence[Step], position: int, go: Callable[[int], None]) -> Element:
+    def view(self, steps: Sequence[ProofStep], position: int, go: Callable[[int], None]) -> Element:
         """Return the time scale, scrolled to the event at `position`. A click calls `go` with the nearest event."""
         now_us = self._timeline.time_of(position)
         if not self._has(now_us, now_us):
@@ -278,7 +278,7 @@ class TimeScale:
             style = ""
         return tag(f"g.is-{kind}", tag("title", self._words[kind]), shapes, style=style)
 
-    def _pins(self, steps: Sequence[Step], position: int, go: Callable[[int], None]) -> Iterator[Child]:
+    def _pins(self, steps: Sequence[ProofStep], position: int, go: Callable[[int], None]) -> Iterator[Child]:
         """Yield a numbered pin for each visible step. Crowded pins move apart, but still point to their times."""
         middle = self._width + _PIN
         for number, step in reversed(list(enumerate(steps, 1))):

@@ -3,7 +3,7 @@
 The parameters are random, but they always allow the cluster to work. A round trip is shorter than an election
 timeout. With membership changes, check-quorum is on: otherwise a removed node disturbs the others for ever
 (dissertation 4.2.3). With read leases, the clocks differ by at most `clock_drift_ppm`. The subclasses in sim.subjects
-replace some methods of `Drawing`.
+replace some methods of `RandomCampaign`.
 """
 
 from __future__ import annotations
@@ -53,7 +53,7 @@ class Dice:
         return names[self.between(0, len(names) - 1)]
 
 
-class Drawing:
+class RandomCampaign:
     """A builder of one random campaign."""
 
     def __init__(self, seed: int) -> None:

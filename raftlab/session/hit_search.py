@@ -253,7 +253,7 @@ def _look_at_states(
                 found.append((start + place, event.at_us))
 
 
-class Search:
+class HitSearch:
     """A search finds the nearest hit of the `wanted` tracks after (`way` 1) or before (`way` -1) the position `start`.
 
     Each call of `step` works for a short time. `found` is the position of the hit. `over` means that the search has

@@ -32,7 +32,7 @@ def _lines_with(text: str, path: str, place: Callable[[str, int], str]) -> set[i
         return set()
 
 
-class Hunt:
+class TextSearch:
     """Looks for the next (`way` 1) or previous (`way` -1) event that matches a text or a predicate.
 
     A predicate about the state matches the event that makes it true. `found` is the position of the match. `over` means

@@ -34,8 +34,8 @@ _JUMPS: Final[dict[str, Matcher]] = {
 """These jumps use the trace's index (`trace.postings`), so they work before the scan is complete."""
 
 
-class Scan:
-    """A scan keeps its results for the events that it has read so far.
+class EventIndex:
+    """An index has the results of the scan, for the events that it has read so far.
 
     `overview` has the terms and their leaders. `listed(level)` returns the positions that pass a filter. `jump` finds
     elections, commits and faults.
