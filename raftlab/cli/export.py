@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from functools import partial
 from pathlib import Path
-from typing import Final
+from typing import Final, NamedTuple
 
 import click
 
@@ -27,21 +27,64 @@ from raftlab.session.opening import has_events, scenario_names
 from raftlab.session.time_of_day import asked_range
 from raftlab.view.modified import incomplete_note, modified_label, variants_of
 
-FORMS: Final = {
-    ".mmd": tr("a Mermaid sequence diagram"),
-    ".svg": tr("a space-time diagram"),
-    ".shiviz": tr("a log for ShiViz"),
-    ".json": tr("states and events"),
-    ".html": tr("a web page that shows the run"),
+
+class Format(NamedTuple):
+    """One format of `raftlab export`.
+
+    The pattern `beginning` recognises raftlab's own exports. An export overwrites only files that match.
+    `pieces` returns the content of the file, as pieces of text to write in order.
+    """
+
+    words: str
+    beginning: str
+    pieces: Callable[[Opened, range, Scenario | None], Iterable[str]]
+
+
+def _json(opened: Opened, asked: range, _: Scenario | None) -> Iterable[str]:
+    """Return the chosen events, and the state before them."""
+    before = state.document(opened, asked.start - 1, None)
+    broken = opened.broken_until(asked.stop - 1)
+    return json_pieces(opened.timeline, asked, before, partial(events.document, opened.timeline), broken)
+
+
+def _html(opened: Opened, asked: range, scenario: Scenario | None) -> Iterable[str]:
+    """Return an HTML page that animates the chosen events. With `scenario`, use its title and captions."""
+    from raftlab.exports.html import page
+    from raftlab.scene.scene import Show
+
+    timeline = opened.timeline
+    if scenario is None:
+        show = Show(timeline, start=asked.start, stop=asked.stop)
+    else:
+        show = Show(timeline, scenario.topic, scenario.teaches, scenario.beats)
+    notes = [modified_label(variants_of(timeline)), *(shown(it.text) for it in opened.broken_until(asked.stop - 1)[:3])]
+    notes += [incomplete_note(timeline)]
+    title = (
+        (scenario and scenario.title)
+        or timeline.header.scenario
+        or f"{', '.join(timeline.header.nodes)}: {timeline.header.source}"
+    )
+    is_simulated = timeline.header.unit == "us"
+    return [page(show, title, notes, None if is_simulated else lambda at_us: shown_time(at_us, timeline.header.unit))]
+
+
+FORMATS: Final = {
+    ".mmd": Format(
+        tr("a Mermaid sequence diagram"),
+        r"sequenceDiagram\n    participant p0 as ",
+        lambda opened, asked, _: [mermaid(opened.timeline, asked)],
+    ),
+    ".svg": Format(
+        tr("a space-time diagram"),
+        r'<\?xml .*\n<svg .* role="img">\n<title>.*</title>\n<style>\ntext \{ font-family: "DejaVu Sans", Verdana',
+        lambda opened, asked, _: [space_time_svg(opened.timeline, asked.start, asked.stop)],
+    ),
+    ".shiviz": Format(
+        tr("a log for ShiViz"), re.escape(PATTERN) + r"\n\n", lambda opened, asked, _: shiviz(opened.timeline, asked)
+    ),
+    ".json": Format(tr("states and events"), r'\{"source":"[^"]*","unit":', _json),
+    ".html": Format(tr("a web page that shows the run"), EXPORTED_PAGE, _html),
 }
-_BEGINNINGS: Final = {
-    ".mmd": r"sequenceDiagram\n    participant p0 as ",
-    ".svg": r'<\?xml .*\n<svg .* role="img">\n<title>.*</title>\n<style>\ntext \{ font-family: "DejaVu Sans", Verdana',
-    ".shiviz": re.escape(PATTERN) + r"\n\n",
-    ".json": r'\{"source":"[^"]*","unit":',
-    ".html": EXPORTED_PAGE,
-}
-"""These patterns recognise raftlab's own exports. An export overwrites only files that match."""
 
 
 @click.command(
@@ -71,8 +114,8 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
     """
     path = Path(output)
     ending = path.suffix.lower()
-    if ending not in FORMS:
-        there = ", ".join(f"{it} ({words})" for it, words in FORMS.items())
+    if ending not in FORMATS:
+        there = ", ".join(f"{it} ({known.words})" for it, known in FORMATS.items())
         if ending:
             text = tr(
                 "{file}: the file's ending chooses the format, but raftlab doesn't know {ending}. Use one of {endings}"
@@ -82,15 +125,16 @@ def command(traces: tuple[str, ...], output: str, first: str | None, last: str |
                 "{file}: the file's ending chooses the format, but this file name has no ending. Use one of {endings}"
             )
         raise RaftlabError(text.format(file=output, ending=ending, endings=there))
+    chosen = FORMATS[ending]
     refuse_input(path, (*traces, kind))
-    refuse_other_kind(path, _BEGINNINGS[ending])
+    refuse_other_kind(path, chosen.beginning)
     opened, scenario = _open(traces, kind)
     timeline = opened.timeline
     warn_of_source(timeline, "json")
     asked = asked_range(timeline, first, last)
-    with whole_file(path, lambda it: refuse_other_kind(it, _BEGINNINGS[ending])) as file:
+    with whole_file(path, lambda it: refuse_other_kind(it, chosen.beginning)) as file:
         whole_scenario = scenario if (first, last) == (None, None) else None
-        for piece in _pieces(ending, opened, asked, whole_scenario):
+        for piece in chosen.pieces(opened, asked, whole_scenario):
             file.write(piece.encode())
     say(tr("events {start} to {stop} written to {output}", start=asked.start, stop=asked.stop - 1, output=output))
 
@@ -111,40 +155,3 @@ def _open(names: tuple[str, ...], kind: str | None) -> tuple[Opened, Scenario | 
         return open_traces(names, kind), None
     scenario = open_scenario(names[0])
     return Opened(recorded(scenario).timeline, [], []), scenario
-
-
-def _pieces(ending: str, opened: Opened, asked: range, scenario: Scenario | None) -> Iterable[str]:
-    """Return the content of the exported file, as pieces of text to write in order."""
-    timeline = opened.timeline
-    if ending == ".mmd":
-        return [mermaid(timeline, asked)]
-    if ending == ".svg":
-        return [space_time_svg(timeline, asked.start, asked.stop)]
-    if ending == ".shiviz":
-        return shiviz(timeline, asked)
-    if ending == ".html":
-        return [_page(opened, asked, scenario)]
-    before = state.document(opened, asked.start - 1, None)
-    broken = opened.broken_until(asked.stop - 1)
-    return json_pieces(timeline, asked, before, partial(events.document, timeline), broken)
-
-
-def _page(opened: Opened, asked: range, scenario: Scenario | None) -> str:
-    """Return an HTML page that animates the chosen events. With `scenario`, use its title and captions."""
-    from raftlab.exports.html import page
-    from raftlab.scene.scene import Show
-
-    timeline = opened.timeline
-    if scenario is None:
-        show = Show(timeline, start=asked.start, stop=asked.stop)
-    else:
-        show = Show(timeline, scenario.topic, scenario.teaches, scenario.beats)
-    notes = [modified_label(variants_of(timeline)), *(shown(it.text) for it in opened.broken_until(asked.stop - 1)[:3])]
-    notes += [incomplete_note(timeline)]
-    title = (
-        (scenario and scenario.title)
-        or timeline.header.scenario
-        or f"{', '.join(timeline.header.nodes)}: {timeline.header.source}"
-    )
-    is_simulated = timeline.header.unit == "us"
-    return page(show, title, notes, None if is_simulated else lambda at_us: shown_time(at_us, timeline.header.unit))

@@ -23,7 +23,7 @@ from raftlab.core.events import (
     VoteCounted,
 )
 from raftlab.diagnose.changes import added_nodes
-from raftlab.diagnose.finding import Finding, ProofStep
+from raftlab.diagnose.finding import UNSEEN_PAUSES, Finding, ProofStep
 from raftlab.diagnose.history import EVER, LOCK_WARNING, MOMENT, ClusterHistory
 from raftlab.diagnose.signs import SECOND, Sign
 from raftlab.trace import Timeline
@@ -215,7 +215,7 @@ def _pauses(history: ClusterHistory, findings: Sequence[Finding]) -> Iterator[Pe
         if it.kind == "paused":  # Some log lines have only whole seconds, so the pause can seem to end earlier.
             wakes = history.first("line", it.nodes[0], max(it.from_us + MOMENT, it.to_us - SECOND), it.to_us)
             yield Period("paused", it.nodes[0], it.from_us, wakes.at_us if wakes else it.to_us)
-        for node in it.nodes if it.kind in ("paused-follower", "paused-voter", "paused-together") else ():
+        for node in it.nodes if it.kind in UNSEEN_PAUSES else ():
             # The files don't show when such a pause begins. So draw only the silence inside the finding.
             lines_us = (line.at_us for line in history.all("line", node, it.from_us, it.to_us))
             silence = max(pairwise((it.from_us, *lines_us, it.to_us)), key=lambda pair: pair[1] - pair[0])

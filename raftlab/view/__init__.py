@@ -2,5 +2,5 @@
 
 `describe` makes sentences, and `looks` has the words and symbols for roles. `overview` finds the leaders and faults of
 a run. `palette` has the colours for the terminal and for SVG diagrams. The picture has its own colours, in `scene`.
-Nothing here draws. The package imports only `core`, and the type `Timeline` from `trace`.
+Nothing here draws. The package imports only `core`, `language`, and the types `Timeline` and `TraceHeader` of `trace`.
 """

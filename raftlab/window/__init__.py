@@ -1,4 +1,4 @@
-"""Show lectures in a window, and write pictures and films to files. Only this package uses pygame."""
+"""Show lectures in a window, and write pictures and films to files. Only this package and a benchmark use pygame."""
 
 import os
 

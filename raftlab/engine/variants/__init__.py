@@ -1,6 +1,6 @@
 """Broken variants of the rules. core.rulebook says which property of Raft each variant breaks.
 
-A variant replaces one or more rules with functions that make a typical mistake. The docstrings of these functions begin
+A variant replaces one or more rules with functions that make a typical mistake. Most of their docstrings begin
 with "Wrong". For example, `Rules(off=("vote-twice",))` replaces `vote_once` with `vote_for_all`. Nothing else changes,
 so all damage comes from this one mistake.
 """

@@ -1,4 +1,4 @@
-"""Turn the events of a run into a short story. A story has up to about 15 beats, which are its important moments.
+"""Turn the events of a run into a short story. A story usually has at most 15 beats: its important moments.
 
 `Walk` reads all events once. It passes them to observers such as `Elections`, which create a `Beat` for each
 interesting moment. Then `choose` keeps the most important beats and writes their sentences.

@@ -27,7 +27,7 @@ from raftlab.core.events import (
 from raftlab.core.model import UNKNOWN, Cluster, Status, is_etcd_id, original_name
 from raftlab.core.screen_text import screen_text
 from raftlab.diagnose.answer import id_warning
-from raftlab.diagnose.finding import Finding, ProofStep
+from raftlab.diagnose.finding import UNSEEN_PAUSES, Finding, ProofStep
 from raftlab.diagnose.periods import Period
 from raftlab.diagnose.playbook import kinds
 from raftlab.importers.etcd.raft_lines import voters_last_entry
@@ -151,7 +151,7 @@ class Stepper:
             message = self._quote.partition(" (")[0]
             is_unclear = ended - {event.node} or (message and f"`{message[:30]}" not in step.text)
             # No event shows a pause of a real node. Only the step says why its event is a sign of one.
-            is_sign = self.findings()[0].kind in ("paused-follower", "paused-voter", "paused-together")
+            is_sign = self.findings()[0].kind in UNSEEN_PAUSES
             if is_sign or isinstance(event, NodeObserved) or (isinstance(event, SourceNoted) and is_unclear):
                 self._scene = replace(self._scene, sentence=screen_text(step.text))
             if isinstance(event, VoteCounted):  # The picture includes the node's own vote, which follows the step.
