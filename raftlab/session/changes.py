@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from raftlab.core.model import Cluster, Parameters
 
 OFFERED: Final = {
-    "election-timeout": tr("each timeout is a random time between these two values"),
+    "election-timeout": tr("each timeout is a random time in this range"),
     "heartbeat-interval": tr("the time between two heartbeats, such as 100ms"),
     "pre-vote": tr("a node first asks whether it could win an election"),
     "check-quorum": tr("a leader without a majority steps down"),

@@ -564,10 +564,8 @@ class LessonShow:
 def _with_timers(picture: Picture, table: Rows) -> Picture:
     """Return the picture with the timers of a table."""
     bars = {row[0].text: row[1] for row in table if len(row) == 2 and row[1].look == "bar"}
-    has_leader = any(row.role == "leader" and row.status == "up" for row in picture.rows)
-    least = None if has_leader else min((it.part for it in bars.values()), default=0)  # Heartbeats restart the timers.
     rows = (
-        replace(row, timer=bar.part, time_left=bar.text, runs_out_next=bar.part == least, is_dim=False)
+        replace(row, timer=bar.part, time_left=bar.text, runs_out_next=False, is_dim=False)
         if (bar := bars.get(row.name)) and row.role != "leader" and row.status == "up"
         else row
         for row in picture.rows

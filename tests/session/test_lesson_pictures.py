@@ -501,7 +501,7 @@ def test_the_still_picture_shows_who_has_asked_whom_and_who_has_voted_for_whom()
 
 def test_each_node_shows_its_timer_in_its_own_row() -> None:
     rows = at("elections", 1).scene_with_timers(0).after.rows
-    assert [(it.time_left, it.runs_out_next) for it in rows[:2]] == [("40 ms", True), ("441 ms", False)]
+    assert [(it.time_left, it.runs_out_next) for it in rows[:2]] == [("40 ms", False), ("441 ms", False)]
 
 
 def test_the_table_shows_a_request_as_soon_as_the_leader_stores_it() -> None:
