@@ -249,7 +249,7 @@ experiments:
       1: "n1 is now a **candidate**: it adds 1 to its term, and votes for itself. To win, it needs the votes of a **majority**, 2 of 3 nodes. The bar counts the votes. A node that sees a higher term takes this term and its colour."
       4: n1 stores the command as an **entry** in its **log**, a numbered list. It sends copies to the other nodes, its **followers**.
       5: When a majority (2 of 3 nodes) has an entry, the leader **commits** it. From then on, it must never get lost.
-      8: n1 leads an older term, so its crown has no colour. Raft allows two leaders if their terms differ.
+      8: n1 leads an older term, so its crown has no colour. Raft allows this, because n1 can't commit anything without a majority.
     predict: n3 will now start an election. With all rules on, does n2 vote for n3?
     answer: n3's log is behind, because it lacks `x=1`. So n2 refuses to vote for n3, and only takes n3's higher term. If n3 became the leader, the committed `x=1` could get lost.
     finds: vote-without-comparing
@@ -316,7 +316,7 @@ experiments:
     purposes:
       cut n1: A **term** is the number of an election. Each node shows its term, and each term has its own colour. A crown marks a leader. The next step cuts off n1, so that n1 misses the election of term 2.
       elect n2: n2 and n3 are a **majority**, 2 of 3 nodes. So they can elect a new leader without n1.
-      write n2: Raft allows two leaders if their terms differ. The old leader's crown has no colour. The next step changes `x`. n1 won't notice this, and still believes that it leads.
+      write n2: n1 still believes that it leads, so it has a crown without colour. But without a majority, n1 can't change the data. The next step changes `x` on n2, and n1 won't notice this.
       read n1: "With all rules on, n1 doesn't answer, because no node replies to its **heartbeats**. These messages ask: “Do you still follow me?”"
     asides:
       2: "n2 is now a **candidate**: it adds 1 to its term, and votes for itself. The bar counts the votes. A node that sees a higher term takes this term and its colour."
@@ -334,7 +334,7 @@ experiments:
     purposes:
       cut n1: A **term** is the number of an election. Each node shows its term, and each term has its own colour. A crown marks a leader. The next step cuts off n1, so that n1 misses the election of term 2.
       elect n2: n2 and n3 are a **majority**, 2 of 3 nodes. So they can elect a new leader without n1.
-      heal all: n1 leads an older term, so its crown has no colour. Raft allows two leaders if their terms differ. The next step lets n2 reach n1.
+      heal all: n1 leads an older term, so its crown has no colour. Raft allows this, because n1 can't change the data without a majority. The next step lets n2 reach n1.
       write n2: With all rules on, n1 becomes a follower, because n2's term is higher.
     asides:
       2: "n2 is now a **candidate**: it adds 1 to its term, and votes for itself. The bar counts the votes. A node that sees a higher term takes this term and its colour."
@@ -379,7 +379,7 @@ experiments:
       3: n2 sends the entry to the other nodes, its **followers**. Each entry keeps the term in which a leader created it.
       4: When a majority (2 of 3 nodes) has an entry, the leader **commits** it. From then on, it must never get lost.
       6: n3 never got `y=2`, so it still has `x=1` as entry 1.
-    predict: "A client will send `z=3`. To be fast, n2 assumes that `y=2` has reached n3, even without an answer. So n2 sends n3 only this: “Store `z=3` as entry 2, after entry 1 from term 2.” With all rules on, does n3 accept this message?"
+    predict: "A client will send `z=3`. A leader can send the next entry before it has an answer: that is normal and fast. So n2 assumes that n3 has `y=2`, and sends only this: “Store `z=3` as entry 2, after entry 1 from term 2.” With all rules on, does n3 accept this message?"
     answer: n2's message says that entry 1 is from term 2. n3's entry 1 is from term 1, so n3 refuses entry 2. Then n2 sends both entries. n3 can delete `x=1`, because it was never committed.
     finds: append-without-comparing
     symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. An entry is a stored command.
