@@ -38,7 +38,7 @@ class StoryLine(Struct, frozen=True):
     number of the right option, from 1, and `because` explains the answer.
 
     `mark` lists commands. The entries with these commands get a red frame. A node's name marks its last entry.
-    With `timers`, a lecture's picture shows the election timers. Each of its `frames` is a label and some nodes.
+    With `timers`, the picture shows the election timers. Each of a lecture's `frames` is a label and some nodes.
     With `bars` and `at_us`, a bar counts the voters that a leader reaches.
 
     `check` is a query that must be true at this beat. The query checks that the author's words still match the run.

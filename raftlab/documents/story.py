@@ -26,8 +26,8 @@ _KEYS: Final = ("see", "at", "message", "say", "why", "ask", "options", "right",
 
 
 def read_story(reader: Reader, *, is_lecture: bool = False) -> tuple[StoryLine, ...]:
-    """Return one StoryLine for each item of a `beats` list. Only a lecture has `timers`, `bars` and `frames`."""
-    keys = (*_KEYS, "timers", "bars", "frames") if is_lecture else _KEYS
+    """Return one StoryLine for each item of a `beats` list. Only a lecture has `bars` and `frames`."""
+    keys = (*_KEYS, "timers", "bars", "frames") if is_lecture else (*_KEYS, "timers")
     return tuple(_line(item, keys) for item in reader.items())
 
 
@@ -72,4 +72,5 @@ def write_line(line: StoryLine) -> str:
     message = {"message": write_list(line.message)} if line.message else {}
     answers = {"options": write_list(line.options), "right": str(line.right)} if line.options else {}
     mark = {"mark": write_list(line.mark)} if line.mark else {}
-    return write_mapping({**at, **message, **words, **answers, **mark})
+    timers = {"timers": "true"} if line.timers else {}
+    return write_mapping({**at, **message, **words, **answers, **mark, **timers})

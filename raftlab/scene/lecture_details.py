@@ -39,6 +39,12 @@ def with_details(picture: Picture, cluster: Cluster, timed: Collection[str], fir
     return replace(picture, rows=rows, without_terms=not has_terms)
 
 
+def with_timers(picture: Picture, timeline: Timeline) -> Picture:
+    """Return the picture with the election timers of all nodes. A scenario's beat can ask for them, too."""
+    cluster = timeline.state(picture.position)
+    return with_details(picture, cluster, cluster.nodes, next_to_time_out(timeline, picture.position))
+
+
 def next_to_time_out(timeline: Timeline, position: int) -> set[str]:
     """Return the nodes whose election timers run out next. Leave out a node whose timer restarts before that."""
     events = (timeline.event(it) for it in timeline.postings("TimerFired") if it > position)

@@ -25,6 +25,7 @@ from raftlab.scene.lecture_details import (
     with_details,
     with_groups,
     with_named_nodes,
+    with_timers,
     without_covered_groups,
 )
 from raftlab.scene.log_details import with_check, with_refusal
@@ -181,6 +182,7 @@ class Show:
         self._landings.clear()
         ring = RING if explains_ring else ""
         for beat in self.beats:
+            beat.sentence = beat.facts.get("without_term", beat.sentence)
             if beat.kind in WITHOUT_TERM:
                 beat.sentence = WITHOUT_TERM[beat.kind].format(**beat.facts)
             if beat.kind in ("elect.start", "elect.two") and beat.reason not in self._own_reasons:
@@ -303,6 +305,8 @@ class Show:
             )
             if self.beats[number].kind == "message":
                 act = with_refusal(with_check(act, self.beats[number], self.timeline))
+        elif self.beats[number].has_timers:
+            act = replace(act, start=with_timers(act.start, self.timeline), end=with_timers(act.end, self.timeline))
         for detail in self._details:
             act = detail(act, self.beats[number], self.timeline)
         if self._details and number and self.beats[number].is_about("entry.yes", "stays", *_COMMITS):
@@ -355,7 +359,7 @@ class Show:
         if frames := self.beats[number].frames:
             picture = replace(picture.without_pale_nodes(), frames=frames, bars=())  # The labels need the bars' room.
         if self.beats[number].has_timers:
-            return with_details(picture, cluster, cluster.nodes, next_to_time_out(self.timeline, picture.position))
+            return with_timers(picture, self.timeline)
         timed = racing_followers(picture, self.timeline) if self._follows_action else []
         return with_details(picture, cluster, timed, next_to_time_out(self.timeline, picture.position) if timed else ())
 

@@ -55,12 +55,20 @@ def test_a_split_vote_has_no_winner_until_the_next_term() -> None:
     beats = show("split-vote").beats
 
     assert kinds("split-vote") == [
-        "elect.two", "elect.pair", "elect.split", "elect.start", "elect.start", "elect.votes", "elect.win", "stays",
+        "elect.two", "elect.pair", "elect.split", "elect.start", "elect.votes", "elect.win", "stays",
     ]  # fmt: skip
-    assert [beat.reason.partition(". ")[0] for beat in beats[3:5]] == [
-        "Its random timer ran out first, so it starts term 2",
-        "Its election timer has run out",
-    ]
+    assert beats[3].reason.startswith("Its random timer ran out first, so it starts term 2.")
+    rows = show("split-vote").act(2).end.rows
+    assert all(row.timer for row in rows)
+    assert [row.name for row in rows if row.runs_out_next] == [beats[3].facts["node"]]
+
+
+def test_a_second_candidate_has_not_got_the_request_of_the_first_one() -> None:
+    lane = Lane.begin(replace(open_scenario("split-vote"), seed=2))
+    lane.move_to(500_000)
+
+    second = next(it for it in Show(lane.timeline, "first steps").beats if "also asks" in it.sentence)
+    assert second.reason == "Its election timer has run out. n3's request hasn't reached n2 yet."
 
 
 def test_an_author_can_replace_words_and_add_moments() -> None:

@@ -9,6 +9,7 @@ from raftlab.core.events import CatchUpRound
 from raftlab.core.model import Config
 from raftlab.scene.colours import DARK
 from raftlab.scene.hall import Hall, View
+from raftlab.scene.scene import Show
 from raftlab.session.lesson_show import LessonShow
 from raftlab.view.describe import describe
 from tests.scene.shows import show as story
@@ -85,12 +86,13 @@ def test_the_preview_of_a_cut_counts_old_and_new_voters_apart(monkeypatch: pytes
 
 
 def test_candidates_can_need_different_numbers_of_votes(monkeypatch: pytest.MonkeyPatch) -> None:
+    timeline = story("split-vote").timeline
     voters = {"n1": ("n1", "n2", "n3", "n4", "n5")}
     monkeypatch.setattr(
         "raftlab.scene.story.elections.config_of", lambda _, name: Config(voters=voters.get(name, voters["n1"][:4]))
     )
 
-    beat = next(it for it in story.__wrapped__("split-vote").beats if it.kind == "elect.two")
+    beat = next(it for it in Show(timeline).beats if it.kind == "elect.two")
 
     assert beat.reason == "They are candidates in term 1, but they use different lists of voters."
 

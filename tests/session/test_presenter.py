@@ -875,6 +875,8 @@ def test_the_safe_ending_of_figure_8_commits_the_older_entry_and_ends_when_s5_lo
     assert commit.reason == "A majority has an entry of s1's own term. Now no leader can replace `x=2`."
     assert (last.sentence, last.facts["term"]) == ("s2 and s3 do not vote for s5.", 5)
     assert last.reason == "s2 and s3 have newer logs than s5. `x=2` stays safe."
+    asks = [beat.sentence for beat in it.player.show.beats if beat.kind == "elect.start"]
+    assert asks == ["s5 asks for votes in term 4.", "s5 asks for votes in term 5."]
 
 
 def test_the_summary_of_a_partition_says_that_the_partition_has_ended() -> None:

@@ -30,7 +30,7 @@ class Beat(Struct):
         weight: The higher the weight, the more important the beat is.
         marked: The picture marks the entries with these commands, and the last entries of these nodes.
         frames: A lecture's picture has these frames. Each pair is a label and the nodes in the frame.
-        has_timers: If true, a lecture's picture shows the election timers.
+        has_timers: If true, the picture shows the election timers.
     """
 
     kind: str

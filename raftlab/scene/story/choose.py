@@ -596,6 +596,13 @@ def _written(beats: list[Beat], cluster: Cluster) -> list[Beat]:
     """Write the sentence and the reason of each beat that has no sentence yet. Return the beats."""
     told = {beat.facts["index"] for beat in beats if beat.kind == "entry.yes"}
     reasons: set[str] = set()
+    won = {(it.facts["node"], it.facts["term"]) for it in beats if it.kind == "elect.win"}
+    lost = [it for it in beats if it.kind == "elect.start" and (it.facts["node"], it.facts["term"]) not in won]
+    texts = [it.facts["text"] for it in lost]
+    for beat, text in zip(lost, texts, strict=True):
+        if texts.count(text) > 1 and not beat.sentence:  # Only the term shows that these are different elections.
+            named = tr("{node} asks for votes in term {term}.", node=beat.facts["node"], term=beat.facts["term"])
+            beat.facts.update(text=named, without_term=text)
     for beat in beats:
         if beat.kind == "entry.commit":
             beat.facts["is_told"] = beat.facts["index"] in told

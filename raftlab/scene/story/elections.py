@@ -471,7 +471,8 @@ class Elections:
             if election.config.outgoing
             else tr("{node} needs {needs} votes.")
         )
-        because = sentences(election.cause, goal.format(node=election.node, needs=needs))
+        goal = self._unheard(election, rivals) or goal.format(node=election.node, needs=needs)
+        because = sentences(election.cause, goal)
         start = self._note("elect.start", election.position, election, text=text, because=because)
         # If a rival won, its beats already show who voted for it. So we skip the refusals of these nodes.
         won = max((rival.won for rival in rivals), default=0)
@@ -495,6 +496,18 @@ class Elections:
         elif not rivals and not no and election.position + 1 < len(self.walk.timeline):
             self._lost(max(election.last_vote, election.position + 1), election)
         return start
+
+    def _unheard(self, election: Election, rivals: list[Election]) -> str:
+        """Return a sentence about a rival's vote request that is still on its way to a new candidate, or else ""."""
+        if rivals and self.walk.timeline.header.is_simulation:
+            for it in self.walk.timeline.state(election.position).flights.values():
+                if (
+                    isinstance(it, e.MessageSent)
+                    and isinstance(it.message, RequestVote)
+                    and (it.to, it.message.term) == (election.node, election.term)
+                ):
+                    return tr("{rival}'s request hasn't reached {node} yet.", rival=it.node, node=election.node)
+        return ""
 
     def _lost(self, position: int, election: Election, cause: str = "") -> None:
         if is_quorum(election.config, election.yes):
