@@ -194,7 +194,7 @@ def _beat(lane: Lane, sentence: str, reason: str = "", client_waits_at: str = ""
 def _quiet_reason(command: AnyCommand) -> str:
     """Return the second line for a command that causes no beat, or ""."""
     if isinstance(command, Heal):  # A heartbeat here would end experiments 5 and 6 before their last move.
-        return tr("A real leader sends messages regularly. Here, nodes wait for your step.")
+        return tr("In this game, the nodes send nothing until you act.")
     return ""
 
 
