@@ -373,13 +373,13 @@ experiments:
       cut n3: n3's disk has kept `x=1`. n3 deletes it only if a leader sends a different entry 1. A crown marks a leader. The next step cuts off n3, so that n3 misses the next command.
       write n2 y=2: A **client** (another program) will send `y=2`. n2's log is empty, so `y=2` will be its entry 1.
       heal all: A majority (2 of 3 nodes) has `y=2`, so n2 **commits** it. Now it must never get lost. A dashed entry isn't committed. The next step lets n2 reach n3.
-      write n2 z=3: With all rules on, n3 refuses, because its entry 1 is from term 1.
+      write n2 z=3: With all rules on, n3 refuses, because its entry 1 is from term 1, not from term 2.
     asides:
       0: A **term** is the number of an election. Each node shows its term, and each term has its own colour. A leader stores each command as an **entry** in its **log**, a numbered list.
       3: n2 sends the entry to the other nodes, its **followers**. Each entry keeps the term in which a leader created it.
       4: When a majority (2 of 3 nodes) has an entry, the leader **commits** it. From then on, it must never get lost.
       6: n3 never got `y=2`, so it still has `x=1` as entry 1.
-    predict: "A client will send `z=3`. A leader can send the next entry before it has an answer: that is normal and fast. So n2 assumes that n3 has `y=2`, and sends only this: “Store `z=3` as entry 2, after entry 1 from term 2.” With all rules on, does n3 accept this message?"
+    predict: "A client will send `z=3`. Like many real leaders, n2 doesn't wait for n3 to confirm `y=2`. So n2 hasn't noticed that `y=2` got lost, and sends only the next entry: “Store `z=3` as entry 2, after entry 1 from term 2.” With all rules on, does n3 accept this message?"
     answer: n2's message says that entry 1 is from term 2. n3's entry 1 is from term 1, so n3 refuses entry 2. Then n2 sends both entries. n3 can delete `x=1`, because it was never committed.
     finds: append-without-comparing
     symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. An entry is a stored command.

@@ -38,7 +38,7 @@ from raftlab.tui.real_etcd import RealEtcdScreen
 from raftlab.tui.starting import debug_screen
 from tests.lab import faults, killed
 from tests.lab.conftest import etcd_of
-from tests.tui.screens import SMALL, showing, words_in
+from tests.tui.screens import SMALL, showing, words_in, words_on
 
 
 def test_a_short_frame_becomes_a_whole_message() -> None:
@@ -130,7 +130,7 @@ async def test_writing_skips_no_beat_and_a_question_shows_the_present() -> None:
             assert screen.player.shows_now
             await pilot.pause()
             await pilot.press("escape", "d")
-            assert app.screen.key_words("app.go_back") == "back"
+            assert "q back" in words_on(app)
 
 
 async def test_the_replay_goes_on_after_a_question_and_writing_needs_no_leader(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -158,7 +158,7 @@ class DebugScreen(Screen[None]):
     def key_words(self, action: str) -> str | None:
         """Return the label of a key in the last line, "" for the default label, or None to hide the key.
 
-        If a rule is broken, `i` takes the place of `f`. If another screen opened the debugger, `q` says "back".
+        If a rule is broken, `i` takes the place of `f`.
         """
         if action in ("jump('fault', 1)", "jump('broken', 1)"):
             marks = self.event_index.overview.marks
