@@ -19,7 +19,7 @@ from raftlab.scene.picture import YES
 from raftlab.scene.scene import Show
 from raftlab.scene.shapes import Box, Path, Text
 from raftlab.session.opening import open_scenario
-from raftlab.session.parts import lecture_parts, recorded
+from raftlab.session.parts import lecture_parts, recorded, scenario_part
 from raftlab.session.player import Player
 from raftlab.session.presenter import Part, Presenter
 from tests.session.test_presenter import given, press
@@ -1065,3 +1065,14 @@ def test_a_request_and_its_refusal_are_two_separate_arrows() -> None:
 @pytest.mark.parametrize("step", [3, 5])
 def test_the_partition_line_begins_at_the_margin_if_no_bar_is_in_its_way(step: int) -> None:
     assert lines_at("6-two-leaders", step)["cut 2"].points[0] == 72
+
+
+def test_live_captions_name_a_rival_and_say_that_no_side_has_a_majority() -> None:
+    it = at_step(scenario_part("symmetric-partition"), 0)
+    it.player.go(len(it.player.show.beats) - 1)
+
+    press(it, "4", "c", "n")
+    assert it.player.show.beats[it.player.beat].reason.endswith("n2 starts an election, too.")
+
+    press(it, "n", "n", "/", "1", "2", "enter")
+    assert it.player.show.beats[it.player.beat].reason.startswith("No part of the network has enough running nodes")

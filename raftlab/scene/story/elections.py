@@ -472,6 +472,14 @@ class Elections:
             else tr("{node} needs {needs} votes.")
         )
         goal = self._unheard(election, rivals) or goal.format(node=election.node, needs=needs)
+        if election.won and (later := [it.node for it in rivals if it.position > election.position]):
+            # The story can leave out the beats of these losers, but the picture still shows their rings.
+            goal = tr_count(
+                "Just after this, {nodes} starts an election, too.",
+                "Just after this, {nodes} start elections, too.",
+                len(later),
+                nodes=list_or_count(sorted(later)),
+            )
         because = sentences(election.cause, goal)
         start = self._note("elect.start", election.position, election, text=text, because=because)
         # If a rival won, its beats already show who voted for it. So we skip the refusals of these nodes.

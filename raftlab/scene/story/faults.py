@@ -11,7 +11,17 @@ from raftlab.core.model import LEADER, Config
 from raftlab.core.times import format_span
 from raftlab.core.widths import cells
 from raftlab.language import sentences, tr, tr_as, tr_count
-from raftlab.scene.reach import config_of, loses_all, members, reached, runs, share_in_words, sides, weakest
+from raftlab.scene.reach import (
+    config_of,
+    has_majority,
+    loses_all,
+    members,
+    reached,
+    runs,
+    share_in_words,
+    sides,
+    weakest,
+)
 from raftlab.scene.story.words import list_or_count
 from raftlab.view.quorum import configuration, count_words, is_quorum, majority, voters_of
 
@@ -241,6 +251,8 @@ class Faults:
             if config.learners or leader not in voters_of(config):
                 side = tr("Leader {leader} has {count} voters on its side.", leader=leader, count=count)
             return text, sentences(side, end)
+        if not has_majority(cluster):
+            return text, tr("No part of the network has enough running nodes for a majority.")
         good = [name for name in voters if name in rest and runs(cluster, name)]
         end = _is_enough(len(good) >= majority(len(voters)))
         if len(good) >= majority(len(voters)) and not _can_elect(cluster, Config(voters=voters), good):
