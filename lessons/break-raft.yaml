@@ -259,7 +259,7 @@ experiments:
       - n3's log was empty, so `x=2` becomes its entry 1. But n1 has already committed `x=1` as entry 1.
       - If a follower's entry differs from the leader's entry, the follower replaces it. That is safe only if the leader has all committed entries.
       - A majority has `x=2`, so n3 commits it. Only n1 still has `x=1`.
-      - n1 committed `x=1` earlier, and applied it. To **apply** a committed entry means to run its command. But n3 has applied `x=2` as entry 1. The cluster has lost a committed entry.
+      - n1 committed `x=1` earlier, and applied it. To **apply** a committed entry means to run its command. But n3 has applied `x=2` as entry 1. n1 can't repair this. n3 leads a higher term, so all nodes must copy n3's log.
     hint: Look at the logs of n2 and n3. Should n2 vote for n3?
   - title: Two candidates
     question: n2 votes for n1. Can n2 then vote for n3, too?
@@ -379,7 +379,7 @@ experiments:
       3: n2 sends the entry to the other nodes, its **followers**. Each entry keeps the term in which a leader created it.
       4: When a majority (2 of 3 nodes) has an entry, the leader **commits** it. From then on, it must never get lost.
       6: n3 never got `y=2`, so it still has `x=1` as entry 1.
-    predict: "A client will send `z=3`. Like many real leaders, n2 doesn't wait for n3 to confirm `y=2`. So n2 hasn't noticed that `y=2` got lost, and sends only the next entry: “Store `z=3` as entry 2, after entry 1 from term 2.” With all rules on, does n3 accept this message?"
+    predict: "A client will send `z=3`. Like many real leaders, n2 doesn't wait for n3 to confirm `y=2`. So n2 hasn't noticed that n3 missed it, and sends only the next entry: “Store `z=3` as entry 2, after entry 1 from term 2.” With all rules on, does n3 accept this message?"
     answer: n2's message says that entry 1 is from term 2. n3's entry 1 is from term 1, so n3 refuses entry 2. Then n2 sends both entries. n3 can delete `x=1`, because it was never committed.
     finds: append-without-comparing
     symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. An entry is a stored command.
