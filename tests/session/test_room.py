@@ -1648,7 +1648,7 @@ def test_a_second_leader_that_ignores_an_entry_does_not_confuse_it_with_its_own(
 def test_the_picture_of_a_read_has_a_client_and_names_the_lost_heartbeats() -> None:
     show = after_experiment("vote-twice", "4").game.run.player.show
 
-    assert show.beats[-2].reason.endswith("n1 first sends heartbeats. They are lost.")
+    assert show.beats[-2].reason.endswith("n1 first asks the others, but gets no answer.")
     assert show.act(len(show.beats) - 2).end.client
 
 

@@ -529,7 +529,7 @@ def _missing(step: NodeStep) -> Iterator[str]:
     sent = [] if step.all(e.BecameLeader) else step.all(e.MessageSent)
     lost = step.loses_messages_to()
     if step.all(e.ReadStarted) and len(lost) == len(sent) > 1 and all(is_heartbeat(it.message) for it in sent):
-        yield tr("{name} first sends heartbeats. They are lost.", name=step.name)
+        yield tr("{name} first asks the others, but gets no answer.", name=step.name)
     elif lost:
         yield (
             tr("{sender}'s message to {name} is lost.", sender=sent[0].node, name=lost[0])
