@@ -524,6 +524,8 @@ class Presenter:
         else:
             if self._skipped:  # After two quick keys, the students haven't read that beat.
                 self._message = tr("Just before that: {quotation}", quotation=self._skipped)
+            elif has_more_steps and self.player.has_acted and self.player.lane.scripted:
+                self._message = tr("You add an entry, but the prepared faults still follow. Press u to undo this.")
             elif has_more_steps and self.player.has_acted:
                 self._message = tr("Your action replaces the prepared steps. Press u to return to them.")
         self._skipped = ""

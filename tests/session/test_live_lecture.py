@@ -1067,6 +1067,16 @@ def test_the_partition_line_begins_at_the_margin_if_no_bar_is_in_its_way(step: i
     assert lines_at("6-two-leaders", step)["cut 2"].points[0] == 72
 
 
+def test_the_safe_ending_says_that_the_prepared_faults_still_follow() -> None:
+    it = at_step(scenario_part("figure-8"), 0)
+    while not it.player.offers_safe_ending:
+        it.player.go(it.player.beat + 1)
+
+    press(it, "w")
+
+    assert "the prepared faults still follow" in it.view().message
+
+
 def test_live_captions_name_a_rival_and_say_that_no_side_has_a_majority() -> None:
     it = at_step(scenario_part("symmetric-partition"), 0)
     it.player.go(len(it.player.show.beats) - 1)
