@@ -363,8 +363,8 @@ def test_the_nodes_of_the_first_pictures_hardly_shrink_when_the_animation_begins
 def test_a_partition_names_the_side_that_it_counts():
     learner = at("quorum-math", "stop-it")
     learner.use("Crash n1")
-    learner.press("/", "2", "3", "enter")
-    assert "2 of 5 nodes run on the side with n4 and n5." in learner.view.text
+    learner.press("/", "2", "enter")
+    assert "3 of 5 nodes run on the side with n3, n4 and n5." in learner.view.text
 
 
 def test_a_dialog_repeats_the_last_hint():
