@@ -75,6 +75,8 @@ def command(
 
         check_display()  # If no window can open, fail before the slow work starts.
         found = find_parts(what, kind, first, last, short=short)
+        if what and first is None and last is None:
+            found += parts.sequel_of(what)
 
         def tell(number: int) -> None:
             if found[number].notes:

@@ -6,6 +6,7 @@ beats:
   - {at: 1400ms, say: "n4 and n5 get the entry later.", check: 'n4.log_has("x=1")'}
   - {at: 2s, message: [n1, n3], say: "A late message reaches n3."}    # show when n1's next message reaches n3
   - {skip: elect.votes}                      # leave out these beats; with `at`, only the next one
+  - {skip: all}                              # leave out all beats that no line names
   - ask: "Entry 2 is on 3 of 5 nodes. Is it committed?"
     see: entry.old
     options: ["Yes. 3 of 5 is a majority.", "No. s5 can still replace it."]

@@ -585,6 +585,10 @@ class Director:
         if end.row(node) is None:
             return Act(_crossed_out(start, who, lost), end)
         flights = self._entries(self.state(beat.position), node, who, index)
+        arrival = self._timeline.event(self._timeline.step_start(facts["start"]))
+        if isinstance(arrival, e.MessageReceived) and isinstance(sent := arrival.message, m.AppendEntries):
+            text = _label(tuple(it for it in sent.entries if it.index >= index))
+            flights = tuple(replace(it, text=text or it.text) for it in flights)
         cells = ((row.name, it.crossed_out()) for row in start.rows if row.name in who for it in row.log)
         end = replace(end, deleted=tuple((name, it) for name, it in cells if (it.index, it.term) in lost))
         return Act(start, end, tuple(replace(it, replaces=lost) for it in flights))
@@ -723,11 +727,9 @@ def look_of(message: m.Message, sender: str, node: str) -> MessageLook:
     lit = near = 0
     match message:
         case m.AppendEntries() if message.entries:
-            one, count = message.entries[0], len(message.entries)
-            kind, near, term = "entry", message.entries[-1].index, one.term
-            lit, text = (one.index, _short(one)) if count == 1 else (0, f"+{count}")
-            if count == 2 and len(both := " ".join(map(_short, message.entries))) <= LONGEST:
-                text = both
+            first, last = message.entries[0], message.entries[-1]
+            kind, text, near, term = "entry", _label(message.entries), last.index, first.term
+            lit = first.index if first is last else 0
         case m.AppendEntries() | m.Heartbeat():
             text = HEARTBEAT
         case m.AppendEntriesReply():
@@ -787,6 +789,12 @@ def _answers(who: Sequence[str], node: str, term: int, after_ms: int = 0) -> tup
 def _short(entry: Entry) -> str:
     """Return the label of an entry in a message: its command, or "#7" if the command is empty or too long."""
     return entry.text if 0 < len(entry.text) <= LONGEST else f"#{entry.index}"
+
+
+def _label(entries: Sequence[Entry]) -> str:
+    """Return the label of a message: its entries if they fit, or else their number, such as "+3"."""
+    text = " ".join(map(_short, entries))
+    return text if len(entries) < 2 or (len(entries) == 2 and len(text) <= LONGEST) else f"+{len(entries)}"
 
 
 def landed(picture: Picture, flight: Flight) -> Picture:

@@ -612,6 +612,8 @@ class Painting:
             size = size_to_fit(tr("missing"), 32, width - 14)
             y = self.y[row.name] + size * 0.35
             found.append(Text("check missing", 1, x + width / 2, y, tr("missing"), size, theme.muted, "middle"))
+        if check.is_in_message:
+            return found
         height, middle = min(58.0, max(38, self.gap - 20)), x + width / 2
         size = size_to_fit(check.words, min(36, height - 8), places.right - places.log_x - 28, bold=True)
         wide = width_of(check.words, size, bold=True) + 28

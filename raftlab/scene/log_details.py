@@ -49,10 +49,11 @@ def with_refusal(act: Act) -> Act:
     """Return the animation in which a message answers a failed check. Both messages stay in the picture."""
     if act.end.check is None or act.end.check.matches:
         return act
-    request = next(it for it in act.flights if it.target == act.end.check.node)
+    check = replace(act.end.check, matches=None, is_in_message=True)
+    request = next(replace(it, kind="ask", text=check.words) for it in act.flights if it.target == check.node)
     answer = Flight("no", request.target, request.source, NO, back=True, after_ms=ROUND_TRIP_MS)
     flights = tuple(replace(it, stays=True, is_paired=True) for it in (request, answer))
-    return Act(act.start, replace(act.end, check=act.start.check), flights)
+    return Act(replace(act.start, check=check), replace(act.end, check=check), flights)
 
 
 def with_commit_indices(act: Act, beat: Beat, timeline: Timeline) -> Act:

@@ -135,12 +135,16 @@ class Row(Struct, frozen=True):
 
 
 class Check(Struct, frozen=True):
-    """The leader asks whether `node` has the entry with this index and term. `matches` is None until it knows."""
+    """The leader asks whether `node` has the entry with this index and term. `matches` is None until it knows.
+
+    With `is_in_message`, a message shows the question, so the entry needs no label.
+    """
 
     node: str
     index: int
     term: int
     matches: bool | None = None
+    is_in_message: bool = False
 
     @property
     def words(self) -> str:

@@ -27,6 +27,8 @@ if TYPE_CHECKING:
 
 FAMOUS: Final = ("healthy-cluster", "split-vote", "symmetric-partition", "figure-7", "figure-8", "snapshot-install")
 """`raftlab show` offers these scenes if the user names none."""
+_SEQUELS: Final = {"figure-8": "figure-8-safe"}
+"""After the last step of such a scenario, PageDown goes on with another scenario."""
 LONG: Final = 50_000
 """If a run has this many events or more, a background thread finds its beats."""
 WITHOUT_END_US: Final = 10_000_000
@@ -55,6 +57,11 @@ def scenario_part(name: str, first: str | None = None, last: str | None = None) 
         return Player(lane, Show(lane.timeline, scenario.topic, start=asked.start, stop=asked.stop))
 
     return Part(scenario.name, scenario.title, begin)
+
+
+def sequel_of(name: str) -> list[Part]:
+    """Return the scene that follows a built-in scenario on a projector. Most scenarios have none."""
+    return [scenario_part(_SEQUELS[name])] if name in _SEQUELS else []
 
 
 def other_parts() -> list[Part]:

@@ -22,8 +22,6 @@ from raftlab.scene.story.after_action import (
     name_other_client,
     name_own_entry,
     nothing_missing,
-    safe_ending,
-    waits_for_new_entry,
     who_still_runs,
 )
 from raftlab.scene.story.beat import Beat
@@ -167,13 +165,6 @@ class Player:
         if "members" in self.show.hidden:  # Hidden membership changes could hide an action's result.
             return False
         return self.show.moment(self.beat) is not None and self.lane.can_fork
-
-    @property
-    def offers_safe_ending(self) -> bool:
-        """Return whether a scenario's prepared step shows an older term's entry that a new entry would commit."""
-        if self.show.is_lecture or self.has_acted or not self.can_act:
-            return False
-        return self.show.beats[self.beat].kind == "entry.old" and waits_for_new_entry(self.state())
 
     def _result_ms(self) -> int:
         return self.show.result_ms(self.beat, by_key=self._by_key)
@@ -332,8 +323,7 @@ class Player:
         """
         timeline, position = self._moment()
         lane = type(self.lane)(timeline, title=self.lane.title)
-        # The scenario's script could hide the command's effect. But the safe ending must survive the script's faults.
-        lane.scripted = isinstance(command, Propose) and self.offers_safe_ending
+        lane.scripted = False  # The scenario's script could hide the command's effect.
         lane.position = position
         at_us = timeline.time_of(position)
         if command is None:
@@ -362,8 +352,6 @@ class Player:
             if len(beats) > len(self.show.beats):
                 self.show = Show(lane.timeline, beats=beats, start=position + 1, stop=stop, is_lecture=True)
             self.show.simplify_commits()
-        elif isinstance(command, Propose) and (beats := safe_ending(lane.timeline, self.show.beats, position)):
-            self.show = Show(lane.timeline, beats=beats, start=position + 1, is_complete=True)
         if any(client.workload for client in lane.state().clients.values()):
             own = [it.text for _, it in self.actions if isinstance(it, Propose)]
             name_other_client(lane.timeline, self.show.beats, own, self._seen())

@@ -54,7 +54,6 @@ _LAST_KEYS: Final = (
 """The help lists these keys in the last picture."""
 _WATCHING_KEYS: Final = (("PageDown", tr("go on")), *_LAST_KEYS)
 """The help lists these keys in all other pictures."""
-_SAFE_ENDING: Final = ("w", tr("show the safe ending: the leader adds a new entry"))
 _FREE_SEATS: Final = "zvutsrqpnmkjhgfedcba"
 """The teacher buys these seats with the key `w`. The lecture's own buyers want the seats w, x and y."""
 _NODE_FIRST: Final = tr(
@@ -524,8 +523,6 @@ class Presenter:
         else:
             if self._skipped:  # After two quick keys, the students haven't read that beat.
                 self._message = tr("Just before that: {quotation}", quotation=self._skipped)
-            elif has_more_steps and self.player.has_acted and self.player.lane.scripted:
-                self._message = tr("You add an entry, but the prepared faults still follow. Press u to undo this.")
             elif has_more_steps and self.player.has_acted:
                 self._message = tr("Your action replaces the prepared steps. Press u to return to them.")
         self._skipped = ""
@@ -634,7 +631,7 @@ class Presenter:
             heading = "" if self.part.lecture else self.part.title  # A title slide has shown the title.
             return View(scene, heading=heading, keys=keys, message=self._message)
         is_rule = bool(self.part.rule) and scene.sentence == self.part.rule
-        keys = (_SAFE_ENDING,) if self.player.offers_safe_ending else ()
+        keys = ()
         if self._needs_new_entry(scene):
             reason = tr("A new leader commits older entries only together with a new entry.")
             if self.player.show.beats[self.player.beat - 1].reason == reason:

@@ -6,6 +6,7 @@ import json
 import re
 from collections.abc import Iterator
 from functools import cache
+from html import unescape
 from pathlib import Path
 from typing import Any
 
@@ -37,7 +38,7 @@ def data_of(text: str) -> dict[str, Any]:
 def test_each_beat_has_its_words_its_pictures_and_a_link() -> None:
     beats, data = show("figure-8").beats, data_of(text_of("figure-8"))
 
-    assert [beat["sentence"].replace("<code>", "`").replace("</code>", "`") for beat in data["beats"]] == [
+    assert [unescape(re.sub("</?code>", "`", beat["sentence"])) for beat in data["beats"]] == [
         beat.caption for beat in beats
     ]
     for layout in data["layouts"].values():

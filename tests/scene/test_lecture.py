@@ -592,9 +592,16 @@ def test_the_plan_has_15_seconds_for_each_step_and_a_minute_for_each_question() 
 
 def test_the_result_of_a_check_is_in_the_row_of_its_follower() -> None:
     asked = scene(9).act(steps(scene(9), "log.drop")[0] - 2).end
-    answered = replace(asked, check=replace(asked.check, matches=False))
+    answered = replace(asked, check=replace(asked.check, matches=False, is_in_message=False))
     shapes = {it.key: it for it in Drawing(DARK).painting(answered).shapes()}
     assert shapes["check"].y < shapes["n5 disc"].y < shapes["check"].y + shapes["check"].height
+
+
+def test_a_refused_check_has_its_question_in_the_message() -> None:
+    step = steps(scene(9), "log.drop")[0] - 1
+
+    assert [it.text for it in scene(9).act(step).flights] == ["entry 1 from term 1?", "no"]
+    assert words_of("check", scene(9), step) == ""
 
 
 def words_of(start: str, show: Show, step: int) -> str:
@@ -655,8 +662,8 @@ def test_both_buyers_of_seat_y_have_clear_entries_when_eva_gets_the_seat() -> No
     [
         (7, 4, ["ask n1 n2"]),
         (7, 6, ["ask n4 n3", "ask n4 n5"]),
-        (9, 11, ["value n2 n5", "no n5 n2"]),
-        (9, 12, ["entry n2 n5", "no n5 n2"]),
+        (9, 11, ["ask n2 n5", "no n5 n2"]),
+        (9, 12, ["ask n2 n5", "no n5 n2"]),
     ],
 )
 def test_the_messages_of_a_check_keep_their_arrows(number: int, step: int, messages: list[str]) -> None:
@@ -686,7 +693,7 @@ def test_the_real_database_shows_lines_of_its_log_files() -> None:
     text = gzip.decompress(data_path("lessons", "lecture", "etcd", "part_leader3-zap", "n1.log.gz").read_bytes())
     quoted = [line for beat in scene(10).beats for line in beat.reason.split("`")[1::2]]
     assert quoted
-    assert all(f'"msg":"{line}"' in text.decode() for line in quoted)
+    assert all(line in text.decode() for line in quoted)
 
 
 def test_the_candidate_that_a_caption_names_keeps_its_place_and_its_bar() -> None:

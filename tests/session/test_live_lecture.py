@@ -622,7 +622,7 @@ def test_the_caption_says_that_a_higher_term_came_in_an_answer() -> None:
     it = at_step(lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))[11], 5)
     press(it, "1", "c", "n", "x", "n")
 
-    assert scene_of(it).sentence == "n3 contacts n2 and gets term 3 back, so n3 steps down."
+    assert scene_of(it).sentence == "n2 answers n3 with the higher term 3, so n3 steps down."
 
 
 @pytest.mark.parametrize(
@@ -1065,16 +1065,6 @@ def test_a_request_and_its_refusal_are_two_separate_arrows() -> None:
 @pytest.mark.parametrize("step", [3, 5])
 def test_the_partition_line_begins_at_the_margin_if_no_bar_is_in_its_way(step: int) -> None:
     assert lines_at("6-two-leaders", step)["cut 2"].points[0] == 72
-
-
-def test_the_safe_ending_says_that_the_prepared_faults_still_follow() -> None:
-    it = at_step(scenario_part("figure-8"), 0)
-    while not it.player.offers_safe_ending:
-        it.player.go(it.player.beat + 1)
-
-    press(it, "w")
-
-    assert "the prepared faults still follow" in it.view().message
 
 
 def test_live_captions_name_a_rival_and_say_that_no_side_has_a_majority() -> None:

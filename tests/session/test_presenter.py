@@ -14,7 +14,7 @@ from raftlab.scene.colours import DARK
 from raftlab.scene.hall import Hall, View
 from raftlab.scene.scene import Scene
 from raftlab.session import open_scenario, parts
-from raftlab.session.parts import lecture_parts, recorded, scenario_part, trace_part
+from raftlab.session.parts import lecture_parts, recorded, scenario_part, sequel_of, trace_part
 from raftlab.session.presenter import Presenter
 from raftlab.trace.writer import TraceWriter
 from tests.session.talks import lecture, played, player
@@ -638,7 +638,7 @@ def test_a_new_entry_in_figure_8_also_commits_the_older_one() -> None:
     it.player.go(next(number for number, beat in enumerate(it.player.show.beats) if beat.question))
     it.player.act(Propose("z=3"))
 
-    assert "s1 commits `z=3`. This also commits `x=2`." in [beat.sentence for beat in it.player.show.beats]
+    assert "s1 commits an entry of term 4, and all entries before it." in [beat.reason for beat in it.player.show.beats]
 
 
 def at_step(scene: int, step: int) -> Presenter:
@@ -698,7 +698,7 @@ def scenario_at(name: str, step: int) -> Presenter:
     return it
 
 
-@pytest.mark.parametrize(("step", "lost"), [(8, "term 3"), (13, "term 4")])
+@pytest.mark.parametrize(("step", "lost"), [(9, "term 3"), (15, "term 4")])
 def test_figure_8_names_the_term_that_a_winner_has_lost_before(step: int, lost: str) -> None:
     assert lost in scene_of(scenario_at("figure-8", step)).sentence
 
@@ -857,7 +857,7 @@ def test_the_first_picture_agrees_with_its_sentence_and_the_next_key_goes_on(key
 
 
 def test_figure_8_shows_the_lost_election_as_a_step_of_its_own() -> None:
-    lost, won = (scene_of(scenario_at("figure-8", step)).after.rows[4] for step in (13, 14))
+    lost, won = (scene_of(scenario_at("figure-8", step)).after.rows[4] for step in (15, 16))
 
     assert [(lost.role, lost.term), (won.role, won.term)] == [("candidate", 4), ("leader", 5)]
 
@@ -866,23 +866,23 @@ def test_the_message_that_makes_a_leader_step_down_stays_in_the_picture() -> Non
     assert [it.flight.text for it in scene_of(scenario_at("symmetric-partition", 11)).flying] == ["term 2"]
 
 
-def test_the_safe_ending_of_figure_8_commits_the_older_entry_and_ends_when_s5_loses() -> None:
-    it = scenario_at("figure-8", 11)
-    press(it, "w")
+def test_page_down_goes_from_figure_8_to_its_safe_ending() -> None:
+    it = Presenter([scenario_part("figure-8"), *sequel_of("figure-8")])
+    it.player.go(99)
 
-    commit, last = it.player.show.beats[2], it.player.show.beats[-1]
-    assert commit.sentence == "s1 commits `z=3`. This also commits `x=2`."
-    assert commit.reason == "A majority has an entry of s1's own term. Now no leader can replace `x=2`."
-    assert (last.sentence, last.facts["term"]) == ("s2 and s3 do not vote for s5.", 5)
-    assert last.reason == "s2 and s3 have newer logs than s5. `x=2` stays safe."
-    asks = [beat.sentence for beat in it.player.show.beats if beat.kind == "elect.start"]
-    assert asks == ["s5 asks for votes in term 4.", "s5 asks for votes in term 5."]
+    press(it, "pagedown")
+    assert scene_of(it).sentence == "What if leader s1 adds one more entry before its crash?"
+    it.player.go(99)
+    assert {node.log.entry(2).text for node in it.player.state().nodes.values()} == {"x=2"}
+
+
+def test_the_message_that_replaces_two_entries_names_both() -> None:
+    show = scenario_part("symmetric-partition").begin().show
+    number = next(at for at, it in enumerate(show.beats) if it.kind == "log.drop")
+
+    assert {it.text for it in show.act(number).flights} == {"x=3 y=4"}
 
 
 def test_the_summary_of_a_partition_says_that_the_partition_has_ended() -> None:
     scene = scene_of(scenario_at("symmetric-partition", 99))
     assert (scene.after.cuts, scene.sentence) == ((), "Summary: The partition has ended, and all logs are equal.")
-
-
-def test_figure_8_offers_the_safe_ending_right_after_its_question() -> None:
-    assert [step for step in range(1, 17) if scenario_at("figure-8", step).view().keys] == [11]

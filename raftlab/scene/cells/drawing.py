@@ -47,7 +47,7 @@ class CellDrawing:
         else:
             painting = self._on_the_way(before, after, part)
         is_walking = part not in (0, 1) and _walking(before, after)
-        if not scene.flying and not is_walking:  # Arrows, messages and walking nodes use the same cells.
+        if not (scene.flying or is_walking or scene.question):  # All of these would cover the arrows.
             paint_arrows(painting)
         paint_flights(painting, [it for it in scene.flying if not (it.flight.stays and is_walking)])
         if scene.question is not None:

@@ -9,7 +9,7 @@ from raftlab.core.events import ClientAsked
 from raftlab.core.model import LEADER
 from raftlab.language import listed, sentences, tr, tr_count
 from raftlab.scene.reach import config_of, members, reached, runs, share_in_words
-from raftlab.scene.story.words import entry_name, is_person, tight
+from raftlab.scene.story.words import is_person, tight
 from raftlab.view.quorum import configuration, is_quorum
 
 if TYPE_CHECKING:
@@ -57,33 +57,6 @@ def end_of_story(timeline: Timeline, action: int) -> int | None:
     # A node that the action has cut off needs time to start an election.
     timeout_us = timeline.time_of(action) + timeline.state(action).parameters.election_timeout_max_us
     return min(timeline.step_start(asked), timeline.index_at(max(quiet_us, timeout_us + _QUIET_US)) + 1)
-
-
-def safe_ending(timeline: Timeline, beats: list[Beat], action: int) -> list[Beat]:
-    """Return the beats up to the commit that an older term's entry has waited for at the position `action`.
-
-    The commit's beat names this entry. Without such a commit, return no beats.
-    If nodes later refuse a candidate because of its log, the beats go on until then.
-    """
-    cluster = timeline.state(action)
-    leader = cluster.leader()
-    older = leader.log.entry(leader.log.last_index) if leader else None
-    if leader is None or older is None or not waits_for_new_entry(cluster):
-        return []
-    for count, beat in enumerate(beats, 1):
-        if beat.kind == "entry.commit" and beat.facts["index"] > older.index:
-            if timeline.state(beat.position).nodes[beat.facts["node"]].current_term != leader.current_term:
-                break
-            names = {"node": leader.name, "what": beat.facts["what"], "older": entry_name(older)}
-            beat.sentence = tr("{node} commits {what}. This also commits {older}.").format(**names)
-            text = tr("A majority has an entry of {node}'s own term. Now no leader can replace {older}.")
-            beat.reason = text.format(**names)
-            for end, later in enumerate(beats[count:], count + 1):
-                if later.facts.get("refusal") == "log":
-                    later.reason = sentences(later.reason, tr("{older} stays safe.", older=entry_name(older)))
-                    return beats[:end]
-            return beats[:count]
-    return []
 
 
 def nothing_missing(hidden: int) -> str:

@@ -252,7 +252,7 @@ class Elections:
         text = tr("{name} sees term {term} and steps down.", name=name, term=term)
         if received and isinstance(received.message, _ANSWERS_TO_A_LEADER):
             text = tr(
-                "{name} contacts {sender} and gets term {term} back, so {name} steps down.",
+                "{sender} answers {name} with the higher term {term}, so {name} steps down.",
                 name=name,
                 term=term,
                 sender=sender,

@@ -18,6 +18,8 @@ if TYPE_CHECKING:
 
 WRITTEN = 90
 """An author's beats get this weight. It is higher than the weight of normal beats, so the story keeps them."""
+ALL = "all"
+"""With `skip: all`, a story has only the author's beats."""
 
 
 def add_lines(found: list[Beat], lines: Sequence[StoryLine], timeline: Timeline) -> list[Beat]:
@@ -26,8 +28,9 @@ def add_lines(found: list[Beat], lines: Sequence[StoryLine], timeline: Timeline)
     Raises:
         ScenarioError: A line names a beat that doesn't exist, or its `check` is false.
     """
+    is_complete = any(line.skip == ALL for line in lines)
     for line in lines:
-        if line.skip:
+        if line.skip and not is_complete:
             after = timeline.time_of(0) + (line.at_us or 0)
             gone = [beat for beat in found if beat.is_about(line.skip) and beat.at_us >= after]
             gone = gone if line.at_us is None else gone[:1]
@@ -42,7 +45,7 @@ def add_lines(found: list[Beat], lines: Sequence[StoryLine], timeline: Timeline)
     written = follow(found, lines, timeline)
     for beat in written:
         beat.weight = WRITTEN
-    kept = [beat for beat in found if beat not in written]
+    kept = [] if is_complete else [beat for beat in found if beat not in written]
     return sorted([*written, *kept], key=lambda beat: (beat.position, beat.question is None))
 
 

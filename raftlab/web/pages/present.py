@@ -19,7 +19,7 @@ from raftlab.scene.shapes import Text
 from raftlab.scene.story.beat import LETTERS
 from raftlab.session.experiment import Experiment, Replay, act_within_limits, moment_options, number_in
 from raftlab.session.opening import scenario_names
-from raftlab.session.parts import lecture_parts, lesson_parts, other_parts
+from raftlab.session.parts import lecture_parts, lesson_parts, other_parts, sequel_of
 from raftlab.session.presenter import BACK, BLACK, NEXT, Part, Presenter
 from raftlab.web.elements import Element, button, marked, tag
 from raftlab.web.page import Address, Browser, Page, Problem
@@ -39,7 +39,8 @@ def open_page(browser: Browser, address: Address) -> Page:
     if kind == "scenario":
         run = Experiment(name, address.options)
         part = Part(name, run.scenario.title, lambda: run.player)
-        return Lecture(browser, address, [part], lambda: f"#/watch/{name}?{urlencode(run.options())}")
+        sequel = [] if run.setup() or "embed" in address.options else sequel_of(name)
+        return Lecture(browser, address, [part, *sequel], lambda: f"#/watch/{name}?{urlencode(run.options())}")
     if address.name in ("lecture", "short-lecture"):
         parts = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"), short=kind != "lecture")
         return Lecture(browser, address, parts, lambda: "#/watch")
