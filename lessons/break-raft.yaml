@@ -82,7 +82,7 @@ rules:
     sentence: A node votes for only one candidate in a term.
     protects: Election Safety
     also_breaks: [Leader Completeness, Linearizable Read]
-    why: Two majorities always have a common node. If this node votes only once, only one candidate can win the term.
+    why: A winner needs votes from a majority. So two winners of one term would both need the vote of the same node. With this rule, that node refuses the second candidate.
     with_rule: n2 has already voted for n1, so it refuses to vote for n3. Term 1 has only one leader.
   forget-vote-at-restart:
     title: Remember the vote
@@ -120,14 +120,14 @@ rules:
     sentence: A node doesn't vote for a candidate whose log is behind.
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
-    why: Each committed entry is on a majority of the nodes. A candidate needs a majority, too. Two majorities always have a common node. This node won't vote for a candidate without the committed entry.
+    why: A majority has each committed entry. A winner needs votes from a majority, too. So it needs the vote of a node that has the entry. This node refuses if the candidate lacks the entry.
     with_rule: n2 doesn't have `x=1`, so n3 refuses to vote for n2. n2 doesn't become the leader.
   append-without-comparing:
     title: Check the entry before
     sentence: A follower stores an entry only if the previous entry matches.
     protects: Log Matching
     also_breaks: [Leader Completeness, Linearizable Read]
-    why: An old leader's entries can give a follower wrong data. So each message names the previous entry and its term. If that entry doesn't match, the follower refuses. Then the leader repairs the log.
+    why: A follower can have a wrong entry from an old leader. So with each new entry, the leader asks about the entry before. If that entry differs, the follower refuses. Then the leader repairs the log.
     with_rule: n1 refuses `x=3` at first, because its entry 1 differs. Then n3 sends both entries, and the two logs are the same.
   truncate-without-conflict:
     title: Delete only after a conflict
@@ -232,58 +232,74 @@ famous:
     variant: no-pre-vote
     about: A few links break, and leaders keep changing. Cloudflare had a similar outage.
 
+# A note in the game can contain one of these definitions, such as {term}. A player gets each definition only once.
+definitions:
+  term: A **term** is the number of an election. Each node shows its term, and each term has its own colour.
+  crown: A crown marks a leader.
+  old_leader: An old leader's crown has no colour. Alone, this leader can't change the data.
+  candidate: A **candidate** adds 1 to its term, votes for itself, and asks the other nodes for their votes. To win, it needs votes from a majority.
+  bar: The bar counts the votes.
+  majority: A **majority** is at least 2 of 3 nodes.
+  higher_term: A node that sees a higher term takes this term.
+  client: A **client** is a program that uses the nodes.
+  entry: A node stores each command as an **entry** in its **log**, a numbered list.
+  follower: The leader sends copies to the other nodes, its **followers**.
+  commit: When a majority has an entry, the leader **commits** it. From then on, the entry must never get lost.
+  dashed: A dashed entry isn't committed.
+  apply: To **apply** a committed entry means to run its command.
+
 # The game. A move is a word of `MOVES` in session/room/game.py, and a node. `finds` is a rule that can be off.
-# A player can begin with any experiment. So each experiment explains a word in the first picture that needs it.
+# A player can begin with any experiment. So each experiment defines a word in the first picture that needs it.
 # A `write` can also name its command. Otherwise the commands are x=1, x=2 and so on.
 experiments:
   - title: A node that missed a command
     question: n3 misses the command `x=1`. Can n3 still become the leader?
     moves: [elect n1, cut n3, write n1, cut n1, elect n3]
     purposes:
-      elect n1: Only a **leader** takes commands. So the nodes first elect one.
-      cut n3: A crown marks a leader. The next step cuts off n3, so that n3 misses the command.
-      write n1: A **client** (another program) will send the command `x=1`. It means “set `x` to 1”.
-      cut n1: A majority has `x=1`, so n1 **commits** it. Now it must never get lost. A dashed entry isn't committed. The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
+      elect n1: "{term} Only a **leader** takes commands. So the nodes first elect one."
+      cut n3: "{crown} The next step cuts off n3, so that n3 misses the command."
+      write n1: "{client} A client will now send the command `x=1`. It means “set `x` to 1”."
+      cut n1: "{commit} {dashed} The next step reconnects n3 and cuts off n1, so only n2 can answer n3."
       elect n3: With all rules on, n2 refuses to vote, because n3 lacks `x=1`. We say that n3's log is **behind**.
     asides:
-      1: "n1 is now a **candidate**: it adds 1 to its term, and votes for itself. To win, it needs the votes of a **majority**, 2 of 3 nodes. The bar counts the votes. A node that sees a higher term takes this term and its colour."
-      4: n1 stores the command as an **entry** in its **log**, a numbered list. It sends copies to the other nodes, its **followers**.
-      5: When a majority (2 of 3 nodes) has an entry, the leader **commits** it. From then on, it must never get lost.
-      8: n1 leads an older term, so its crown has no colour. Raft allows this, because n1 can't commit anything without a majority.
+      1: &election "{candidate} {majority} {bar} {higher_term}"
+      4: &copies "{entry} {follower}"
+      5: &commit "{commit} {dashed}"
+      8: &old-leader n1 doesn't know about this election. {old_leader}
     predict: n3 will now start an election. With all rules on, does n2 vote for n3?
-    answer: n3's log is behind, because it lacks `x=1`. So n2 refuses to vote for n3, and only takes n3's higher term. If n3 became the leader, the committed `x=1` could get lost.
+    answer: n3's log is behind, because it lacks `x=1`. So n2 takes n3's higher term, but doesn't vote for n3. If n3 became the leader, the committed `x=1` could get lost.
     finds: vote-without-comparing
     symptom: A node misses a command, but still becomes the leader.
     damage: [write n3]
     damage_notes:
       - n3's log was empty, so `x=2` becomes its entry 1. But n1 has already committed `x=1` as entry 1.
-      - If a follower's entry differs from the leader's entry, the follower replaces it. That is safe only if the leader has all committed entries.
+      - A follower always makes its log match the leader's log. That is safe only if the leader has all committed entries.
       - A majority has `x=2`, so n3 commits it. Only n1 still has `x=1`.
-      - n1 committed `x=1` earlier, and applied it. To **apply** a committed entry means to run its command. But n3 has applied `x=2` as entry 1. n1 can't repair this. n3 leads a higher term, so all nodes must copy n3's log.
+      - "{apply} n1 committed and applied `x=1`. But n1 can't bring this entry back. n3 leads a higher term, so all nodes must copy n3's log."
     hint: Look at the logs of n2 and n3. Should n2 vote for n3?
   - title: Two candidates
     question: n2 votes for n1. Can n2 then vote for n3, too?
     moves: [cut n3, elect n1, cut n1, elect n3]
     purposes:
-      cut n3: The next step cuts off n3, so that n3 misses n1's election.
+      cut n3: "{term} The next step cuts off n3, so that n3 misses n1's election."
       elect n1: n1 wants to become the leader, so it will ask the other nodes for their votes.
-      cut n1: A crown marks a leader. The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
+      cut n1: "{crown} The next step reconnects n3 and cuts off n1, so only n2 can answer n3."
       elect n3: With all rules on, n2 refuses, because it has already voted in term 1.
     asides:
-      2: "n1 is now a **candidate**: it adds 1 to its term, and votes for itself. To win, it needs the votes of a **majority**, 2 of 3 nodes. The bar counts the votes. A node that sees a higher term takes this term and its colour."
-    predict: n3 is still in term 0, so its election will be in term 1, too. With all rules on, does n2 vote for n3?
-    answer: n2 has already voted in term 1, so only n1 wins. With a second vote from n2, term 1 would have two leaders.
+      2: *election
+    predict: n3 has missed n1's election. So n3 will now start its own election in term 1. With all rules on, does n2 vote for n3?
+    answer: n2 has already voted in term 1, so only n1 wins. If n2 voted again, term 1 would have two leaders.
     finds: vote-twice
     symptom: One term gets two leaders. A term is the number of an election.
     damage: [write n3, cut n3, write n1]
     damage_notes: &two-leaders
-      - A **client** (another program) sends the command `x=1`. n3 stores it as an **entry** in its **log**, a numbered list, and sends out copies.
-      - A majority (2 of 3 nodes) has the entry, so n3 **commits** it. Now it must never get lost. A dashed entry isn't committed.
+      - "{client} {entry} {follower}"
+      - *commit
       - Now n1 can reach n2 again. n1 is a leader, too, and knows nothing about `x=1`.
-      - n1's log was empty, so `x=2` becomes its entry 1. An entry's place in the log is its **index**.
-      - "With only one leader in a term, an entry's index and term would identify it. But now n2 wrongly tells n1: “I have your entry 1”."
+      - n1's log was empty, so `x=2` becomes its entry 1.
+      - "With one leader in a term, these two numbers are enough. But term 1 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.
-      - n1 committed its single copy of `x=2`, because n2 wrongly said “I have it”. To **apply** a committed entry means to run its command. So `x` is now 2 on n1, but 1 on n3.
+      - "{apply} n1 committed `x=2`, and n3 committed `x=1`. So `x` is now 2 on n1, but 1 on n3."
     hint: No node has restarted. Which candidates get a vote from n2?
   - title: A voter that restarts
     question: n2 votes for n1, and restarts. Can n2 then vote for n3, too?
@@ -293,12 +309,13 @@ experiments:
         why: n3 is cut off, so it has missed this election.
     moves: [crash n2, restart n2, cut n1, elect n3]
     purposes:
-      crash n2: A **term** is the number of an election. Each node shows its term, and each term has its own colour. A crown marks a leader. The next step crashes n2, so that n2 keeps only what is on its disk.
+      crash n2: "{term} {crown} The next step crashes n2."
+      restart n2: A crash deletes the data in a node's memory. The data on its disk stays.
       cut n1: The next step reconnects n3 and cuts off n1, so only n2 can answer n3.
       elect n3: With all rules on, n2 refuses, because its vote for n1 is on its disk.
     asides:
-      4: "n3 is now a **candidate**: it adds 1 to its term, and votes for itself. To win, it needs the votes of a **majority**, 2 of 3 nodes. The bar counts the votes."
-    predict: n3 is still in term 0, so its election will be in term 1, too. With all rules on, does n2 vote for n3?
+      4: *election
+    predict: n3 has missed n1's election. So n3 will now start its own election in term 1. With all rules on, does n2 vote for n3?
     answer: n2 still knows its vote for n1, so it refuses to vote for n3. If n2 forgot this vote, term 1 would have two leaders.
     finds: forget-vote-at-restart
     symptom: One term gets two leaders. A term is the number of an election.
@@ -311,18 +328,18 @@ experiments:
     preparation:
       - moves: [elect n1, write n1]
         sentence: n1 is already the leader of term 1.
-        why: A client (another program) has sent `x=1`, and all nodes have stored it.
+        why: A client has sent the command `x=1`, and all nodes have stored it.
     moves: [cut n1, elect n2, write n2, read n1]
     purposes:
-      cut n1: A **term** is the number of an election. Each node shows its term, and each term has its own colour. A crown marks a leader. The next step cuts off n1, so that n1 misses the election of term 2.
-      elect n2: n2 and n3 are a **majority**, 2 of 3 nodes. So they can elect a new leader without n1.
-      write n2: n1 still believes that it leads, so it has a crown without colour. But without a majority, n1 can't change the data. The next step changes `x` on n2, and n1 won't notice this.
+      cut n1: "{client} {term} {crown} The next step cuts off n1."
+      elect n2: &without-n1 "{majority} n2 and n3 are a majority, so they can elect a new leader without n1."
+      write n2: n1 doesn't know about this election. {old_leader} The next step changes `x` on n2, and n1 won't notice this.
       read n1: "With all rules on, n1 doesn't answer, because no node replies to its **heartbeats**. These messages ask: “Do you still follow me?”"
     asides:
-      2: "n2 is now a **candidate**: it adds 1 to its term, and votes for itself. The bar counts the votes. A node that sees a higher term takes this term and its colour."
-      4: "n2 stores the command as an **entry** in its **log**, a numbered list. When a majority has the entry, n2 **commits** it. From then on, it must never get lost. A dashed entry isn't committed."
-    predict: n2 has told its client that `x=2` is done. But n1 still has `x=1`, and a client will now ask n1 for `x`. A client must never get an old value. With all rules on, does n1 answer?
-    answer: n1 sends heartbeats to check that it still leads. No node replies, so the client gets no answer. That is better than the old value of `x`.
+      2: *election
+      4: "{entry} {commit} {dashed}"
+    predict: "`x` is now 2, but n1 still has `x=1`. A client must never get an old value. Now a client will ask n1 for `x`. With all rules on, does n1 answer?"
+    answer: n1 sends heartbeats to check that it still leads. No node replies, so the client gets no answer. That is better than an old value.
     finds: read-at-once
     hint: n1 reaches no other node. Should n1 answer the client?
   - title: A second election
@@ -332,14 +349,14 @@ experiments:
         sentence: n1 is already the leader of term 1.
     moves: [cut n1, elect n2, heal all, write n2]
     purposes:
-      cut n1: A **term** is the number of an election. Each node shows its term, and each term has its own colour. A crown marks a leader. The next step cuts off n1, so that n1 misses the election of term 2.
-      elect n2: n2 and n3 are a **majority**, 2 of 3 nodes. So they can elect a new leader without n1.
-      heal all: n1 leads an older term, so its crown has no colour. Raft allows this, because n1 can't change the data without a majority. The next step lets n2 reach n1.
-      write n2: With all rules on, n1 becomes a follower, because n2's term is higher.
+      cut n1: "{term} {crown} The next step cuts off n1."
+      elect n2: *without-n1
+      heal all: n1 doesn't know about this election. {old_leader} The next step lets n2 reach n1.
+      write n2: With all rules on, n1 steps down, because n2's term is higher. n1 becomes a **follower** of n2.
     asides:
-      2: "n2 is now a **candidate**: it adds 1 to its term, and votes for itself. The bar counts the votes. A node that sees a higher term takes this term and its colour."
-      5: "n2 stores the command as an **entry** in its **log**, a numbered list. When a majority has the entry, n2 **commits** it. From then on, it must never get lost. A dashed entry isn't committed."
-    predict: A client (another program) will send the command `x=1` to n2, and n2 will send n1 a copy. With all rules on, does n1 **step down** (stop leading, and become a **follower**)?
+      2: *election
+      5: "{client} {entry} {commit} {dashed}"
+    predict: n2 will get the command `x=1`, and send n1 a copy. So n1 will see term 2. With all rules on, does n1 **step down** (stop being a leader)?
     is_yes: true
     answer: n2's message has a higher term. So n1 takes term 2, and becomes a follower. If n1 took term 2 and kept its crown, this term would have two leaders.
     finds: lead-on-in-higher-term
@@ -347,42 +364,52 @@ experiments:
     damage: [cut n2, write n1]
     damage_notes:
       - n1 has ignored `x=1`. But n3 follows n2, so it stores the entry.
-      - A majority (2 of 3 nodes) has the entry, so n2 **commits** it. Now it must never get lost. A dashed entry isn't committed.
+      - A majority has `x=1`, so n2 commits it. Now this entry must never get lost.
       - n1 can still reach n3. n1 is a leader, too, and knows nothing about `x=1`.
-      - n1's log was empty, so `x=2` becomes its entry 1. An entry's place in the log is its **index**.
-      - "With only one leader in a term, an entry's index and term would identify it. But now n3 wrongly tells n1: “I have your entry 1”."
+      - n1's log was empty, so `x=2` becomes its entry 1.
+      - "With one leader in a term, these two numbers are enough. But term 2 has two leaders. So n3 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n3's answer, and counts 2 copies of `x=2`. That looks like a majority.
-      - n1 committed its single copy of `x=2`, because n3 wrongly said “I have it”. To **apply** a committed entry means to run its command. So `x` is now 2 on n1, but 1 on n2.
+      - "{apply} n1 committed `x=2`, and n2 committed `x=1`. So `x` is now 2 on n1, but 1 on n2."
     hint: n1 has won only term 1. Should n1 be a leader in term 2?
   - title: A command from an old leader
     question: n2 and n3 get different first commands. Does n3 notice this?
     # Without pipelining, n2 would send both entries together. Then the experiment would need a third election.
     # The old leader crashes, so that the preparation also goes well if "Step down" is off.
     # The old leader is n3, so that n1 gets each message before the run can stop at n3's mistake.
-    # Each command sets another key. Otherwise the last command would hide the difference in the data.
+    # The last command sets another key. Otherwise it would hide the difference in the data.
     has_pipelining: true
     preparation:
       - moves: [elect n3, cut n3, write n3, crash n3, heal all]
         sentence: n3 was the leader of term 1, and stored `x=1` as entry 1.
         why: Then n3 crashed. No other node got this entry.
       - moves: [restart n3, elect n2]
-        sentence: n3 restarts. n2 wins term 2 with its own vote and n1's vote.
-        why: n2 doesn't need n3's vote. `x=1` is on only one node, so Raft allows it to get lost.
-    moves: [cut n3, write n2 y=2, heal all, write n2 z=3]
+        sentence: n3 restarts, and n2 becomes the leader of term 2.
+        why: n3 still has `x=1`, but n2's log is empty.
+    moves: [cut n3, write n2, heal all, write n2 y=3]
     purposes:
-      cut n3: n3's disk has kept `x=1`. n3 deletes it only if a leader sends a different entry 1. A crown marks a leader. The next step cuts off n3, so that n3 misses the next command.
-      write n2 y=2: A **client** (another program) will send `y=2`. n2's log is empty, so `y=2` will be its entry 1.
-      heal all: A majority (2 of 3 nodes) has `y=2`, so n2 **commits** it. Now it must never get lost. A dashed entry isn't committed. The next step lets n2 reach n3.
-      write n2 z=3: With all rules on, n3 refuses, because its entry 1 is from term 1, not from term 2.
+      cut n3: "{crown} The next step cuts off n3, so that n3 misses the next command."
+      write n2: "{client} A client will now send `x=2`. This command will be n2's entry 1."
+      heal all: "{majority} {commit} {dashed} The next step lets n2 reach n3."
+      write n2 y=3: "Compare entry 1: n2 has `x=2`, but n3 still has `x=1`. No node has noticed this difference yet."
     asides:
-      0: A **term** is the number of an election. Each node shows its term, and each term has its own colour. A leader stores each command as an **entry** in its **log**, a numbered list.
-      3: n2 sends the entry to the other nodes, its **followers**. Each entry keeps the term in which a leader created it.
-      4: When a majority (2 of 3 nodes) has an entry, the leader **commits** it. From then on, it must never get lost.
-      6: n3 never got `y=2`, so it still has `x=1` as entry 1.
-    predict: "A client will send `z=3`. Like many real leaders, n2 doesn't wait for n3 to confirm `y=2`. So n2 hasn't noticed that n3 missed it, and sends only the next entry: “Store `z=3` as entry 2, after entry 1 from term 2.” With all rules on, does n3 accept this message?"
-    answer: n2's message says that entry 1 is from term 2. n3's entry 1 is from term 1, so n3 refuses entry 2. Then n2 sends both entries. n3 can delete `x=1`, because it was never committed.
+      0: "{term} {entry}"
+      3: "{follower} Each entry keeps the term in which a leader created it."
+      4: "{majority} {commit} {dashed}"
+      6: n2 sends `y=3` to n3, too. The next picture shows this message.
+      7: n2 doesn't know that n3 missed `x=2`. So n2 doesn't send `x=2` again.
+    predict: n3's entry 1 is from term 1. With all rules on, does n3 store `y=3`?
+    verdict: With all rules on, n3 refuses `y=3`, because its entry 1 differs from n2's entry 1.
+    answer: n3 has a different entry 1, so it refuses `y=3`. Then n2 sends both entries, and the logs become the same. n3 can delete `x=1`, because no leader has committed it.
     finds: append-without-comparing
     symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. An entry is a stored command.
     own_hint: In your own experiment, give two nodes different first entries. Then elect one of them.
-    harm: "If n3 ever runs these commands, it gets wrong data: `x=1` instead of `y=2`."
+    harm: n3 keeps the wrong `x=1`, and no node notices this.
+    damage: [read n3]
+    damage_stops_at: Linearizable Read
+    damage_notes:
+      - "{apply} n2 has told n3 that entry 1 is committed. So n3 has applied its own entry 1, the wrong `x=1`."
+      - "`x` is now 2 on n1 and n2, but 1 on n3. What will the client get?"
+      - "Before each read, the leader asks the other nodes: “Do you still follow me?”"
+      - n2 believes that n3's log is correct. So n2 lets n3 answer.
+      - "**The client gets a wrong value.** n2 committed `x=2`, but n3 never got this command. No leader has ever committed `x=1`."
     hint: Compare entry 1 on n3 and on n2. Should n3 accept entry 2?

@@ -485,7 +485,9 @@ class Show:
         return self.act(number - 1).end if number else self.act(number).start
 
     def _slow_messages(self, number: int) -> tuple[Flying, ...]:
-        """Return the new entries that an earlier beat of a lecture has sent, and that are still on their way."""
+        """Return the new entries that an earlier beat has sent, and that are still on their way."""
+        if flight := self.beats[number].facts.get("on_its_way"):
+            return (Flying(flight, STAYS_AT),)
         if not self.is_lecture:
             return ()
         # In other beats, a message that stays has arrived. For example, its receiver has refused it.

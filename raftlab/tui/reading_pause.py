@@ -21,13 +21,13 @@ REACTION_S: Final = 0.3
 
 
 class ReadingPause:
-    """A short pause in which `enter` doesn't work. The last line asks the user to read the result.
+    """A short pause in which `enter` doesn't work. The last line shows `words`, or asks the user to read the result.
 
     While `is_on` is true, the screen must hide `enter` or show it in grey. The pause calls `redraw` after each change.
     """
 
-    def __init__(self, keys: KeyLine, redraw: Callable[[], None] = lambda: None) -> None:
-        self._keys, self._redraw = keys, redraw
+    def __init__(self, keys: KeyLine, redraw: Callable[[], None] = lambda: None, words: str = "") -> None:
+        self._keys, self._redraw, self._words = keys, redraw, words or tr("Read the result first.")
         self._end_s = 0.0
 
     @property
@@ -52,7 +52,7 @@ class ReadingPause:
 
     def _show(self) -> None:
         left_s = self._end_s - monotonic()
-        self._keys.say(tr("Read the result first.") if left_s > 0 else "")
+        self._keys.say(self._words if left_s > 0 else "")
         self._redraw()
         if left_s > 0:
             self._keys.set_timer(left_s, self._show)

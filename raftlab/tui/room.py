@@ -99,7 +99,7 @@ class RoomScreen(Acting):
         self._saved = room.game.saved()
         self._refusal = ""  # This text says why the last key did nothing.
         self._keys = KeyLine(id="keys", is_tight=True)
-        self._pause = ReadingPause(self._keys, self.update_views)
+        self._pause = ReadingPause(self._keys, self.update_views, tr("Read the result. Then press enter again."))
 
     def compose(self) -> ComposeResult:
         yield TitleLine(id="title")

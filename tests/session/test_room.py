@@ -15,7 +15,7 @@ from raftlab.core.errors import CommandError, RaftlabError
 from raftlab.explore import AllRuns, default_limits, explore
 from raftlab.scene.colours import DARK
 from raftlab.scene.drawing import Drawing
-from raftlab.scene.picture import Picture
+from raftlab.scene.picture import Check, Picture
 from raftlab.scene.scene import Scene
 from raftlab.session.experiment import VARIANTS
 from raftlab.session.room import Room, trial
@@ -180,7 +180,7 @@ def test_a_hint_skips_what_the_player_has_found(key: str, hint: str) -> None:
     ("secret", "key", "values"),
     [
         ("read-at-once", "4", "`x=1` is old. Before this read, n2 told a client that `x=2` was done"),
-        ("append-without-comparing", "6", "`x=1` on n3 and `y=2` on n2"),
+        ("append-without-comparing", "6", "`x=1` on n3 and `x=2` on n2"),
     ],
 )
 def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, key: str, values: str) -> None:
@@ -264,14 +264,14 @@ def test_the_reason_against_a_guess_is_true_in_each_experiment_that_goes_wrong(s
                 assert [fact for words, fact in facts.items() if words in room.panel().news] == [True]
 
 
-def test_after_a_win_no_page_asks_whether_the_player_is_new() -> None:
+def test_after_a_win_no_page_repeats_the_welcome() -> None:
     room = game_with("vote-twice")
-    assert "new to Raft" in room.panel().text
+    assert "called nodes" in room.panel().text
     press(room, "n", "1", "g")
     assert room.panel().id == "experiments"
-    assert "new to Raft" not in room.panel().text
+    assert "called nodes" not in room.panel().text
     press(room, "L")
-    assert "new to Raft" not in room.panel().text
+    assert "called nodes" not in room.panel().text
 
 
 @pytest.mark.parametrize("keys", [(), ("enter",)])
@@ -459,12 +459,13 @@ async def test_experiment_6_explains_its_moves_and_its_end_in_a_small_terminal()
     room = game_with("append-without-comparing")
     async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
         await pilot.press("6")
-        while "after entry 1 from term 2" not in room.panel().text:
+        while "Predict" not in room.panel().text:
             go_on(room)
+        room.tick(10_000)
         app.screen.update_views()
         await pilot.pause()
         seen = " ".join(words_on(app).split())
-        assert all(it in seen for it in ("after entry 1 from term 2", "2 No", "esc Experiments"))
+        assert all(it in seen for it in ("entry 1 from term 2?", "does n3 store y=3?", "2 No", "esc Experiments"))
         while not room.panel().news:
             go_on(room)
         app.screen.update_views()
@@ -669,13 +670,15 @@ def test_an_experiment_says_the_purpose_of_a_move_before_the_move(number: int) -
     press(room, str(number))
     while not (panel := room.panel()).news:
         if panel.note and panel.buttons[0].label != "Next":
-            seen[(experiment.prepared_moves + experiment.moves)[len(room.game.run.commands)]] = panel.note
+            seen[(*experiment.prepared_moves, *experiment.moves, "arrive")[len(room.game.run.commands)]] = panel.note
         go_on(room)
 
-    verdict, last = "**You are right.**" if experiment.is_yes else "**Not quite.**", experiment.moves[-1]
-    warning = "Now watch whether these nodes do the same."
-    assert seen == experiment.purposes | {last: f"{verdict} {experiment.purposes[last]} {warning}"}
-    assert "because" in experiment.purposes[last]
+    verdict = "**You are right.**" if experiment.is_yes else "**Not quite.**"
+    last = "arrive" if experiment.verdict else experiment.moves[-1]
+    reason = experiment.verdict or experiment.purposes[last]
+    purposes = {move: text.format(**content().definitions) for move, text in experiment.purposes.items()}
+    assert seen == purposes | {last: f"{verdict} {reason} Now watch whether this really happens."}
+    assert "because" in reason
     assert all(it in seen for it in experiment.moves if it.startswith(("cut", "crash", "heal")))
 
 
@@ -773,10 +776,10 @@ def test_experiment_6_needs_two_elections_and_shows_only_its_own_mistake(secret:
 def test_experiment_6_names_the_different_entry_and_commits_only_the_new_entry() -> None:
     beats = after_experiment("vote-twice", "6").game.run.player.show.beats
 
-    assert len(beats) == 10
-    assert beats[7].sentence == "n3 refuses n2's message: their logs differ at entry 1."
-    assert beats[7].reason == "Entry 1 has term 2 on n2, but term 1 on n3."
-    assert beats[8].sentence == "n2 commits `z=3`."
+    assert len(beats) == 12
+    assert beats[9].sentence == "n3 refuses n2's message: their logs differ at entry 1."
+    assert beats[9].reason == "Entry 1 has term 2 on n2, but term 1 on n3."
+    assert beats[10].sentence == "n2 commits `y=3`."
 
 
 def test_the_result_says_why_only_one_node_has_the_command() -> None:
@@ -1215,7 +1218,7 @@ def test_no_caption_says_of_only_one_node_that_it_applies_entries(secret: str) -
 def test_an_experiment_says_before_its_last_move_what_to_expect(number: int) -> None:
     experiment = content().experiments[number]
 
-    assert "With all rules on" in experiment.purposes[experiment.moves[-1]]
+    assert "With all rules on" in (experiment.verdict or experiment.purposes[experiment.moves[-1]])
 
 
 def test_the_first_hint_for_different_logs_names_the_entries() -> None:
@@ -1243,8 +1246,8 @@ def test_experiment_6_says_how_the_data_differs() -> None:
 
     logs = [[it.text for it in node.log.between(1, 2)] for node in room.game.cluster().nodes.values()]
 
-    assert logs == [["y=2", "z=3"], ["y=2", "z=3"], ["x=1", "z=3"]]
-    assert "`y=2`" in room.panel().news
+    assert logs == [["x=2", "y=3"], ["x=2", "y=3"], ["x=1", "y=3"]]
+    assert "the wrong `x=1`" in room.panel().news
 
 
 def test_the_game_has_no_pale_nodes() -> None:
@@ -1291,7 +1294,7 @@ def test_the_player_predicts_the_last_move_of_an_experiment(number: int, right: 
         press(room, key)
 
     assert ("You are right" in room.panel().note) == (key == right)
-    assert room.panel().buttons[0].label == moves_of(experiment)[-1][0]
+    assert room.panel().buttons[0].label == ("Let the message arrive" if number == 6 else moves_of(experiment)[-1][0])
 
 
 async def test_a_small_terminal_indents_the_questions_of_all_experiments_equally() -> None:
@@ -1537,7 +1540,7 @@ async def test_experiment_2_answers_whether_the_restart_is_the_cause(secret: str
 
 
 def test_the_last_picture_of_experiment_6_marks_the_different_entries() -> None:
-    assert last_picture(after_experiment("append-without-comparing", "6")).marked == ("x=1", "y=2")
+    assert last_picture(after_experiment("append-without-comparing", "6")).marked == ("x=1", "x=2")
 
 
 def test_a_commit_names_its_command_if_other_nodes_have_another_entry_at_this_index() -> None:
@@ -1711,7 +1714,7 @@ def test_the_first_hint_needs_no_own_experiment() -> None:
 
 def test_experiment_6_ends_with_the_entries_of_n3_and_its_leader() -> None:
     last = after_experiment("append-without-comparing", "6").game.run.player.show.beats[-1]
-    assert "`x=1` on n3 and `y=2` on n2" in last.sentence
+    assert "`x=1` on n3 and `x=2` on n2" in last.sentence
 
 
 def test_with_the_rule_on_a_voter_saves_its_vote_before_it_answers() -> None:
@@ -1819,9 +1822,63 @@ def test_the_damage_goes_on_from_the_problem_and_explains_each_picture(secret: s
     for beat in range(problem, len(player.show.beats)):
         player.go(beat)
         notes.append(room.panel().note)
-    assert tuple(notes) == content().experiments[int(key_of(secret)) - 1].damage_notes
-    assert ["apply" in it for it in notes].index(True) == len(notes) - 1
-    assert "n1 committed" in notes[-1]
+    written = content().experiments[int(key_of(secret)) - 1].damage_notes
+    assert notes == [it.format(**content().definitions) for it in written]
+    assert "run its command" in next(it for it in notes if "appl" in it)
+    assert re.search(r"n\d committed", notes[-1])
+
+
+@pytest.mark.parametrize("secret", ["vote-twice", "append-without-comparing"])
+def test_experiment_6_asks_while_the_message_is_on_its_way(secret: str) -> None:
+    room = game_with(secret)
+    press(room, "6")
+    while "Predict" not in room.panel().text:
+        go_on(room)
+    room.tick(10_000)
+
+    scene = room.game.run.player.scene()
+    assert [(it.flight.text, it.flight.target) for it in scene.flying] == [("y=3", "n3")]
+    assert scene.after.check == Check("n3", 1, 2)
+    assert not room.game.saved()  # The list of experiments must not tell the result yet.
+
+
+def test_a_winner_can_watch_how_a_wrong_entry_gives_a_client_a_wrong_value() -> None:
+    room = after_experiment("append-without-comparing", "6")
+
+    press(room, "n", "5", "enter")
+
+    assert story_of(room)[-1].startswith("n3 answers the client: `x=1`.")
+
+
+def test_a_game_gives_each_definition_only_once() -> None:
+    room, notes = game_with("read-at-once"), {}
+    for key in "1234567":
+        press(room, key)
+        while True:
+            notes[key, room.game.run.player.beat, room.panel().note] = room.panel().note
+            if room.panel().news or key == "7":
+                break
+            go_on(room)
+        press(room, "escape")
+
+    for text in content().definitions.values():
+        assert len({place[:2] for place, note in notes.items() if text in note}) <= 1
+
+
+def test_a_definition_waits_for_a_picture_that_stays() -> None:
+    room = after_experiment("read-at-once", "3")
+
+    press(room, "escape", "1", "enter")
+
+    assert content().definitions["candidate"] in room.panel().note
+
+
+def test_the_game_does_not_repeat_the_welcome_of_the_room() -> None:
+    room = Room()
+    assert "called nodes" in room.panel().text
+    press(room, "g")
+    assert "called nodes" not in room.panel().text
+    assert "called nodes" in Reader("#/break/game").view.text
 
 
 def test_the_site_labels_the_marks_of_the_pictures() -> None:

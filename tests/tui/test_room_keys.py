@@ -84,7 +84,7 @@ async def test_quick_presses_of_enter_stop_at_the_result_of_an_experiment(monkey
     room.game = Game(["read-at-once"])
     async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
         await pilot.press("3", "enter", "enter", "enter", "1", *["enter"] * 3)
-        assert all(it in words_on(app) for it in ("Nothing went wrong", "Read the result first", "esc Experiments"))
+        assert all(it in words_on(app) for it in ("Nothing went wrong", "Then press enter again", "esc Experiments"))
 
         now_s = 0.4  # One early press doesn't make the pause longer.
         await pilot.press("enter")

@@ -26,6 +26,7 @@ class Room:
     def __init__(self, name: str = "") -> None:
         self.game = Game(sample(suspects(), len(suspects())))
         self.trial: Trial | None = None
+        self.name = name
         self.open(name)
 
     def open(self, name: str) -> None:
@@ -41,6 +42,8 @@ class Room:
             text = tr("raftlab doesn't know this name. Try one of these names: {names}. Or name a rule: {rules}.")
             names, rules = ", ".join(["game", *content().famous]), ", ".join(content().rules)
             raise RaftlabError(text.format(names=names, rules=rules))
+        if name and not self.name:  # The list of rules has already shown the welcome.
+            self.game.welcome = ""
         self.name, self._shows_words = name, False
 
     def panel(self) -> Panel:

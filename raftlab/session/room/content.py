@@ -72,9 +72,11 @@ class Experiment(Struct, frozen=True, eq=False):
     In the first hint, `symptom` can replace the general symptom of the guarantee. `harm` can replace its harm.
     During the player's own experiment, the first hint ends with `own_hint`.
     Before the last move, the player answers the question in `predict`. `is_yes` is the right answer.
+    The purpose of the last move then explains this answer. But if the experiment has a `verdict`, the question comes
+    after the last move, while its message is on its way to a follower. Then the `verdict` explains the answer.
     If a node restarts in the experiment, `compare_with` can number the same experiment without the restart.
     If the broken guarantee hasn't harmed the data yet, the moves in `damage` show this harm.
-    `damage_notes` has a text for each picture of this harm.
+    `damage_notes` has a text for each picture of this harm. Only the guarantee `damage_stops_at` can stop this run.
     The game does the moves of the `preparation` before the player begins.
     With `has_pipelining`, a leader sends the next entry without the earlier entries that a follower hasn't confirmed.
     """
@@ -92,8 +94,10 @@ class Experiment(Struct, frozen=True, eq=False):
     harm: str = ""
     compare_with: int = 0
     damage: tuple[str, ...] = ()
+    damage_stops_at: str = "State Machine Safety"  # not for people
     damage_notes: tuple[str, ...] = ()
     predict: str = ""
+    verdict: str = ""
     is_yes: bool = False
     has_pipelining: bool = False
     purposes: dict[str, str] = {}
@@ -111,12 +115,14 @@ class Content(Struct, frozen=True):
     `words` explains the words of Raft. `symptoms` says for each guarantee what the user sees when it breaks.
     `harms` says why this is bad. `examples` says how a second guarantee can break.
     `rules` has a switch for each variant's name. `groups` lists these names under headings.
+    The notes of an experiment have placeholders for the `definitions`.
     """
 
     words: list[str]
     symptoms: dict[str, str]
     harms: dict[str, str]
     examples: dict[str, str]
+    definitions: dict[str, str]
     safe: list[Safe]
     groups: dict[str, list[str]]
     rules: dict[str, Switch]
@@ -135,7 +141,7 @@ def content() -> Content:
     """Load break-raft.yaml, and translate its texts."""
     found = msgspec.yaml.decode(data_path("lessons", "break-raft.yaml").read_bytes())
     of_rules = ("title", "sentence", "why", "with_rule", "mistake", "failure", "goes_on", "on_note")
-    texts = (*of_rules, "about", "question", "hint", "own_hint", "answer", "symptom", "harm", "predict")
+    texts = (*of_rules, "about", "question", "hint", "own_hint", "answer", "symptom", "harm", "predict", "verdict")
     stages = [stage for it in found["experiments"] for stage in it.get("preparation", ())]
     for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"], *found["safe"], *stages):
         item |= {key: tr(item[key]) for key in texts if key in item}
@@ -144,7 +150,7 @@ def content() -> Content:
     for item in found["experiments"]:
         item["damage_notes"] = [tr(text) for text in item.get("damage_notes", ())]
     found["words"] = [tr(text) for text in found["words"]]
-    for key in ("symptoms", "harms", "examples"):
+    for key in ("symptoms", "harms", "examples", "definitions"):
         found[key] = {name: tr(text) for name, text in found[key].items()}
     found["groups"] = {tr(it["title"]): it["rules"] for it in found["groups"]}
     return msgspec.convert(found, Content)

@@ -48,13 +48,12 @@ _HARMLESS: Final = {
 }
 """Each sentence says why a variant does no harm in an experiment. A test checks the sentences in all experiments."""
 _WELCOME: Final = tr(
-    "Raft keeps the same data on several computers, called nodes. They elect one node as their leader. "
-    "Are you new to Raft? The game explains the other words."
+    "Raft keeps the same data on several computers, called nodes. They elect one node as their leader."
 )
 _OWN: Final = Experiment(
     tr("Your own experiment"),
     tr("You decide everything. Can you make something go wrong?"),
-    about=tr("Here, nothing happens until you act. For example, no node starts an election by itself."),
+    about=tr("{term} Here, nothing happens until you act. For example, no node starts an election by itself."),
 )
 _LEAVE: Final = Button(tr("Leave the game"), "", "L")  # Not `escape`: players could press that key by accident.
 
@@ -78,13 +77,14 @@ def moves_of(experiment: Experiment) -> list[tuple[str, AnyCommand]]:
 class Game:
     """Runs the guessing game. `secrets` has the name of the secret variant for each round.
 
-    `welcome` is the text for a newcomer. After the first win, it is "".
+    `welcome` is the text for a newcomer. After the player has read it, it is "".
     """
 
     run: SecretRun
 
     def __init__(self, secrets: Sequence[str]) -> None:
         self._secrets, self.welcome = list(secrets), _WELCOME
+        self._defined_at: dict[str, tuple[Experiment, int]] = {}
         self._begin()
 
     def _begin(self) -> None:
@@ -140,12 +140,23 @@ class Game:
         cluster = timeline.state(len(timeline) - 1)
         if isinstance(command, Heal) and not any(cluster.is_cut(one, other) for one in NODES for other in NODES):
             raise CommandError(tr("No link is cut, so there is nothing to repair."))
-        self.run = SecretRun(self._secret, [*self.run.commands, command], self._experiment)
+        commands = [*self.run.commands, command]
+        self._play(commands, is_paused=bool(self._experiment.verdict) and commands == _commands(self._experiment))
+
+    def _deliver(self) -> None:
+        """Continue a paused run."""
+        beat = self.run.player.beat
+        self._play(self.run.commands)
+        self.run.player.go(beat)
+        self.run.player.next()
+
+    def _play(self, commands: list[AnyCommand], *, is_paused: bool = False) -> None:
+        self.run = SecretRun(self._secret, commands, self._experiment, is_paused=is_paused)
         self._news = self._open_hint = ""
         if self.run.broken:
             self._bad_run = self.run
         left = self._moves_left()
-        if self.run.broken or left == []:
+        if self.run.broken or (left == [] and not is_paused):
             self._results[_OWN if left is None else self._experiment] = self.run.broken
 
     def _moves_left(self) -> list[tuple[str, AnyCommand]] | None:
@@ -236,8 +247,7 @@ class Game:
     def _watch_damage(self) -> None:
         experiment = _experiment_for(self._secret)[1]
         commands = _commands(experiment, *experiment.damage)
-        only = "State Machine Safety"  # not for people
-        self.run = SecretRun(self._secret, commands, experiment, only, is_solved=True)
+        self.run = SecretRun(self._secret, commands, experiment, experiment.damage_stops_at, is_solved=True)
         self.run.player.go(len(self.run.player.show.beats) - len(experiment.damage_notes) - 1)
         self.run.player.next()
 
@@ -292,7 +302,7 @@ class Game:
             else:
                 options.append(button(tr("nothing went wrong"), "good") if experiment in self._results else button())
         text = paragraphs(
-            self.welcome,
+            "" if self.saved() else self.welcome,
             tr("In this game, all 3 nodes ignore the same rule of Raft. Which one?"),
             tr("1. Try experiments until one goes wrong.\n2. Look at what the nodes did.\n3. Name the rule."),
         )
@@ -312,14 +322,25 @@ class Game:
             )
         elif experiment is _OWN and not self.run.commands:
             text = sentences(text, tr("Start an election first."))
-        panel = Panel("running", _numbered(experiment), text, note=experiment.about, can_act=not self.run.broken)
-        is_over = self.run.broken or left == []
+        can_act = not (self.run.broken or self.run.is_paused)
+        panel = Panel("running", _numbered(experiment), text, note=experiment.about, can_act=can_act)
+        is_over = self.run.broken or (left == [] and not self.run.is_paused)
         if not (has_ended(player) if is_over else is_last(player)) or caption_waits(player):
-            panel = replace(panel, note=experiment.asides.get(player.beat, panel.note), buttons=[_next_button(player)])
+            # The result soon replaces the note of the last picture. Nobody could read a definition there.
+            note = panel.note if is_over and is_last(player) else experiment.asides.get(player.beat, panel.note)
+            panel = replace(panel, note=note, buttons=[_next_button(player)])
         elif is_over:
             panel = self._with_result(panel, experiment)
+        elif self.run.is_paused:
+            deliver = Button(tr("Let the message arrive"), self._deliver, "enter")
+            panel = self._with_prediction(panel, experiment.verdict, deliver)
         elif left:
-            panel = self._with_next_move(panel, left)
+            (label, command), purpose = left[0], experiment.purposes.get(experiment.moves[-len(left)], "")
+            move = Button(label, partial(self.give, command), "enter")
+            if len(left) == 1 and not experiment.verdict:
+                panel = self._with_prediction(panel, purpose, move)
+            else:
+                panel = replace(panel, note=purpose, buttons=[move])
         buttons = list(panel.buttons)
         if not any("n" in it.key.split() for it in buttons):
             buttons.append(self._guess_button())
@@ -328,21 +349,27 @@ class Game:
         if left is None and self.run.commands:
             buttons.append(Button(tr("Undo my action"), self._undo, "u"))
         buttons += [self._hint_button(), self._back_button()]
-        note = "" if panel.news or self._news else panel.note
+        note = "" if panel.news or self._news else self._with_definitions(panel.note, experiment)
         return replace(panel, buttons=buttons, hint=self._news, note=note, player=player)
 
-    def _with_next_move(self, panel: Panel, left: list[tuple[str, AnyCommand]]) -> Panel:
-        """Add the button for the next move. Before the last move, first ask for a prediction."""
-        experiment, (label, command) = self._experiment, left[0]
-        if len(left) == 1 and not self._verdict:
+    def _with_definitions(self, note: str, experiment: Experiment) -> str:
+        """Fill in the definitions of a note. A definition stays in the first picture that has shown it."""
+        here = (experiment, self.run.player.beat)
+        words = {
+            word: text if f"{{{word}}}" in note and self._defined_at.setdefault(word, here) == here else ""
+            for word, text in content().definitions.items()
+        }
+        return " ".join(note.format(**words).split())
+
+    def _with_prediction(self, panel: Panel, reason: str, go_on: Button) -> Panel:
+        """Ask for a prediction. After the answer, give the `reason` for the right answer, and offer `go_on`."""
+        if not self._verdict:
             yes, no = (partial(self._predict, is_yes=it) for it in (True, False))
             buttons = [Button(tr("Yes"), yes, "1", look="answer"), Button(tr("No"), no, "2", look="answer")]
-            return replace(panel, text=tr("**Predict:** {question}", question=experiment.predict), buttons=buttons)
-        note = experiment.purposes.get(experiment.moves[-len(left)], "")
-        if len(left) == 1:
-            note = sentences(self._verdict, note, tr("Now watch whether these nodes do the same."))
-            panel = replace(panel, look="verdict")
-        return replace(panel, note=note, buttons=[Button(label, partial(self.give, command), "enter")])
+            text = tr("**Predict:** {question}", question=self._experiment.predict)
+            return replace(panel, text=text, buttons=buttons)
+        note = sentences(self._verdict, reason, tr("Now watch whether this really happens."))
+        return replace(panel, note=note, look="verdict", buttons=[go_on])
 
     def _with_result(self, panel: Panel, experiment: Experiment) -> Panel:
         """Add how the experiment has ended, and the button for what the player should do next."""
@@ -425,7 +452,9 @@ class Game:
             text = tr(
                 "Experiment {number} goes on, and the rule **{title}** is still off.", number=number, title=rule.title
             )
-            return replace(panel, text=text, note=experiment.damage_notes[-pictures_left])
+            return replace(
+                panel, text=text, note=self._with_definitions(experiment.damage_notes[-pictures_left], experiment)
+            )
         if shows_damage or self.run.commands == _commands(experiment):
             picture = tr("The picture shows experiment {number}.", number=number)
         else:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from functools import partial
 from itertools import islice
 from typing import Final
 
@@ -16,18 +18,22 @@ from raftlab.core.events import (
     EntryAppended,
     Event,
     InvariantBroken,
+    MessageReceived,
     NodeCrashed,
 )
+from raftlab.core.messages import AppendEntries
 from raftlab.core.model import Cluster
 from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
 from raftlab.explore import GUARANTEES
 from raftlab.language import tr, tr_as
-from raftlab.scene.acts import Act
+from raftlab.scene.acts import Act, look_of
 from raftlab.scene.evidence import double_vote_bars
+from raftlab.scene.log_details import check_in
 from raftlab.scene.scene import Show
 from raftlab.scene.story import Beat
 from raftlab.scene.story.found import broken_beat, step_beats
+from raftlab.scene.story.words import entry_name
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
 from raftlab.session.room.content import Experiment, Stage, content
@@ -47,10 +53,7 @@ _TIMERS: Final = Parameters(
 _PIPELINING: Final = replace(_TIMERS, max_inflight=MOST_COMMANDS)
 _CLUSTER: Final = Scenario("game", nodes=NODES, link=LinkModel(10_000, 0))
 _LOGS_MUST_MATCH: Final = tr("If two logs share an entry, they must also have the same entries before it.")
-_NO_PREPARATION: Final = Stage(
-    tr("No node is the leader yet. Each node shows its term, which starts at 0."),
-    tr("A term is the number of an election. Each term has its own colour."),
-)
+_NO_PREPARATION: Final = Stage(tr("No node is the leader yet."), tr("All nodes start in term 0."))
 
 
 class SecretRun:
@@ -61,6 +64,7 @@ class SecretRun:
     The commands must begin with the preparation of the `experiment`. Each of its stages gets only one beat.
     The run stops at the first broken guarantee. If `only` names a guarantee, the run ignores all others.
     With `is_solved`, the player knows the secret. So a restart can say what happens to the node's vote.
+    With `is_paused`, the run ends while a message is on its way to a follower with a different log.
 
     Raises:
         CommandError: the last command isn't possible.
@@ -74,6 +78,7 @@ class SecretRun:
         only: str = "",
         *,
         is_solved: bool = False,
+        is_paused: bool = False,
     ) -> None:
         if len(commands) > MOST_COMMANDS:
             raise CommandError(
@@ -84,6 +89,7 @@ class SecretRun:
             )
         self.commands, self.experiment, self.broken, self.uncopied = commands, experiment, "", ""
         parameters = _PIPELINING if experiment and experiment.has_pipelining else _TIMERS
+        self.is_paused = is_paused
         lane = Lane.begin(replace(_CLUSTER, parameters=parameters, off=(variant,) if variant else ()))
         timeline, start, checked = lane.timeline, 0, [only] if only else [*GUARANTEES, NOT_ELECTED]
         beats, numbered = [], enumerate(commands, 1)
@@ -102,6 +108,10 @@ class SecretRun:
                 _tell_lost_election(told[0], timeline.events(start))
             if told and is_solved and isinstance(command, Restart):
                 told[0].reason = _vote_after_restart(timeline, start, command.node) or told[0].reason
+            told = [it for beat in told for it in (*_on_its_way(timeline, beat), beat)]
+            if is_paused and (checks := [at for at, it in enumerate(told) if "check" in it.facts]):
+                beats += told[: checks[0] + 1]
+                break
             beats += told or [_beat(lane, _quiet_words(command), _quiet_reason(command))]
             if not broken:
                 beats += [_beat(lane, *words) for words in dict.fromkeys(unanswered_reads(timeline, start))]
@@ -150,6 +160,38 @@ def _commands_at(cluster: Cluster, index: int) -> tuple[str, ...]:
     return tuple(sorted({it.text for it in entries} - {it.text for it in entries if it.index != index} - {""}))
 
 
+def _on_its_way(timeline: Timeline, beat: Beat) -> Iterator[Beat]:
+    """If a follower gets one entry in `beat`, but has a different entry before it, first show the message.
+
+    The picture of `beat` then highlights this different entry.
+    """
+    if beat.facts.get("arrivals") != [start := beat.facts.get("start")] or start is None:
+        return
+    event = timeline.event(start)
+    if not isinstance(event, MessageReceived) or not isinstance(message := event.message, AppendEntries):
+        return
+    name, check = str(event.node), check_in(message, str(event.node))
+    if not check or len(message.entries) != 1:
+        return
+    if timeline.state(start - 1).nodes[name].log.term_at(check.index) in (None, check.term):
+        return
+    flight, entry = replace(look_of(message, event.sender, name).flight, stays=True), message.entries[0]
+    beat.facts["compared"] = check.index
+    own = partial(Beat, "own", start - 1, beat.at_us)
+    yield own(
+        {"sent": flight},
+        sentence=tr("{leader}'s message is on its way to {name}.", leader=event.sender, name=name),
+        reason=tr("The message says: “Store {entry} as entry {index}.”", entry=entry_name(entry), index=entry.index),
+    )
+    yield own(
+        {"on_its_way": flight, "check": check, "lit": check.index},
+        sentence=tr("The message also asks: “Is your entry {index} from term {term}, like mine?”").format(
+            index=check.index, term=check.term
+        ),
+        reason=tr("Entries from different terms are different entries."),
+    )
+
+
 def _tell_lost_election(beat: Beat, events: list[Event]) -> None:
     """If the beat shows an election without a win, say so. The result appears after the messages arrive."""
     winners = {it.node for it in events if isinstance(it, BecameLeader)}
@@ -181,9 +223,11 @@ def _uncopied(command: AnyCommand, events: list[Event]) -> str:
 
 
 def _for_players(act: Act, beat: Beat, _: object) -> Act:
-    """Return the act with the beat's own bars, and without pale nodes. Players take a pale node for a crashed one."""
-    end = replace(act.end, bars=beat.facts.get("bars") or act.end.bars)
-    return replace(act, start=act.start.without_pale_nodes(), end=end.without_pale_nodes())
+    """Return the act with the beat's own bars, check and message. Players take a pale node for a crashed one."""
+    end = replace(act.end, bars=beat.facts.get("bars") or act.end.bars, check=beat.facts.get("check"))
+    end = replace(end, lit=beat.facts.get("compared", end.lit))
+    flights = (beat.facts["sent"],) if "sent" in beat.facts else act.flights
+    return Act(act.start.without_pale_nodes(), end.without_pale_nodes(), flights)
 
 
 def _beat(lane: Lane, sentence: str, reason: str = "", client_waits_at: str = "") -> Beat:

@@ -25,7 +25,7 @@ from raftlab.web.stage import Stage, caption
 def open_page(browser: Browser, address: Address) -> Page:
     """Return the page with the list of rules, with one rule, or with the game."""
     if "room" not in browser.kept:  # The browser's Back button and a reload must not end a game.
-        browser.kept["room"] = Room()
+        browser.kept["room"] = Room(address.name)
         browser.kept["room"].game.restore(browser.storage.get("game", ""))
     room = browser.kept["room"]
     room.open(address.name)
