@@ -17,14 +17,14 @@ script:
   - {at: 400ms, timer: {node: s5, after: 10ms}}
   - {at: 440ms, partition: [[s2, s3, s4], [s5]]}
   - {at: 440ms, propose: {text: "x=3", node: s5}}
-  - {at: 500ms, crash: s5}
+  - {at: 460ms, crash: s5}
   - {at: 500ms, restart: s1}
   - {at: 500ms, partition: [[s1, s2, s3], [s4, s5]]}
   - {at: 500ms, timer: {node: s1, after: 10ms}}
   - {at: 600ms, timer: {node: s1, after: 10ms}}
   # (e) Before its crash, s1 commits an entry of term 4. Then s5 can't win.
   - {at: 750ms, propose: {text: "y=4", node: s1}}
-  - {at: 900ms, crash: s1}
+  - {at: 850ms, crash: s1}
   - {at: 900ms, restart: s5}
   - {at: 900ms, heal: }
   - {at: 900ms, timer: {node: s5, after: 10ms}}
@@ -42,7 +42,8 @@ beats:
   - see: entry.can
     say: "s1 commits `y=4`. This also commits `x=2`."
     why: "A majority has an entry of s1's own term. Now no leader can replace `x=2`."
-  - {see: fault, why: "s5 still has `x=3` from term 3. It doesn't know about term 4."}
+  - {at: 850ms, say: "Leader s1 crashes.", why: "This time, s1 has committed `x=2`."}
+  - {at: 900ms, say: "s5 restarts, and the partition ends.", why: "s5 still has `x=3` from term 3. It doesn't know about term 4."}
   - message: [s4, s5]
     say: "s5 asks for votes in term 4, and loses."
     why: "s2 and s3 have already voted for s1 in term 4. So s5 gets only 2 of 5 votes."

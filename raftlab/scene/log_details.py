@@ -50,7 +50,9 @@ def with_refusal(act: Act) -> Act:
     if act.end.check is None or act.end.check.matches:
         return act
     check = replace(act.end.check, matches=None, is_in_message=True)
-    request = next(replace(it, kind="ask", text=check.words) for it in act.flights if it.target == check.node)
+    sent = next(it for it in act.flights if it.target == check.node)
+    term = next(row.term for row in act.end.rows if row.name == sent.source)
+    request = Flight("ask", sent.source, sent.target, check.words, term or 0)
     answer = Flight("no", request.target, request.source, NO, back=True, after_ms=ROUND_TRIP_MS)
     flights = tuple(replace(it, stays=True, is_paired=True) for it in (request, answer))
     return Act(replace(act.start, check=check), replace(act.end, check=check), flights)

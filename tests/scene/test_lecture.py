@@ -599,8 +599,9 @@ def test_the_result_of_a_check_is_in_the_row_of_its_follower() -> None:
 
 def test_a_refused_check_has_its_question_in_the_message() -> None:
     step = steps(scene(9), "log.drop")[0] - 1
+    request, answer = scene(9).act(step).flights
 
-    assert [it.text for it in scene(9).act(step).flights] == ["entry 1 from term 1?", "no"]
+    assert (request.text, request.term, answer.text) == ("entry 1 from term 1?", 5, "no")
     assert words_of("check", scene(9), step) == ""
 
 

@@ -450,7 +450,7 @@ def test_the_last_step_says_that_w_commits_an_older_terms_entry() -> None:
 @pytest.mark.parametrize(
     ("name", "keys", "reason"),
     [
-        ("crash-any-node", "w1/w", "`You2` is your own test entry."),
+        ("crash-any-node", "w1/w", "`You2` is the entry that you have added."),
         ("two-leaders", "4w", "`z=You` means that you want seat z."),
     ],
 )

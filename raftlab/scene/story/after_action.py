@@ -83,7 +83,7 @@ def name_own_entry(beats: list[Beat], command: str) -> None:
     if command == YOU:
         return  # `name_buyers` calls it "your entry".
     if beat := next((it for it in beats if f"`{command}`" in it.sentence), None):
-        yours = tr("`{command}` is your own test entry.", command=command)
+        yours = tr("`{command}` is the entry that you have added.", command=command)
         seat, _, buyer = command.partition("=")
         if buyer == YOU:
             yours = tr("`{command}` means that you want seat {seat}.", command=command, seat=seat)
