@@ -996,8 +996,15 @@ def test_the_heartbeat_to_the_follower_with_a_bug_checks_the_last_entry_of_the_l
     assert check.words == "entry 2 from term 2?"
 
 
+def test_the_late_answer_starts_while_its_entries_are_in_the_picture() -> None:
+    show = at("commit", 8)
+
+    assert show.play.session.state().nodes["n2"].log.last_index == 2
+    assert [(it.flight.source, it.flight.target) for it in show.players[0].scene().flying] == [("n2", "n1")]
+
+
 def test_the_late_answer_is_in_the_picture_of_its_question() -> None:
-    assert [(it.flight.source, it.flight.target) for it in at("commit", 8).players[0].scene().flying] == [("n2", "n1")]
+    assert [(it.flight.source, it.flight.target) for it in at("commit", 9).players[0].scene().flying] == [("n2", "n1")]
 
 
 def test_a_table_shows_that_a_node_forgets_its_vote() -> None:
@@ -1015,7 +1022,7 @@ def test_a_table_shows_that_an_entry_is_only_in_memory() -> None:
     show.solve()
     show.finish()
 
-    assert [row[2].text for row in show.tables()] == [f"entries on disk: {count} of 1" for count in (1, 1, 0)]
+    assert [row[2].text for row in show.tables()] == [f"entries on disk: {count} of 1" for count in (1, 0)]
 
 
 def test_the_last_question_about_figure_8_ends_with_the_replaced_entries() -> None:

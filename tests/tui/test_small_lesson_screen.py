@@ -86,7 +86,7 @@ async def test_the_key_that_repairs_the_network_stays_after_a_cut() -> None:
         assert "x repair" in words_in(app, "#keys")
 
 
-@pytest.mark.parametrize(("lesson", "step"), [("partition-recovery", 9), ("commit", 6)])
+@pytest.mark.parametrize(("lesson", "step"), [("partition-recovery", 9), ("commit", 6), ("disks", 6)])
 async def test_a_question_about_the_logs_leaves_room_for_them(lesson: str, step: int) -> None:
     async with showing(lambda: screen_at(lesson, step), SMALL) as (app, _):
         assert "to see the picture" not in words_in(app, "#text")
