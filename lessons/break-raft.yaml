@@ -82,7 +82,7 @@ rules:
     sentence: A node votes for only one candidate in a term.
     protects: Election Safety
     also_breaks: [Leader Completeness, Linearizable Read]
-    why: A winner needs votes from a majority. So two winners of one term would both need the vote of the same node. With this rule, that node refuses the second candidate.
+    why: A winner needs votes from a majority. So two winners of one term would both need the same node's vote. This node refuses the second candidate.
     with_rule: n2 has already voted for n1, so it refuses to vote for n3. Term 1 has only one leader.
   forget-vote-at-restart:
     title: Remember the vote
@@ -120,14 +120,14 @@ rules:
     sentence: A node doesn't vote for a candidate whose log is behind.
     protects: Leader Completeness
     also_breaks: [Linearizable Read]
-    why: A majority has each committed entry. A winner needs votes from a majority, too. So it needs the vote of a node that has the entry. This node refuses if the candidate lacks the entry.
+    why: A majority has each committed entry. These nodes refuse a candidate that lacks the entry. The other nodes are too few to elect this candidate.
     with_rule: n2 doesn't have `x=1`, so n3 refuses to vote for n2. n2 doesn't become the leader.
   append-without-comparing:
     title: Check the entry before
     sentence: A follower stores an entry only if the previous entry matches.
     protects: Log Matching
     also_breaks: [Leader Completeness, Linearizable Read]
-    why: A follower can have a wrong entry from an old leader. So with each new entry, the leader asks about the entry before. If that entry differs, the follower refuses. Then the leader repairs the log.
+    why: A follower can have an old leader's wrong entry. So it checks the entry before a new one. If that entry differs, the leader repairs the log.
     with_rule: n1 refuses `x=3` at first, because its entry 1 differs. Then n3 sends both entries, and the two logs are the same.
   truncate-without-conflict:
     title: Delete only after a conflict
@@ -269,6 +269,7 @@ experiments:
     predict: n3 will now start an election. With all rules on, does n2 vote for n3?
     answer: n3's log is behind, because it lacks `x=1`. So n2 takes n3's higher term, but doesn't vote for n3. If n3 became the leader, the committed `x=1` could get lost.
     finds: vote-without-comparing
+    danger: Without the rule, a committed command can get lost.
     symptom: A node misses a command, but still becomes the leader.
     damage: [write n3]
     damage_notes:
@@ -290,6 +291,7 @@ experiments:
     predict: n3 has missed n1's election. So n3 will now start its own election in term 1. With all rules on, does n2 vote for n3?
     answer: n2 has already voted in term 1, so only n1 wins. If n2 voted again, term 1 would have two leaders.
     finds: vote-twice
+    danger: Without the rule, the nodes can get different data.
     symptom: One term gets two leaders. A term is the number of an election.
     damage: [write n3, cut n3, write n1]
     damage_notes: &two-leaders
@@ -297,7 +299,7 @@ experiments:
       - *commit
       - Now n1 can reach n2 again. n1 is a leader, too, and knows nothing about `x=1`.
       - n1's log was empty, so `x=2` becomes its entry 1.
-      - "With one leader in a term, these two numbers are enough. But term 1 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
+      - "With one leader in a term, the index and the term identify an entry. But term 1 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.
       - "{apply} n1 committed `x=2`, and n3 committed `x=1`. So `x` is now 2 on n1, but 1 on n3."
     hint: No node has restarted. Which candidates get a vote from n2?
@@ -341,6 +343,7 @@ experiments:
     predict: "`x` is now 2, but n1 still has `x=1`. A client must never get an old value. Now a client will ask n1 for `x`. With all rules on, does n1 answer?"
     answer: n1 sends heartbeats to check that it still leads. No node replies, so the client gets no answer. That is better than an old value.
     finds: read-at-once
+    danger: Without the rule, a client can get an old value.
     hint: n1 reaches no other node. Should n1 answer the client?
   - title: A second election
     question: What does the leader n1 do when it hears from a new leader?
@@ -358,8 +361,10 @@ experiments:
       5: "{client} {entry} {commit} {dashed}"
     predict: n2 will get the command `x=1`, and send n1 a copy. So n1 will see term 2. With all rules on, does n1 **step down** (stop being a leader)?
     is_yes: true
+    last_picture: 6
     answer: n2's message has a higher term. So n1 takes term 2, and becomes a follower. If n1 took term 2 and kept its crown, this term would have two leaders.
     finds: lead-on-in-higher-term
+    danger: These leaders can give the nodes different data.
     symptom: A node leads a term that it has never won. A term is the number of an election.
     damage: [cut n2, write n1]
     damage_notes:
@@ -367,7 +372,7 @@ experiments:
       - A majority has `x=1`, so n2 commits it. Now this entry must never get lost.
       - n1 can still reach n3. n1 is a leader, too, and knows nothing about `x=1`.
       - n1's log was empty, so `x=2` becomes its entry 1.
-      - "With one leader in a term, these two numbers are enough. But term 2 has two leaders. So n3 wrongly tells n1: “I have your entry 1”."
+      - "With one leader in a term, the index and the term identify an entry. But term 2 has two leaders. So n3 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n3's answer, and counts 2 copies of `x=2`. That looks like a majority.
       - "{apply} n1 committed `x=2`, and n2 committed `x=1`. So `x` is now 2 on n1, but 1 on n2."
     hint: n1 has won only term 1. Should n1 be a leader in term 2?
@@ -397,10 +402,11 @@ experiments:
       4: "{majority} {commit} {dashed}"
       6: n2 sends `y=3` to n3, too. The next picture shows this message.
       7: n2 doesn't know that n3 missed `x=2`. So n2 doesn't send `x=2` again.
-    predict: n3's entry 1 is from term 1. With all rules on, does n3 store `y=3`?
-    verdict: With all rules on, n3 refuses `y=3`, because its entry 1 differs from n2's entry 1.
-    answer: n3 has a different entry 1, so it refuses `y=3`. Then n2 sends both entries, and the logs become the same. n3 can delete `x=1`, because no leader has committed it.
+    predict: n3's entry 1 is from term 1. With all rules on, does n3 accept this message?
+    verdict: With all rules on, n3 refuses this message, because its entry 1 differs from n2's entry 1.
+    answer: n3 has a different entry 1, so it refuses the first message. n2's second message has both entries, so the logs become the same. n3 can delete `x=1`, because no leader has committed it.
     finds: append-without-comparing
+    danger: Without the rule, the nodes can keep different data.
     symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. An entry is a stored command.
     own_hint: In your own experiment, give two nodes different first entries. Then elect one of them.
     harm: n3 keeps the wrong `x=1`, and no node notices this.

@@ -198,14 +198,14 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
             "vote-twice",
             "2",
             "forget-vote-at-restart",
-            "can't explain why experiment 2 went wrong. In this experiment, no node votes for another node and then",
+            "can't explain why experiment 2 went wrong. In this experiment, no restart can delete a vote",
         ),
         ("vote-twice", "2", "read-at-once", "No client reads"),
         ("read-at-once", "4", "vote-twice", "each term has only one candidate"),
         ("read-at-once", "4", "lead-on-in-higher-term", "No leader sees a higher term"),
         ("read-at-once", "4", "vote-without-comparing", "no node votes for a candidate whose log is behind"),
         ("read-at-once", "4", "append-without-comparing", "no follower stores an entry after a wrong"),
-        ("append-without-comparing", "6", "forget-vote-at-restart", "and then restarts"),
+        ("append-without-comparing", "6", "forget-vote-at-restart", "no restart can delete"),
         ("vote-twice", "4", "read-at-once", "Experiment 4 tests this rule, and it went well. So this rule is on."),
         ("forget-vote-at-restart", "2", "vote-twice", "**Not yet.** Experiment 2 tests this rule, and it went well"),
         (
@@ -245,7 +245,7 @@ def test_the_reason_against_a_guess_is_true_in_each_experiment_that_goes_wrong(s
         candidates = {(it.current_term, it.name) for nodes in states for it in nodes if it.role.value == "candidate"}
         changes = [it for before, after in pairwise(states) for it in zip(before, after, strict=True)]
         facts = {
-            "and then restarts": all(
+            "no restart can delete": all(
                 it.voted_for in (None, it.name) for nodes in states for it in nodes if it.status.value == "crashed"
             ),
             "No client reads": not any(isinstance(it, Read) for it in run.commands),
@@ -465,7 +465,7 @@ async def test_experiment_6_explains_its_moves_and_its_end_in_a_small_terminal()
         app.screen.update_views()
         await pilot.pause()
         seen = " ".join(words_on(app).split())
-        assert all(it in seen for it in ("entry 1 from term 2?", "does n3 store y=3?", "2 No", "esc Experiments"))
+        assert all(it in seen for it in ("entry 1 from term 2?", "accept this message?", "2 No", "esc Experiments"))
         while not room.panel().news:
             go_on(room)
         app.screen.update_views()
@@ -473,7 +473,7 @@ async def test_experiment_6_explains_its_moves_and_its_end_in_a_small_terminal()
         assert all(it in words_on(app) for it in ("first problem", "esc Experiments"))
         await pilot.press("n", "5")
         await pilot.pause()
-        assert all(it in words_on(app) for it in ("It says: A follower", "repairs the log.", "L Leave the game"))
+        assert all(it in words_on(app) for it in ("It says: A follower", "keep different data.", "L Leave the game"))
 
 
 def test_the_site_marks_the_sentence_of_a_switch_as_the_rule() -> None:
@@ -1438,7 +1438,7 @@ async def test_a_small_terminal_says_why_a_key_does_nothing_and_covers_no_button
 
 def test_the_headline_of_experiment_5_says_that_the_old_leader_steps_down() -> None:
     show = after_experiment("vote-twice", "5").game.run.player.show
-    number = len(show.beats) - 3
+    number = len(show.beats) - 1
 
     assert show.beats[number - 1].sentence == "n2 gets `x=1` from a client, and stores it."
     assert show.act(number - 1).end.rows[0].role == "old"
@@ -1930,3 +1930,38 @@ async def test_the_last_picture_marks_an_old_value_as_the_error() -> None:
         parts = [it for row in range(view.size.height) for it in view.render_line(row) if it.style]
         answer, cut = (next(it.style for it in parts if text in it.text) for text in ("gets x=1", "no connection"))
         assert answer.color == cut.color
+
+
+def test_experiment_6_asks_about_one_message_and_announces_the_second_message() -> None:
+    story = story_of(after_experiment("vote-twice", "6"))
+
+    assert "this message" in content().experiments[5].predict
+    assert story[-1].startswith("n2 tries again, and now sends `x=2` and `y=3` to n3. n3 deletes `x=1`.")
+
+
+def test_an_own_action_after_experiment_5_brings_back_the_pictures_of_the_commit() -> None:
+    room = after_experiment("vote-twice", "5")
+    short = story_of(room)
+
+    room.game.give(Read("x", "n2"))
+    assert any(it.startswith("n2 commits `x=1`.") for it in story_of(room)[len(short) :])
+    press(room, "u")
+    assert story_of(room) == short
+
+
+@pytest.mark.parametrize(
+    ("saved", "note", "label"),
+    [("vote-twice", "the last run", "damage in experiment 2"), ("vote-twice 2", "experiment 2", "to the data")],
+)
+def test_a_win_does_not_change_the_experiment_without_saying_so(saved: str, note: str, label: str) -> None:
+    room = game_with("vote-twice")
+    room.game.restore(saved)
+    press(room, "3")
+    while not room.panel().news:
+        go_on(room)
+
+    press(room, "n", "1")
+
+    assert note in room.panel().note
+    assert label in room.panel().buttons[0].label
+    assert "different data" in room.panel().news

@@ -707,3 +707,20 @@ def test_each_typed_digit_goes_into_the_next_field_of_the_lock(visit):
     page.keyboard.type("4\n")
 
     page.get_by_text("The lock opens.").wait_for(timeout=20_000)
+
+
+@pytest.mark.parametrize("title", ["A leader that is cut off", "A command from an old leader"])
+def test_all_buttons_fit_a_laptop_at_the_end_of_an_experiment(visit, title):
+    page = visit("#/break/game", 1366, 768, reduced_motion="reduce")
+    page.evaluate("localStorage['raftlab game'] = 'vote-twice'")  # The run must go well, so that all buttons stay.
+    page.reload()
+    page.wait_for_selector("body[data-state=still]")
+    page.get_by_text(title).click()
+    page.wait_for_selector(".card.playing")
+    while not page.locator(".news[data-look=good]").count():
+        before = page.inner_text("main")
+        page.locator(".onward .main, .onward [data-look=answer]").first.click()
+        page.wait_for_function("before => document.querySelector('main').innerText != before", arg=before)
+
+    bottoms = page.locator(".onward .button").evaluate_all("all => all.map(it => it.getBoundingClientRect().bottom)")
+    assert max(bottoms) + page.evaluate("scrollY") <= 768

@@ -23,7 +23,7 @@ from raftlab.view.message_words import is_heartbeat
 from raftlab.view.quorum import majority, voters_of
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Iterable, Iterator, Sequence
 
     from raftlab.core.log import Entry, Log
     from raftlab.core.model import Cluster, Node
@@ -46,6 +46,7 @@ class _Style(Struct, frozen=True):
     tells_missed_leader: bool = True  # If true, a lost message to a leader gets its note even in a full line.
     stresses_step_down: bool = False  # If true, an old leader that hears from a new leader gets a beat of its own.
     stresses_lost_commit: bool = False  # If true, a node that deletes a committed entry gets a beat of its own.
+    stresses_retry: bool = False  # If true, a beat says that a leader's message follows a refused message.
     has_details: bool = False  # If true, the story tells the small changes, and all lost or slow messages.
 
 
@@ -59,6 +60,7 @@ _GAME: Final = _Style(
     tells_missed_leader=False,  # The picture shows why a message is lost.
     stresses_step_down=True,
     stresses_lost_commit=True,
+    stresses_retry=True,
 )
 
 
@@ -321,6 +323,10 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
             if len(list(step.new_entries())) > 1:
                 why = sentences(why, tr("It sends several entries at once."))
             beats.append(step.beat(sentence, why, *notes[1:], arrivals=[step.start]))  # Note 0 is the step-down.
+        elif style.stresses_retry and (again := _sent_again(step, first)):
+            text = tr("{sender} tries again, and now sends {entries} to {name}.")
+            sentence = text.format(sender=first.sender, name=step.name, entries=_named(again))
+            beats.append(step.beat(sentence, *notes, arrivals=[step.start]))
         elif beats and cause in beats[-1].facts.get("sends", ()) and not is_copy and not step.leads_on():
             beats[-1].position, beats[-1].at_us = step.last, step.at_us
             beats[-1].facts["arrivals"].append(step.start)
@@ -338,6 +344,17 @@ def _tell(step: NodeStep, beats: list[Beat], style: _Style) -> None:
     sent = step.all(e.MessageSent) if beats and beats[-1].kind == "elect.win" and step.all(e.BecameLeader) else []
     if sent and all(is_heartbeat(it.message) and it.fate != "deliver" for it in sent):
         beats[-1].facts["missing"] = [tr("Its heartbeats are lost.")]
+
+
+def _sent_again(step: NodeStep, event: e.MessageReceived) -> Sequence[Entry]:
+    """Return the entries of a message if the leader has sent it because this node refused an earlier message."""
+    if not isinstance(event.message, m.AppendEntries):
+        return ()
+    earlier = (step.timeline.event(at) for at in range(event.cause or 0, -1, -1))
+    first = next((it for it in earlier if it.starts_step), None)
+    if isinstance(first, e.MessageReceived) and isinstance(first.message, m.AppendEntriesReply):
+        return () if first.message.success or first.sender != step.name else event.message.entries
+    return ()
 
 
 def _conflict(step: NodeStep, event: e.MessageReceived) -> tuple[str, str] | None:
@@ -370,7 +387,7 @@ def _unnoticed_conflict(step: NodeStep, message: m.Message | None) -> tuple[str,
     if step.after.role is LEADER or own is None or own == sent or own.term != sent.term:
         return None
     sentence = tr("{name} confuses {what} with {own}: both are entry {index} of term {term}.")
-    why = tr("Raft compares only these two numbers. So {name} keeps {own}.")
+    why = tr("Raft compares only the index and the term. So {name} keeps {own}.")
     values = {"name": step.name, "what": _content(sent), "own": _content(own), "index": sent.index, "term": sent.term}
     return sentence.format(**values), why.format(**values)
 

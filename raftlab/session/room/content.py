@@ -74,6 +74,8 @@ class Experiment(Struct, frozen=True, eq=False):
     Before the last move, the player answers the question in `predict`. `is_yes` is the right answer.
     The purpose of the last move then explains this answer. But if the experiment has a `verdict`, the question comes
     after the last move, while its message is on its way to a follower. Then the `verdict` explains the answer.
+    After a win, `danger` follows the rule's `why`, and says what can happen to the data.
+    If nothing goes wrong, `last_picture` can end the experiment as soon as it has answered its question.
     If a node restarts in the experiment, `compare_with` can number the same experiment without the restart.
     If the broken guarantee hasn't harmed the data yet, the moves in `damage` show this harm.
     `damage_notes` has a text for each picture of this harm. Only the guarantee `damage_stops_at` can stop this run.
@@ -92,6 +94,8 @@ class Experiment(Struct, frozen=True, eq=False):
     about: str = ""
     symptom: str = ""
     harm: str = ""
+    danger: str = ""
+    last_picture: int = 0
     compare_with: int = 0
     damage: tuple[str, ...] = ()
     damage_stops_at: str = "State Machine Safety"  # not for people
@@ -141,7 +145,8 @@ def content() -> Content:
     """Load break-raft.yaml, and translate its texts."""
     found = msgspec.yaml.decode(data_path("lessons", "break-raft.yaml").read_bytes())
     of_rules = ("title", "sentence", "why", "with_rule", "mistake", "failure", "goes_on", "on_note")
-    texts = (*of_rules, "about", "question", "hint", "own_hint", "answer", "symptom", "harm", "predict", "verdict")
+    of_results = ("answer", "symptom", "harm", "danger", "verdict")
+    texts = (*of_rules, *of_results, "about", "question", "hint", "own_hint", "predict")
     stages = [stage for it in found["experiments"] for stage in it.get("preparation", ())]
     for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"], *found["safe"], *stages):
         item |= {key: tr(item[key]) for key in texts if key in item}

@@ -40,7 +40,7 @@ MOVES: Final[dict[str, tuple[str, Callable[[str, str], AnyCommand]]]] = {
 }
 _HARMLESS: Final = {
     "vote-twice": tr("In this experiment, each term has only one candidate."),
-    "forget-vote-at-restart": tr("In this experiment, no node votes for another node and then restarts."),
+    "forget-vote-at-restart": tr("In this experiment, no restart can delete a vote for another node."),
     "lead-on-in-higher-term": tr("No leader sees a higher term in this experiment."),
     "vote-without-comparing": tr("In this experiment, no node votes for a candidate whose log is behind."),
     "append-without-comparing": tr("In this experiment, no follower stores an entry after a wrong entry."),
@@ -151,7 +151,7 @@ class Game:
         self.run.player.next()
 
     def _play(self, commands: list[AnyCommand], *, is_paused: bool = False) -> None:
-        self.run = SecretRun(self._secret, commands, self._experiment, is_paused=is_paused)
+        self.run = _run(self._secret, commands, self._experiment, is_paused=is_paused)
         self._news = self._open_hint = ""
         if self.run.broken:
             self._bad_run = self.run
@@ -177,7 +177,7 @@ class Game:
         self._news = self._open_hint = ""
 
     def _undo(self) -> None:
-        self.run = SecretRun(self._secret, self.run.commands[:-1], self._experiment)
+        self.run = _run(self._secret, self.run.commands[:-1], self._experiment)
         self.hold()
 
     def _hint(self) -> None:
@@ -235,7 +235,9 @@ class Game:
         experiment = _experiment_for(variant)[1]
         self.welcome, self._is_won = "", True
         if experiment in self._results or self._bad_run:
-            bad = self._bad_run or _whole_run(variant, experiment)
+            bad = self._bad_run
+            if bad is None or experiment in self._results:  # The next pictures continue this experiment.
+                bad = _whole_run(variant, experiment)
             self.run = SecretRun(variant, bad.commands, bad.experiment, is_solved=True)
             self.hold()
             self._show(self._won)
@@ -442,25 +444,31 @@ class Game:
         player = self.run.player
         main = Button(tr("Watch experiment {number} with the rule on", number=number), self._switch_on, "enter")
         shows_damage = experiment.damage and self.run.commands == _commands(experiment, *experiment.damage)
+        shows_experiment = shows_damage or self.run.commands == _commands(experiment)
         if not is_last(player):
             main = _next_button(player)
         elif experiment.damage and not shows_damage:
-            main = Button(tr("Watch what happens to the data"), self._watch_damage, "enter")
+            elsewhere = tr("Watch the damage in experiment {number}", number=number)
+            label = tr("Watch what happens to the data") if shows_experiment else elsewhere
+            main = Button(label, self._watch_damage, "enter")
         buttons = [main, self._previous_button(), Button(tr("New game"), self._begin, "g"), _LEAVE]
         panel = Panel("won", tr("You found it!"), buttons=buttons, player=player)
         if shows_damage and (pictures_left := len(player.show.beats) - player.beat) <= len(experiment.damage_notes):
             text = tr(
-                "Experiment {number} goes on, and the rule **{title}** is still off.", number=number, title=rule.title
+                "You see more steps after experiment {number}. The rule **{title}** is still off.",
+                number=number,
+                title=rule.title,
             )
             return replace(
                 panel, text=text, note=self._with_definitions(experiment.damage_notes[-pictures_left], experiment)
             )
-        if shows_damage or self.run.commands == _commands(experiment):
+        if shows_experiment:
             picture = tr("The picture shows experiment {number}.", number=number)
         else:
             picture = tr("The picture shows the last run in which something went wrong.")
         text = tr("The rule **{title}** was off. It says: {sentence}", title=rule.title, sentence=rule.sentence)
-        return replace(panel, text=text, note=picture, news=tr("**Why the rule exists:** {why}", why=rule.why))
+        news = tr("**Why the rule exists:** {why}", why=sentences(rule.why, experiment.danger))
+        return replace(panel, text=text, note=picture, news=news)
 
     def _with_rule(self) -> Panel:
         player, experiment = self.run.player, _experiment_for(self._secret)[1]
@@ -498,7 +506,13 @@ def _commands(experiment: Experiment, *more_moves: str) -> list[AnyCommand]:
 
 
 def _whole_run(variant: str, experiment: Experiment, *, is_solved: bool = False) -> SecretRun:
-    return SecretRun(variant, _commands(experiment), experiment, is_solved=is_solved)
+    return _run(variant, _commands(experiment), experiment, is_solved=is_solved)
+
+
+def _run(variant: str, commands: list[AnyCommand], experiment: Experiment, **options: bool) -> SecretRun:
+    """Return the run of the commands. If the player adds an action to the experiment, the run has all its pictures."""
+    last_picture = experiment.last_picture if commands == _commands(experiment) else 0
+    return SecretRun(variant, commands, experiment, only="", last_picture=last_picture, **options)
 
 
 def _experiment_for(variant: str) -> tuple[int, Experiment]:

@@ -65,6 +65,7 @@ class SecretRun:
     The run stops at the first broken guarantee. If `only` names a guarantee, the run ignores all others.
     With `is_solved`, the player knows the secret. So a restart can say what happens to the node's vote.
     With `is_paused`, the run ends while a message is on its way to a follower with a different log.
+    If nothing goes wrong, `last_picture` can leave out the later pictures.
 
     Raises:
         CommandError: the last command isn't possible.
@@ -79,6 +80,7 @@ class SecretRun:
         *,
         is_solved: bool = False,
         is_paused: bool = False,
+        last_picture: int = 0,
     ) -> None:
         if len(commands) > MOST_COMMANDS:
             raise CommandError(
@@ -128,6 +130,8 @@ class SecretRun:
                     term = timeline.state(at).nodes[str(it.node)].current_term
                     beats[-1].facts["bars"] = double_vote_bars(timeline, at, term)
                 break
+        if last_picture and not self.broken:
+            del beats[last_picture + 1 :]
         for beat in beats:  # The reason says what the receivers do, so it must not appear before the messages arrive.
             beat.facts["reason_waits"] = bool(beat.facts.get("arrivals"))
         show = Show(timeline, beats=beats)
