@@ -606,7 +606,8 @@ class Director:
     def snapshot(self, beat: Beat) -> Act:
         """Show how a leader sends a snapshot to a node."""
         node, target = beat.facts["node"], beat.facts["target"]
-        picture = self.show(self.after(beat.position), near=beat.facts["index"], about=(node, target))
+        near = self.stage.near_snapshot(beat.facts["index"])
+        picture = self.show(self.after(beat.position), near=near, about=(node, target))
         leader = picture.row(node)
         term = 1 if leader is None else leader.term or 0
         return Act(picture, picture, (Flight("snapshot", node, target, snapshot_text(beat.facts["index"]), term),))
@@ -614,6 +615,7 @@ class Director:
     def change(self, beat: Beat) -> Act:
         """Show how a snapshot replaces the entries of one node."""
         about, near = (beat.facts["node"],), beat.facts["index"]
+        near = self.stage.near_snapshot(near) if beat.is_about("snap.") else near
         before, after = self.before(beat.position), self.after(beat.position)
         return Act(self.show(before, near=near, about=about), self.show(after, near=near, about=about))
 

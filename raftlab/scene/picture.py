@@ -452,6 +452,15 @@ class Stage:
         last = max(self.width, min(last, lit + (self.width - 1 if self._is_steady else 1)) if lit else last)
         return tuple(range(max(1, last - self.width + 1), last + 1))
 
+    def near_snapshot(self, index: int) -> int:
+        """Return the index for `columns` that shows the end of a snapshot, and also the entries after it.
+
+        Otherwise these entries would look deleted. With more than 3 nodes, a small screen shows only 3 columns.
+        """
+        if self._is_steady or index is UNKNOWN:
+            return index
+        return index + min(self.width - 3, 2 if len(self.end.nodes) <= 3 else 1)
+
     def cuts(self, cluster: Cluster) -> tuple[int, ...]:
         """Return the numbers of the rows that get a partition line above them. Ignore a single crashed node."""
         side_of = {name: number for number, side in enumerate(sides(cluster)) for name in side}

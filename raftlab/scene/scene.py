@@ -392,6 +392,11 @@ class Show:
             self._landings[number] = [*found, (times[-1], act.end)]
         return self._landings[number]
 
+    def first_of(self, number: int) -> int:
+        """Return the position of the state in a beat's first picture."""
+        act = self._director.act(self.beats[number]) if self._course is None else self._course.stop(number).act
+        return act.start.position
+
     def last_of(self, number: int) -> int:
         """Return the position of the last event that a beat shows. This includes the arrival of its messages."""
         if self._course is not None:

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from msgspec.structs import replace
 
 from raftlab.core.errors import ScenarioError
-from raftlab.core.events import MessageSent, TimerFired
+from raftlab.core.events import ClientAnswered, MessageSent, ReadAnswered, TimerFired
 from raftlab.core.model import CANDIDATE
 from raftlab.core.scenario import StoryLine
 from raftlab.documents.commands import word_of
@@ -122,7 +122,7 @@ class LessonShow:
         return tuple((Box(it.title, "muted"), *row) for at, it in enumerate(lanes) for row in self.tables_of(at))
 
     def tables_of(self, cluster: int, *, headings: bool = False) -> Rows:
-        """Return the rows of the step's tables for one cluster. The rows change with each beat's result."""
+        """Return the rows of the step's tables for one cluster. The rows show the same state as the picture."""
         tables = self.play.step.tables
         if not tables:
             return ()
@@ -130,23 +130,10 @@ class LessonShow:
         timeline, position = lane.timeline, lane.position
         # The clusters can be ahead of the last beat (see `AFTER_US`). One of two clusters can also run on without a
         # beat, while the other one finishes. Then its timers must stop with the clock of its picture.
-        compares_timers = len(self.players) > 1 and any(it.kind == "timers" for it in tables)
-        if self._now is not None or self._is_ahead or compares_timers:
-            is_still = player.show.beats[player.beat].kind == "own"  # Such a beat shows its result from the start.
-            seen = player.beat - (not is_still and player.at_ms < player.show.result_ms(player.beat))
+        has_timers = any(it.kind == "timers" for it in tables)
+        if self._now is not None or self._is_ahead or (has_timers and len(self.players) > 1):
             timeline = player.show.timeline
-            position = player.show.last_of(seen) if seen >= 0 else self._first_positions()[cluster]
-            beats = player.show.beats
-            if 0 <= seen < len(beats) - 1:
-                # One step of a node can make two beats, such as a confirmation and the commit.
-                # The tables must not show the second beat early.
-                position = min(position, max(beats[seen].position, beats[seen + 1].position - 1))
-            if seen < player.beat and (beat := beats[player.beat]).is_about("entry.send", "entry.wait", "conf.new"):
-                # The leader has the entry from the start of this beat, so the tables must show the request or list.
-                position = max(position, beat.facts.get("start", beat.position))
-            if seen < player.beat and beat.is_about("elect.start", "elect.again", "elect.two"):
-                # The sentence says that a timer has run out, so the tables must show this moment.
-                position = max(position, _first_timeout(timeline, beat.position))
+            position = _position_on_screen(player, self._first_positions()[cluster], has_timers=has_timers)
             position = position if self._is_ahead else min(position, lane.position)
         wanted = (tables, timeline, position, headings)
         # The screen calls this method for every frame, so cache the rows.
@@ -571,6 +558,35 @@ def _with_timers(picture: Picture, table: Rows) -> Picture:
         for row in picture.rows
     )
     return replace(picture, rows=tuple(rows))
+
+
+def _position_on_screen(player: Player, first: int, *, has_timers: bool) -> int:
+    """Return the position of the state that the player's picture shows now. The animation begins after `first`."""
+    show, number = player.show, player.beat
+    beat = show.beats[number]
+    if beat.kind == "own" or player.at_ms >= show.result_ms(number):  # An author's beat shows its result at once.
+        return _result_position(show, number)
+    before = _result_position(show, number - 1) if number else first
+    if has_timers and beat.is_about("elect.start", "elect.again", "elect.two"):
+        # The sentence says that a timer has run out, so the tables must show this moment.
+        return max(before, _first_timeout(show.timeline, beat.position))
+    # Timers jump only once in a beat. In the first picture of a win, the winner is still a candidate.
+    if has_timers or beat.kind == "elect.win" or not show.moves(number) or player.at_ms < show.stepping_ms(number) / 2:
+        return before
+    start = show.first_of(number)
+    if show.act(number).start.client and beat.is_about("client.", "read.ask", "read.answer"):
+        # While a request or its answer is on the way, the client waits.
+        start = beat.position - isinstance(show.timeline.event(beat.position), ClientAnswered | ReadAnswered)
+    return max(before, min(start, _result_position(show, number)))
+
+
+def _result_position(show: Show, number: int) -> int:
+    """Return the position of the state in a beat's last picture.
+
+    One step of a node can make two beats, such as a confirmation and the commit. The second beat is not included.
+    """
+    following = (max(show.beats[number].position, it.position - 1) for it in show.beats[number + 1 : number + 2])
+    return min([show.last_of(number), *following])
 
 
 def _first_timeout(timeline: Timeline, position: int) -> int:

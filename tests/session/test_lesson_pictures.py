@@ -66,7 +66,7 @@ def pictures(name: str, step: int) -> list[str]:
     [
         ("why-logs", 4, "tea="),
         ("uses", 4, "missing"),
-        ("snapshots", 1, "1–4 5 6 7 8"),
+        ("snapshots", 1, "4 5 6 7 8"),
         ("final-exam", 5, "+n4 +n5"),
         ("single-server-changes", 8, "-n1"),
         ("partition-recovery", 1, "Alice ┈"),
@@ -846,7 +846,7 @@ def test_the_bars_count_like_a_node_that_merges_old_and_new_voters() -> None:
 
 
 def test_the_learner_sees_the_commit_of_a_membership_change_before_the_next_turn() -> None:
-    show = at("single-server-changes", 10)
+    show = at("single-server-changes", 11)
     show.do(ChangeMembers(voters=("n1", "n2"), learners=("n4",)))
     show.finish()
 
@@ -901,7 +901,7 @@ def test_an_entry_that_changes_only_the_learners_says_so() -> None:
     ("name", "step", "heading"),
     [
         ("single-server-changes", 1, "The list of voters on n1 and n2"),
-        ("partial-partitions", 6, "The working links of n1, n2 and n5"),
+        ("partial-partitions", 6, "The working links of n1 and n5"),
     ],
 )
 def test_a_table_of_some_nodes_names_them_in_its_heading(name: str, step: int, heading: str) -> None:
@@ -1075,4 +1075,4 @@ def test_a_leader_in_the_middle_does_not_hide_the_broken_link_between_its_follow
 
 
 def test_a_question_can_have_its_own_caption() -> None:
-    assert at("single-server-changes", 11).players[0].scene().sentence == "n4 has refused to vote for n1."
+    assert at("single-server-changes", 10).players[0].scene().sentence == "n4 has refused to vote for n1."

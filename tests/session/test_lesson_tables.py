@@ -158,3 +158,37 @@ def test_a_box_shows_what_the_table_is_about(tables: str, command: str, label: s
     lines = CellDrawing(78, 13, DARK).draw(show.players[0].scene()).lines()
 
     assert sum(label in line for line in lines) >= 2  # The last row has room for two lines.
+
+
+def watched(lesson: str, step: str) -> LessonShow:
+    show = LessonShow(LessonPlay(*open_lesson(lesson), Progress(), step))
+    show.watch()
+    return show
+
+
+@pytest.mark.parametrize(
+    ("lesson", "step", "kind", "expected"),
+    [
+        ("reads", "old-answer", "entry.commit", "Alice x=2 → n2 waits"),
+        ("reads", "old-answer", "read.ask", "Bob read x → n1 waits"),
+        ("joint-consensus", "swap", "conf.joint", "counts old n1 n2 n3, new n3 n4 n5"),
+        ("joint-consensus", "swap", "conf.new", "counts old n1 n2 n3, new n3 n4 n5"),
+    ],
+)
+def test_a_table_shows_the_first_picture_of_a_beat(lesson: str, step: str, kind: str, expected: str) -> None:
+    show = watched(lesson, step)
+    player = show.players[0]
+    while player.show.beats[player.beat].kind != kind:
+        show.skip()
+
+    show.tick(500)
+
+    assert expected in words(show)
+
+
+def test_a_new_timeout_says_that_running_timers_keep_their_length() -> None:
+    show = LessonShow(LessonPlay(*open_lesson("tuning"), Progress(), "first-leader"))
+
+    show.solve()
+
+    assert show.players[0].show.beats[0].reason == "A timer that is already running keeps its old length."

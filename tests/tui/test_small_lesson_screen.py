@@ -86,7 +86,22 @@ async def test_the_key_that_repairs_the_network_stays_after_a_cut() -> None:
         assert "x repair" in words_in(app, "#keys")
 
 
-@pytest.mark.parametrize(("lesson", "step"), [("partition-recovery", 9), ("commit", 6), ("disks", 6)])
+@pytest.mark.parametrize(
+    ("lesson", "step"),
+    [("partition-recovery", 9), ("commit", 6), ("disks", 6), *(("partial-partitions", it) for it in (4, 6, 8))],
+)
 async def test_a_question_about_the_logs_leaves_room_for_them(lesson: str, step: int) -> None:
     async with showing(lambda: screen_at(lesson, step), SMALL) as (app, _):
         assert "to see the picture" not in words_in(app, "#text")
+
+
+async def test_the_entries_after_a_snapshot_stay_in_the_picture() -> None:
+    async with showing(lambda: screen_at("snapshots", 6), SMALL) as (app, pilot):
+        await pilot.press("3", "enter", "n")
+
+        assert picture_on(app).count("x=6") == 3
+
+
+async def test_each_column_above_a_snapshot_has_one_index() -> None:
+    async with showing(lambda: screen_at("snapshots", 2), SMALL) as (app, _):
+        assert "1–4" not in picture_on(app)

@@ -90,10 +90,8 @@ class Painting:
             if lit:
                 self.canvas.fill(x, top, width, bottom - top + 1, palette.lit)
             ink = palette.ink if lit else palette.muted
-            is_pressed = place == 0 and all(row.snapshot >= index for row in picture.rows if row.log or row.snapshot)
-            number = snapshot_text(index) if is_pressed and len(str(index)) + 2 <= width else str(index)
-            self.canvas.text(x, top, number.center(width).rstrip(), ink, style=BOLD if lit else 0)
-            if place == 0 and index > 1 and not is_pressed:
+            self.canvas.text(x, top, str(index).center(width).rstrip(), ink, style=BOLD if lit else 0)
+            if place == 0 and index > 1:
                 self.canvas.text(x - 1, top, "…", palette.muted)
 
     def _log(self, row: Row) -> None:
@@ -188,10 +186,12 @@ class Painting:
             # If the text fills the entry, its frame extends into the gap after the entry.
             needs_gap = (cell.text in SHORTER or not text.isascii()) and cells(text) == width - start
             canvas.frame(x, y, width + needs_gap, rim, high=high, dashed=True, lines=len(lines))
+            if needs_gap and cells(heading) == width:  # The frame's corner would join this heading to the next one.
+                heading += " "
         canvas.text(x, y, tag, palette.on_ends[term] if filled else rim, style=_style(cell.term))
         if heading and filled:
             canvas.fill(x, y - 1, width, 1, palette.ends[term])
-        heading_x = x + (width - cells(heading)) // 2
+        heading_x = x + max(0, width - cells(heading)) // 2
         canvas.text(
             heading_x, y - 1, heading, palette.on_ends[term] if filled else rim, style=_style(cell.term) & ~BOLD
         )

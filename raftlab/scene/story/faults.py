@@ -336,7 +336,7 @@ class Faults:
                     text = tr(
                         "The election timeout is now {shortest} to {longest}.", shortest=shortest, longest=longest
                     )
-                said += [] if text in said else [text]
+                said += [] if text in said else [text, tr("A timer that is already running keeps its old length.")]
             elif isinstance(event, e.ParameterSet) and event.value is not True:
                 name = _key_of(event.name)
                 value = f"{int(event.value) / 1000:g} ms" if event.name.endswith("_us") else event.value
