@@ -143,8 +143,8 @@ class Drawing:
             size = size_to_fit(scene.reason, 54, room, bold=True)
             found.append(Text("reason", 1, 72, 180, scene.reason, size, theme.gold, bold=True))
         elif scene.reason:
-            size = size_to_fit(scene.reason, 38, room)
-            found.append(Text("reason", 1, 72, 172, scene.reason, size, theme.muted))
+            size = size_to_fit(scene.reason, 42, room)
+            found.append(Text("reason", 1, 72, 174, scene.reason, size, mix(theme.muted, theme.ink, 0.5)))
         return found
 
     def _foot(self, scene: Scene) -> list[Shape]:

@@ -25,7 +25,13 @@ from raftlab.scene.story.after_action import (
     who_still_runs,
 )
 from raftlab.scene.story.beat import Beat
-from raftlab.scene.story.gaps import explain_gaps, explain_lost_answers, name_skipped_elections, with_late_entries
+from raftlab.scene.story.gaps import (
+    explain_gaps,
+    explain_lost_answers,
+    explain_surprises,
+    name_skipped_elections,
+    with_late_entries,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -363,6 +369,7 @@ class Player:
             name_buyers(self.show.beats)
         else:
             name_skipped_elections(lane.timeline, self.show.beats, position)
+        explain_surprises(lane.timeline, self.show.beats)
         last = self.show.beats[-1]
         if self._is_live and not last.reason and not lane.timeline.postings("InvariantBroken"):
             columns = self.show.act(len(self.show.beats) - 1).end.columns

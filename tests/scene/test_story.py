@@ -55,12 +55,12 @@ def test_a_split_vote_has_no_winner_until_the_next_term() -> None:
     beats = show("split-vote").beats
 
     assert kinds("split-vote") == [
-        "elect.two", "elect.pair", "ask", "elect.split", "elect.start", "elect.votes", "elect.win", "stays",
+        "own", "elect.two", "elect.pair", "ask", "elect.split", "elect.start", "elect.votes", "elect.win", "stays",
     ]  # fmt: skip
-    assert beats[4].reason.startswith("Its random timer ran out first, so it starts term 2.")
-    rows = show("split-vote").act(3).end.rows
+    assert beats[5].reason.startswith("Its random timer ran out first, so it starts term 2.")
+    rows = show("split-vote").act(4).end.rows
     assert all(row.timer for row in rows)
-    assert [row.name for row in rows if row.runs_out_next] == [beats[4].facts["node"]]
+    assert [row.name for row in rows if row.runs_out_next] == [beats[5].facts["node"]]
 
 
 def test_a_second_candidate_has_not_got_the_request_of_the_first_one() -> None:

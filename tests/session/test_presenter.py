@@ -630,7 +630,7 @@ def test_a_majority_must_be_on_one_side_of_the_cut() -> None:
 
     scene = it.view().scene
     assert scene is not None
-    assert scene.reason == "n3, n4 and n5 can reach each other. They are a majority."
+    assert scene.reason.startswith("n3, n4 and n5 can reach each other. They are a majority.")
 
 
 def test_a_new_entry_in_figure_8_also_commits_the_older_one() -> None:
@@ -886,3 +886,20 @@ def test_the_message_that_replaces_two_entries_names_both() -> None:
 def test_the_summary_of_a_partition_says_that_the_partition_has_ended() -> None:
     scene = scene_of(scenario_at("symmetric-partition", 99))
     assert (scene.after.cuts, scene.sentence) == ((), "Summary: The partition has ended, and all logs are equal.")
+
+
+def test_a_caption_says_why_a_shorter_log_wins() -> None:
+    it = scenario_at("symmetric-partition", 8)
+    press(it, "1", "w", "4", "c", "x")
+
+    (win,) = [beat for beat in it.player.show.beats if beat.kind == "elect.win"]
+    assert "log is newer, because its last entry has a higher term" in win.reason
+
+
+def test_a_caption_says_that_only_the_crashed_leader_knew_about_a_commit() -> None:
+    it = scenario_at("figure-8", 14)
+    press(it, "w")
+    it.player.go(2)
+    press(it, "1", "c")
+
+    assert it.player.show.beats[0].reason.endswith("Entry 3 is committed, but no running node knows that.")

@@ -88,6 +88,27 @@ def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -
         told = max(told, term)
 
 
+def explain_surprises(timeline: Timeline, beats: list[Beat]) -> None:
+    """Explain why a shorter log wins an election, and why an entry stays filled when only a crashed node knew that."""
+    if timeline.header.modified:
+        return  # These reasons rely on the rules of Raft.
+    for beat in beats:
+        before = timeline.state(max(0, timeline.step_start(beat.position) - 1)).nodes
+        if beat.kind == "elect.win":
+            winner, voters = before[beat.facts["node"]], map(before.__getitem__, beat.facts["voters"])
+            longer = (it for it in voters if it.log.last_index > winner.log.last_index)
+            if voter := next((it for it in longer if it.log.last_term < winner.log.last_term), None):
+                text = tr(
+                    "{voter} has more entries. But {node}'s log is newer, because its last entry has a higher term."
+                )
+                beat.reason, beat.marked = text.format(voter=voter.name, node=winner.name), (winner.name, voter.name)
+        elif beat.kind == "fault" and isinstance(crash := timeline.event(beat.position), e.NodeCrashed):
+            others = [it.commit_index for it in before.values() if it.name != crash.node]
+            if others and (index := before[str(crash.node)].commit_index) > max(others):
+                text = tr("Entry {index} is committed, but no running node knows that.", index=index)
+                beat.reason = sentences(beat.reason, text)
+
+
 def _term_at(timeline: Timeline, position: int) -> int:
     return timeline.state(position).nodes[str(timeline.event(position).node)].current_term
 
