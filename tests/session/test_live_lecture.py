@@ -30,9 +30,16 @@ if TYPE_CHECKING:
 
 
 @cache
+def _shared_parts() -> list[Part]:
+    return lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))
+
+
 def parts() -> dict[str, Part]:
-    found = lecture_parts(data_path("lessons", "lecture", "lecture.yaml"))
-    return {f"{number}-{part.name}": part for number, part in enumerate(found, 1)}
+    """Return the lecture's scenes, without the actions of earlier tests."""
+    for part in _shared_parts():
+        if part.player is not None:
+            part.player.leave_actions()
+    return {f"{number}-{part.name}": part for number, part in enumerate(_shared_parts(), 1)}
 
 
 def at_step(part: Part, step: int) -> Presenter:
@@ -44,7 +51,6 @@ def at_step(part: Part, step: int) -> Presenter:
 
 def at_first(name: str, kind: str) -> Presenter:
     part = next(it for it in parts().values() if it.name == name)
-    part.begin().leave_actions()
     return at_step(part, [beat.kind for beat in part.begin().show.beats].index(kind))
 
 
