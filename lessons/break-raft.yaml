@@ -57,7 +57,7 @@ safe:
     why: Here the voters never change, and each of the 3 voters votes only once in a term. If you see two crowns, the two leaders have different terms.
   - rules: [vote-without-comparing, truncate-without-conflict, commit-past-message, acknowledge-past-message, commit-old-term-by-counting]
     guarantees: [Log Matching]
-    why: Here a follower stores an entry only if the entry before it is the same as the leader's. So two logs that share an entry also share all earlier entries.
+    why: Here a follower stores an entry only if the previous entry is the same as the leader's. So two logs that share an entry also share all earlier entries.
   - rules: [commit-past-message]
     guarantees: [Leader Completeness]
     why: The rules for votes and logs are still on. So a new leader has each entry that an earlier leader has committed. Only an entry that a follower commits by mistake can get lost.
@@ -123,11 +123,11 @@ rules:
     why: A majority has each committed entry. These nodes refuse a candidate that lacks the entry. The other nodes are too few to elect this candidate.
     with_rule: n2 doesn't have `x=1`, so n3 refuses to vote for n2. n2 doesn't become the leader.
   append-without-comparing:
-    title: Check the entry before
+    title: Check the previous entry
     sentence: A follower stores an entry only if the previous entry matches.
     protects: Log Matching
     also_breaks: [Leader Completeness, Linearizable Read]
-    why: A follower can have an old leader's wrong entry. So it checks the entry before a new one. If that entry differs, the leader repairs the log.
+    why: A follower can have an old leader's wrong entry. So it first checks the previous entry. If that entry differs, the leader repairs the log.
     with_rule: n1 refuses `x=3` at first, because its entry 1 differs. Then n3 sends both entries, and the two logs are the same.
   truncate-without-conflict:
     title: Delete only after a conflict
@@ -238,7 +238,6 @@ definitions:
   crown: A crown marks a leader.
   old_leader: An old leader's crown has no colour. Alone, this leader can't change the data.
   candidate: A **candidate** adds 1 to its term, votes for itself, and asks the other nodes for their votes. To win, it needs votes from a majority.
-  bar: The bar counts the votes.
   majority: A **majority** is at least 2 of 3 nodes.
   higher_term: A node that sees a higher term takes this term.
   client: A **client** is a program that uses the nodes.
@@ -257,12 +256,12 @@ experiments:
     moves: [elect n1, cut n3, write n1, cut n1, elect n3]
     purposes:
       elect n1: "{term} Only a **leader** takes commands. So the nodes first elect one."
-      cut n3: "{crown} The next step cuts off n3, so that n3 misses the command."
+      cut n3: "{crown} {higher_term} The next step cuts off n3, so that n3 misses the command."
       write n1: "{client} A client will now send the command `x=1`. It means “set `x` to 1”."
       cut n1: "{commit} {dashed} The next step reconnects n3 and cuts off n1, so only n2 can answer n3."
       elect n3: With all rules on, n2 refuses to vote, because n3 lacks `x=1`. We say that n3's log is **behind**.
     asides:
-      1: &election "{candidate} {majority} {bar} {higher_term}"
+      1: &election "{candidate} {majority}"
       4: &copies "{entry} {follower}"
       5: &commit "{commit} {dashed}"
       8: &old-leader n1 doesn't know about this election. {old_leader}
@@ -284,7 +283,7 @@ experiments:
     purposes:
       cut n3: "{term} The next step cuts off n3, so that n3 misses n1's election."
       elect n1: n1 wants to become the leader, so it will ask the other nodes for their votes.
-      cut n1: "{crown} The next step reconnects n3 and cuts off n1, so only n2 can answer n3."
+      cut n1: "{crown} {higher_term} The next step reconnects n3 and cuts off n1, so only n2 can answer n3."
       elect n3: With all rules on, n2 refuses, because it has already voted in term 1.
     asides:
       2: *election
@@ -338,7 +337,7 @@ experiments:
       write n2: n1 doesn't know about this election. {old_leader} The next step changes `x` on n2, and n1 won't notice this.
       read n1: "With all rules on, n1 doesn't answer, because no node replies to its **heartbeats**. These messages ask: “Do you still follow me?”"
     asides:
-      2: *election
+      2: &second-election "{candidate} {higher_term}"
       4: "{entry} {commit} {dashed}"
     predict: "`x` is now 2, but n1 still has `x=1`. A client must never get an old value. Now a client will ask n1 for `x`. With all rules on, does n1 answer?"
     answer: n1 sends heartbeats to check that it still leads. No node replies, so the client gets no answer. That is better than an old value.
@@ -350,31 +349,35 @@ experiments:
     preparation:
       - moves: [elect n1]
         sentence: n1 is already the leader of term 1.
-    moves: [cut n1, elect n2, heal all, write n2]
+    # The new leader is n3, because cutting off n2 in the `damage` would change the order of the rows.
+    moves: [cut n1, elect n3, heal all, write n3]
     purposes:
       cut n1: "{term} {crown} The next step cuts off n1."
-      elect n2: *without-n1
-      heal all: n1 doesn't know about this election. {old_leader} The next step lets n2 reach n1.
-      write n2: With all rules on, n1 steps down, because n2's term is higher. n1 becomes a **follower** of n2.
+      elect n3: *without-n1
+      heal all: n1 doesn't know about this election. {old_leader} The next step lets n3 reach n1.
+      write n3: n3 will pass `x=1` on to n1. With all rules on, n1 then steps down, because n3's term is higher. n1 becomes a **follower** of n3.
     asides:
-      2: *election
+      2: *second-election
       5: "{client} {entry} {commit} {dashed}"
-    predict: n2 will get the command `x=1`, and send n1 a copy. So n1 will see term 2. With all rules on, does n1 **step down** (stop being a leader)?
+    predict: n3 will get the command `x=1`, and send n1 a copy. So n1 will see term 2. With all rules on, does n1 **step down** (stop being a leader)?
     is_yes: true
-    last_picture: 6
-    answer: n2's message has a higher term. So n1 takes term 2, and becomes a follower. If n1 took term 2 and kept its crown, this term would have two leaders.
+    ending:
+      after: 6
+      sentence: Soon all nodes have `x=1`, and n3 commits it.
+      why: n1 and n2 both follow n3 now.
+    answer: n3's message has a higher term. So n1 takes term 2, and becomes a follower. If n1 took term 2 and kept its crown, this term would have two leaders.
     finds: lead-on-in-higher-term
     danger: These leaders can give the nodes different data.
     symptom: A node leads a term that it has never won. A term is the number of an election.
-    damage: [cut n2, write n1]
+    damage: [cut n3, write n1]
     damage_notes:
-      - n1 has ignored `x=1`. But n3 follows n2, so it stores the entry.
-      - A majority has `x=1`, so n2 commits it. Now this entry must never get lost.
-      - n1 can still reach n3. n1 is a leader, too, and knows nothing about `x=1`.
+      - n1 has ignored `x=1`. But n2 follows n3, so it stores the entry.
+      - A majority has `x=1`, so n3 commits it. Now this entry must never get lost.
+      - n1 can still reach n2. n1 is a leader, too, and knows nothing about `x=1`.
       - n1's log was empty, so `x=2` becomes its entry 1.
-      - "With one leader in a term, the index and the term identify an entry. But term 2 has two leaders. So n3 wrongly tells n1: “I have your entry 1”."
-      - n1 trusts n3's answer, and counts 2 copies of `x=2`. That looks like a majority.
-      - "{apply} n1 committed `x=2`, and n2 committed `x=1`. So `x` is now 2 on n1, but 1 on n2."
+      - "With one leader in a term, the index and the term identify an entry. But term 2 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
+      - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.
+      - "{apply} n1 committed `x=2`, and n3 committed `x=1`. So `x` is now 2 on n1, but 1 on n3."
     hint: n1 has won only term 1. Should n1 be a leader in term 2?
   - title: A command from an old leader
     question: n2 and n3 get different first commands. Does n3 notice this?
@@ -400,10 +403,14 @@ experiments:
       0: "{term} {entry}"
       3: "{follower} Each entry keeps the term in which a leader created it."
       4: "{majority} {commit} {dashed}"
-      6: n2 sends `y=3` to n3, too. The next picture shows this message.
+      6: n2 sends a copy of `y=3` to n1, and another copy to n3.
       7: n2 doesn't know that n3 missed `x=2`. So n2 doesn't send `x=2` again.
     predict: n3's entry 1 is from term 1. With all rules on, does n3 accept this message?
     verdict: With all rules on, n3 refuses this message, because its entry 1 differs from n2's entry 1.
+    ending:
+      after: 9
+      sentence: n2 tries again, and now sends `x=2` and `y=3` to n3.
+      why: n3 deletes `x=1`, and stores both entries. n2 has committed `y=3`, too.
     answer: n3 has a different entry 1, so it refuses the first message. n2's second message has both entries, so the logs become the same. n3 can delete `x=1`, because no leader has committed it.
     finds: append-without-comparing
     danger: Without the rule, the nodes can keep different data.

@@ -138,8 +138,8 @@ class RoomScreen(Acting):
             panel = replace(panel, text="", news="", page=paragraphs(panel.text, panel.news))
         most = height - 2 - (LEAST[1] if panel.player else 9)
         words = _words(panel, width, enter_works=not self._pause.is_on)
-        if not is_wide and self._words.height_of(words, width) + 1 > most:  # The legend is no reason to scroll.
-            words = _words(panel, width, enter_works=not self._pause.is_on, has_legend=False)
+        if not is_wide and self._words.height_of(words, width) + 1 > most:  # Shorten before you scroll.
+            words = _words(panel, width, enter_works=not self._pause.is_on, has_room=False)
         self.query_one("#room").set_class(is_wide, "beside").set_class(bool(panel.player), "playing")
         needed = min(self._words.height_of(words, width) + 1, most)
         self._words.styles.height = "1fr" if is_wide else max(7 if panel.player else 0, needed)
@@ -309,13 +309,20 @@ def _in_rows(buttons: list[Line], width: int) -> list[Line]:
     return rows
 
 
-def _words(panel: Panel, width: int, *, enter_works: bool = True, has_legend: bool = True) -> list[Line]:
-    """Return the lines with the texts and the buttons. A narrow window gets no empty lines."""
+def _words(panel: Panel, width: int, *, enter_works: bool = True, has_room: bool = True) -> list[Line]:
+    """Return the lines with the texts and the buttons. A narrow window gets no empty lines.
+
+    Without `has_room`, leave out the legend, and say only "on" or "off" before the rule.
+    """
     is_wide = width >= _WIDE
     lines: list[Line] = [(Said(panel.title, "ink", BOLD),), ()] if is_wide else []
     if panel.switch:
         sentence, is_on = panel.switch
-        state = Said(f" {_ON if is_on else _OFF} ", "ink" if is_on else "bad_text", BOLD | REVERSE)
+        label = _ON if is_on else _OFF
+        if has_room:
+            label = tr("This rule is on") if is_on else tr("This rule is off")
+            sentence = tr("The rule: {sentence}", sentence=sentence)
+        state = Said(f" {label} ", "ink" if is_on else "bad_text", BOLD | REVERSE)
         lines += [(Said(""), state, Said(f" {sentence}")), ()]
     for text in filter(None, (panel.text, panel.note, panel.news, panel.hint, panel.harm if is_wide else "")):
         lines += [*prose(text), ()]
@@ -328,7 +335,7 @@ def _words(panel: Panel, width: int, *, enter_works: bool = True, has_legend: bo
         else:
             others.append((Said(f" {key} ", "ink", BOLD), Said(f"{it.label}  ", "muted")))
     about_terms = tr("Each entry shows its term first, and then its command.")
-    legend = prose(about_terms, "muted") * (has_legend and _has_entries(panel.player))
+    legend = prose(about_terms, "muted") * (has_room and _has_entries(panel.player))
     if is_wide:
         keys = prose(tr("You can also change the cluster. The bottom line shows the keys."), "muted") * panel.can_act
         return lines + others + [line for it in (*legend, *keys) for line in ((), it)]

@@ -485,7 +485,7 @@ def test_the_game_tells_that_a_follower_asks_the_leader_before_a_read() -> None:
 
     story = " ".join(f"{beat.sentence} {beat.reason}" for beat in run.player.show.beats)
 
-    assert "n2 is not the leader, so it asks n1 first." in story
+    assert "A follower can answer a read, too. But n2 must ask n1 first." in story
     assert "n1 stores an empty entry 1." in story
 
 
@@ -773,13 +773,14 @@ def test_experiment_6_needs_two_elections_and_shows_only_its_own_mistake(secret:
     assert run.broken == ("Log Matching" if secret == "append-without-comparing" else "")
 
 
-def test_experiment_6_names_the_different_entry_and_commits_only_the_new_entry() -> None:
+def test_experiment_6_names_the_different_entry_and_repairs_it_in_the_next_picture() -> None:
     beats = after_experiment("vote-twice", "6").game.run.player.show.beats
 
-    assert len(beats) == 12
+    assert len(beats) == 11
     assert beats[9].sentence == "n3 refuses n2's message: their logs differ at entry 1."
     assert beats[9].reason == "Entry 1 has term 2 on n2, but term 1 on n3."
-    assert beats[10].sentence == "n2 commits `y=3`."
+    assert beats[10].sentence.startswith("n2 tries again")
+    assert beats[10].reason.endswith("n2 has committed `y=3`, too.")
 
 
 def test_the_result_says_why_only_one_node_has_the_command() -> None:
@@ -1438,12 +1439,12 @@ async def test_a_small_terminal_says_why_a_key_does_nothing_and_covers_no_button
 
 def test_the_headline_of_experiment_5_says_that_the_old_leader_steps_down() -> None:
     show = after_experiment("vote-twice", "5").game.run.player.show
-    number = len(show.beats) - 1
+    number = len(show.beats) - 2
 
-    assert show.beats[number - 1].sentence == "n2 gets `x=1` from a client, and stores it."
+    assert show.beats[number - 1].sentence == "n3 gets `x=1` from a client, and stores it."
     assert show.act(number - 1).end.rows[0].role == "old"
-    assert show.scene(number, 0).sentence == "n2's message makes n1 step down."  # A fast reader doesn't wait.
-    assert show.beats[number].reason.startswith("n2 has a higher term. n1 stores")
+    assert show.scene(number, 0).sentence == "n3's message makes n1 step down."  # A fast reader doesn't wait.
+    assert show.beats[number].reason.startswith("n3 has a higher term. n1 stores")
 
 
 def test_a_read_without_an_answer_shows_the_waiting_client() -> None:
@@ -1936,7 +1937,7 @@ def test_experiment_6_asks_about_one_message_and_announces_the_second_message() 
     story = story_of(after_experiment("vote-twice", "6"))
 
     assert "this message" in content().experiments[5].predict
-    assert story[-1].startswith("n2 tries again, and now sends `x=2` and `y=3` to n3. n3 deletes `x=1`.")
+    assert story[-1].startswith("n2 tries again, and now sends `x=2` and `y=3` to n3. n3 deletes `x=1`")
 
 
 def test_an_own_action_after_experiment_5_brings_back_the_pictures_of_the_commit() -> None:
@@ -1944,7 +1945,7 @@ def test_an_own_action_after_experiment_5_brings_back_the_pictures_of_the_commit
     short = story_of(room)
 
     room.game.give(Read("x", "n2"))
-    assert any(it.startswith("n2 commits `x=1`.") for it in story_of(room)[len(short) :])
+    assert any(it.startswith("n3 commits `x=1`.") for it in story_of(room)[len(short) :])
     press(room, "u")
     assert story_of(room) == short
 
@@ -1965,3 +1966,34 @@ def test_a_win_does_not_change_the_experiment_without_saying_so(saved: str, note
     assert note in room.panel().note
     assert label in room.panel().buttons[0].label
     assert "different data" in room.panel().news
+
+
+@pytest.mark.parametrize("key", "56")
+def test_a_shortened_experiment_ends_with_the_same_committed_log_on_all_nodes(key: str) -> None:
+    rows = last_picture(after_experiment("vote-twice", key)).rows
+
+    assert len({tuple(it.text for it in row.log) for row in rows}) == 1
+    assert {it.state for row in rows for it in row.log} == {"committed"}
+
+
+@pytest.mark.parametrize("secret", [it.finds for it in content().experiments if it.damage])
+def test_the_damage_keeps_the_order_of_the_rows(secret: str) -> None:
+    room = after_experiment(secret, key_of(secret))
+
+    press(room, "n", str(suspects().index(secret) + 1), "enter")
+
+    assert [it.name for it in last_picture(room).rows] == ["n1", "n2", "n3"]
+
+
+def test_the_result_says_why_an_entry_on_all_nodes_is_not_committed() -> None:
+    assert "before n2 commits `y=3`." in after_experiment("append-without-comparing", "6").panel().news
+
+
+async def test_the_terminal_says_in_a_whole_sentence_that_the_rule_is_on() -> None:
+    room = after_experiment("lead-on-in-higher-term", "5")
+    press(room, "n", str(suspects().index("lead-on-in-higher-term") + 1))
+    while not room.panel().switch:
+        press(room, "enter")
+    async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
+        await pilot.pause()
+        assert "This rule is on The rule: A leader or candidate" in " ".join(words_on(app).split())

@@ -421,7 +421,8 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
         for sent in step.all(e.MessageSent):
             if isinstance(sent.message, m.ReadIndex):
                 sentence = tr("A client asks {name} for `{text}`.", name=name, text=asked.text)
-                return sentence, tr("{name} is not the leader, so it asks {leader} first.", name=name, leader=sent.to)
+                why = tr("A follower can answer a read, too. But {name} must ask {leader} first.")
+                return sentence, why.format(name=name, leader=sent.to)
         if node.status is not UP:
             return (tr("A client sends a request to {name}, but {name} is not running.", name=name),)
         if asked.reads and node.role is not LEADER:

@@ -63,6 +63,14 @@ class Stage(Struct, frozen=True):
     moves: tuple[str, ...] = ()
 
 
+class Ending(Struct, frozen=True):
+    """An ending leaves out the pictures between picture `after` and the last picture, which gets the two texts."""
+
+    after: int
+    sentence: str
+    why: str
+
+
 class Experiment(Struct, frozen=True, eq=False):
     """A prepared experiment helps the player to find the game's secret mistake.
 
@@ -75,7 +83,7 @@ class Experiment(Struct, frozen=True, eq=False):
     The purpose of the last move then explains this answer. But if the experiment has a `verdict`, the question comes
     after the last move, while its message is on its way to a follower. Then the `verdict` explains the answer.
     After a win, `danger` follows the rule's `why`, and says what can happen to the data.
-    If nothing goes wrong, `last_picture` can end the experiment as soon as it has answered its question.
+    If nothing goes wrong, an `ending` can shorten the experiment after it has answered its question.
     If a node restarts in the experiment, `compare_with` can number the same experiment without the restart.
     If the broken guarantee hasn't harmed the data yet, the moves in `damage` show this harm.
     `damage_notes` has a text for each picture of this harm. Only the guarantee `damage_stops_at` can stop this run.
@@ -95,7 +103,7 @@ class Experiment(Struct, frozen=True, eq=False):
     symptom: str = ""
     harm: str = ""
     danger: str = ""
-    last_picture: int = 0
+    ending: Ending | None = None
     compare_with: int = 0
     damage: tuple[str, ...] = ()
     damage_stops_at: str = "State Machine Safety"  # not for people
@@ -148,6 +156,7 @@ def content() -> Content:
     of_results = ("answer", "symptom", "harm", "danger", "verdict")
     texts = (*of_rules, *of_results, "about", "question", "hint", "own_hint", "predict")
     stages = [stage for it in found["experiments"] for stage in it.get("preparation", ())]
+    stages += [it["ending"] for it in found["experiments"] if "ending" in it]
     for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"], *found["safe"], *stages):
         item |= {key: tr(item[key]) for key in texts if key in item}
         for key in item.keys() & {"remarks", "asides", "purposes"}:

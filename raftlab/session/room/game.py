@@ -380,10 +380,7 @@ class Game:
             news = paragraphs(tr("**Nothing went wrong.** {answer}", answer=experiment.answer), cause)
             another = Button(tr("Try another experiment"), self._back_button().then, "enter")
             return replace(panel, news=news, buttons=[main if cause else another], look="good")
-        stop = tr("The experiment stops at the first problem.")
-        if command := self.run.uncopied:
-            stop = tr("The experiment stops at the first problem, before another node stores `{text}`.", text=command)
-        advice = cause or sentences(stop, tr("The previous pictures show how the problem began."))
+        advice = cause or sentences(self.run.stop_note, tr("The previous pictures show how the problem began."))
         if not cause and (number := experiment.compare_with):
             other = content().experiments[number - 1]
             advice = tr("Is the restart the cause? Experiment {number} has no restart, so try it.", number=number)
@@ -511,8 +508,8 @@ def _whole_run(variant: str, experiment: Experiment, *, is_solved: bool = False)
 
 def _run(variant: str, commands: list[AnyCommand], experiment: Experiment, **options: bool) -> SecretRun:
     """Return the run of the commands. If the player adds an action to the experiment, the run has all its pictures."""
-    last_picture = experiment.last_picture if commands == _commands(experiment) else 0
-    return SecretRun(variant, commands, experiment, only="", last_picture=last_picture, **options)
+    ending = experiment.ending if commands == _commands(experiment) else None
+    return SecretRun(variant, commands, experiment, only="", ending=ending, **options)
 
 
 def _experiment_for(variant: str) -> tuple[int, Experiment]:

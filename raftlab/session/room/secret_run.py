@@ -14,6 +14,7 @@ from raftlab.core.errors import CommandError, ScenarioError
 from raftlab.core.events import (
     BecameCandidate,
     BecameLeader,
+    CommitAdvanced,
     EntriesAppended,
     EntryAppended,
     Event,
@@ -36,7 +37,7 @@ from raftlab.scene.story.found import broken_beat, step_beats
 from raftlab.scene.story.words import entry_name
 from raftlab.session.lane import Lane
 from raftlab.session.player import Player
-from raftlab.session.room.content import Experiment, Stage, content
+from raftlab.session.room.content import Ending, Experiment, Stage, content
 from raftlab.session.room.reads import unanswered_reads
 from raftlab.trace import Timeline
 
@@ -60,12 +61,12 @@ class SecretRun:
     """Simulates the commands on a cluster that has the mistake `variant`. With "", all rules are on.
 
     `player` starts at the last command. `broken` names the first broken guarantee, or is "".
-    If the run has stopped when only the leader had stored the last command, `uncopied` has this command's text.
+    If a guarantee is broken, `stop_note` says where the run stops.
     The commands must begin with the preparation of the `experiment`. Each of its stages gets only one beat.
     The run stops at the first broken guarantee. If `only` names a guarantee, the run ignores all others.
     With `is_solved`, the player knows the secret. So a restart can say what happens to the node's vote.
     With `is_paused`, the run ends while a message is on its way to a follower with a different log.
-    If nothing goes wrong, `last_picture` can leave out the later pictures.
+    If nothing goes wrong, `ending` shortens the run.
 
     Raises:
         CommandError: the last command isn't possible.
@@ -80,7 +81,7 @@ class SecretRun:
         *,
         is_solved: bool = False,
         is_paused: bool = False,
-        last_picture: int = 0,
+        ending: Ending | None = None,
     ) -> None:
         if len(commands) > MOST_COMMANDS:
             raise CommandError(
@@ -89,7 +90,7 @@ class SecretRun:
                     most_commands=MOST_COMMANDS,
                 )
             )
-        self.commands, self.experiment, self.broken, self.uncopied = commands, experiment, "", ""
+        self.commands, self.experiment, self.broken, self.stop_note = commands, experiment, "", ""
         parameters = _PIPELINING if experiment and experiment.has_pipelining else _TIMERS
         self.is_paused = is_paused
         lane = Lane.begin(replace(_CLUSTER, parameters=parameters, off=(variant,) if variant else ()))
@@ -119,7 +120,7 @@ class SecretRun:
                 beats += [_beat(lane, *words) for words in dict.fromkeys(unanswered_reads(timeline, start))]
             if broken:
                 at, it = broken[0]
-                self.broken, self.uncopied = it.invariant, _uncopied(command, timeline.events(start, stop))
+                self.broken, self.stop_note = it.invariant, _stop_note(command, timeline, start, stop)
                 beats.append(broken_beat(timeline, at, it))
                 beats[-1].sentence = symptom_of(it.invariant)
                 if it.invariant == "Log Matching":  # not for people
@@ -130,8 +131,8 @@ class SecretRun:
                     term = timeline.state(at).nodes[str(it.node)].current_term
                     beats[-1].facts["bars"] = double_vote_bars(timeline, at, term)
                 break
-        if last_picture and not self.broken:
-            del beats[last_picture + 1 :]
+        if ending and not (self.broken or is_paused):
+            beats[ending.after + 1 :] = [replace(beats[-1], sentence=ending.sentence, reason=ending.why)]
         for beat in beats:  # The reason says what the receivers do, so it must not appear before the messages arrive.
             beat.facts["reason_waits"] = bool(beat.facts.get("arrivals"))
         show = Show(timeline, beats=beats)
@@ -220,10 +221,17 @@ def _vote_after_restart(timeline: Timeline, start: int, name: str) -> str:
     )
 
 
-def _uncopied(command: AnyCommand, events: list[Event]) -> str:
-    """Return the text of a client's command if only the leader stores it during the events. Otherwise return ""."""
-    storing = {it.node for it in events if isinstance(it, EntryAppended | EntriesAppended)}
-    return command.text if isinstance(command, Propose) and storing == {command.node} else ""
+def _stop_note(command: AnyCommand, timeline: Timeline, start: int, stop: int) -> str:
+    """Say that the run ends at `stop`. If a client's command is unfinished there, name the missing step."""
+    if isinstance(command, Propose):
+        shown, later = timeline.events(start, stop), timeline.events(stop)
+        if {it.node for it in shown if isinstance(it, EntryAppended | EntriesAppended)} == {command.node}:
+            text = tr("The experiment stops at the first problem, before another node stores `{text}`.")
+            return text.format(text=command.text)
+        if any(isinstance(it, CommitAdvanced) and it.node == command.node for it in later):
+            text = tr("The experiment stops at the first problem, before {node} commits `{text}`.")
+            return text.format(node=command.node, text=command.text)
+    return tr("The experiment stops at the first problem.")
 
 
 def _for_players(act: Act, beat: Beat, _: object) -> Act:
