@@ -14,7 +14,6 @@ from raftlab.scene.colours import contrast, mix, term_colour, term_line, text_on
 from raftlab.scene.measure import size_to_fit, two_lines, width_of
 from raftlab.scene.picture import (
     ASK,
-    CANDIDATE_LABEL,
     COLUMNS,
     EMPTY_LOG,
     JOINT,
@@ -502,20 +501,22 @@ class Painting:
         """Draw dots from a node to its log. Beside a timer, a candidate gets its label there instead."""
         start, end = self.places.forward_x + self.size(row) + 26, self.places.line_x + self.radius
         if row.is_real_candidate and row.time_left and self.places.bars_on_top:
-            size = size_to_fit(CANDIDATE_LABEL, 36, end - start)
-            return Text(f"{row.name} label", 1, start, y + size * 0.35, CANDIDATE_LABEL, size, self.theme.muted)
+            label = self.picture.candidate_label
+            size = size_to_fit(label, 36, end - start)
+            return Text(f"{row.name} label", 1, start, y + size * 0.35, label, size, self.theme.muted)
         colour = self.theme.muted if row.log else self.theme.faint
         return Path(f"{row.name} way", 1, (start, y, end, y), colour, 4, DOTTED)
 
     def _role(self, row: Row, y: float) -> list[Shape]:
         """Write "candidate" at the left of a candidate, unless a bar, a client or a frame needs this room."""
         picture, x = self.picture, self.places.forward_x - self._reach(row) - 30
-        if not row.is_real_candidate or picture.frames or x - width_of(CANDIDATE_LABEL, 36) < self.places.margin:
+        label = picture.candidate_label
+        if not row.is_real_candidate or picture.frames or x - width_of(label, 36) < self.places.margin:
             return []
         clients = (self.y[it.node] for it in (picture.client, *picture.waiting) if it and it.node in self.y)
         if any(abs(it - y) < 170 for it in (*clients, *map(self._bar_y, picture.bars))):
             return []
-        return [Text(f"{row.name} label", 1, x, y + 13, CANDIDATE_LABEL, 36, self.theme.muted, "end")]
+        return [Text(f"{row.name} label", 1, x, y + 13, label, 36, self.theme.muted, "end")]
 
     def _rival_requests(self) -> list[Shape]:
         """Draw the vote requests to candidates and leaders. Two opposite arrows form one line with two heads."""

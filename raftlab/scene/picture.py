@@ -39,7 +39,6 @@ MEMBERS: Final = tr_as("entry", "nodes")
 LEARNER: Final = tr_as("entry", "learner")
 JOINT: Final = tr_as("entry", "old+new")
 """Membership entries have these labels. `JOINT` is for an entry with both the old and the new voters."""
-CANDIDATE_LABEL: Final = tr("candidate")
 EMPTY_LOG: Final = tr("empty log")
 UNTOLD: Final = tr("last entry not known")
 """A picture shows this text if the log files say nothing about a node's Raft log."""
@@ -265,6 +264,11 @@ class Picture(Struct, frozen=True):
     def row(self, name: str) -> Row | None:
         """Return a node's row, or None if the node isn't in the picture."""
         return next((row for row in self.rows if row.name == name), None)
+
+    @property
+    def candidate_label(self) -> str:
+        """Return the word beside a node that asks for votes or promises."""
+        return tr("proposer") if self.has_ballots else tr("candidate")
 
     @property
     def has_logs(self) -> bool:

@@ -312,6 +312,7 @@ class LessonControls:
         self.typed = step.type_key(typed, " ")
         if not step.missing(typed):
             self.answer(typed)
+            self.typed = step.kept(typed)
         elif self.typed == typed:
             self.said = step.missing(typed)
 

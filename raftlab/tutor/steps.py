@@ -115,6 +115,10 @@ class LessonStep(Struct, frozen=True, kw_only=True):
         """Return a sentence that asks for the missing input, or "" if the answer is complete."""
         return "" if typed else tr("Type a number first.")
 
+    def kept(self, typed: str) -> str:
+        """Return the beginning of a wrong answer that the learner doesn't have to type again."""
+        return ""
+
     def form(self, typed: str, labels: Mapping[str, str], cursor: str) -> list[str]:
         """Return the lines that show a typed answer, in Markdown. `labels` has the text of each option."""
         return [tr("Your answer: {typed}{cursor}", typed=_bold(typed), cursor=cursor)]
@@ -352,6 +356,10 @@ class NumbersStep(AskStep, frozen=True, kw_only=True):
 
     def missing(self, typed: str) -> str:
         return "" if len(typed.split()) == len(self.parts) else tr("Type a number first.")
+
+    def kept(self, typed: str) -> str:
+        wrong = self.mistake(self.read_answer(typed))
+        return "".join(f"{it} " for it in typed.split()[: self.parts.index(wrong)]) if wrong else ""
 
     def form(self, typed: str, labels: Mapping[str, str], cursor: str) -> list[str]:
         values = [_bold(number) for number in typed.split(" ")]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.tui.screens import SMALL, picture_on, showing, words_in
+from tests.tui.screens import SMALL, picture_on, showing, words_in, words_on
 from tests.tui.test_task_keys import screen_at
 
 
@@ -105,3 +105,24 @@ async def test_the_entries_after_a_snapshot_stay_in_the_picture() -> None:
 async def test_each_column_above_a_snapshot_has_one_index() -> None:
     async with showing(lambda: screen_at("snapshots", 2), SMALL) as (app, _):
         assert "1–4" not in picture_on(app)
+
+
+async def test_an_entry_that_its_text_fills_stays_dashed() -> None:
+    async with showing(lambda: screen_at("raft-and-paxos", 6), SMALL) as (app, _):
+        assert "milk┆" in picture_on(app)
+
+
+async def test_paxos_has_a_proposer_and_no_candidate() -> None:
+    async with showing(lambda: screen_at("raft-and-paxos", 2), SMALL) as (app, _):
+        assert "proposer" in words_on(app)
+        assert "candidate" not in words_on(app)
+
+
+async def test_after_a_wrong_number_the_right_numbers_before_it_stay() -> None:
+    screen = screen_at("final-exam", 16)
+    async with showing(lambda: screen, SMALL) as (_, pilot):
+        await pilot.press("3", "enter", "4", "enter", "1", "enter", "3", "enter")
+        assert not screen.play.passed
+
+        await pilot.press("2", "enter", "3", "enter")
+        assert screen.play.passed

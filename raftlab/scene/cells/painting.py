@@ -14,7 +14,7 @@ from raftlab.scene.cells.bars import Bars
 from raftlab.scene.cells.canvas import BOLD, CROWN, UNDERLINE
 from raftlab.scene.cells.palette import hue
 from raftlab.scene.cells.places import BAR, MARGIN
-from raftlab.scene.picture import CANDIDATE_LABEL, COLUMNS, JOINT, LEARNER, LONGEST, MEMBERS, short_name, snapshot_text
+from raftlab.scene.picture import COLUMNS, JOINT, LEARNER, LONGEST, MEMBERS, short_name, snapshot_text
 from raftlab.scene.story.beat import LETTERS
 
 if TYPE_CHECKING:
@@ -65,12 +65,12 @@ class Painting:
 
     def _label_candidates(self, without: Collection[str]) -> None:
         """Write "candidate" at the left of each candidate, unless a bar or a client is there."""
-        x = self.places.forward_x - 2 - cells(CANDIDATE_LABEL)
+        x = self.places.forward_x - 2 - cells(self.picture.candidate_label)
         for row in self.picture.rows:
             y = self.y[row.name]
             has_room = x >= 0 and self.canvas.is_free(0, y, self.places.forward_x)
             if row.is_real_candidate and row.name not in without and has_room:
-                self.canvas.text(x, y, CANDIDATE_LABEL, self._palette(row).muted)
+                self.canvas.text(x, y, self.picture.candidate_label, self._palette(row).muted)
 
     def x(self, row: Row) -> int:
         """Return the x of a node. Followers share one column, and all other nodes are to the left of it."""
@@ -184,7 +184,7 @@ class Painting:
             canvas.block(x, y, len(tag), palette.ends[term], high=high, lines=len(lines))
         else:
             # If the text fills the entry, its frame extends into the gap after the entry.
-            needs_gap = (cell.text in SHORTER or not text.isascii()) and cells(text) == width - start
+            needs_gap = (not high or cell.text in SHORTER or not text.isascii()) and cells(text) == width - start
             canvas.frame(x, y, width + needs_gap, rim, high=high, dashed=True, lines=len(lines))
             if needs_gap and cells(heading) == width:  # The frame's corner would join this heading to the next one.
                 heading += " "
