@@ -198,14 +198,6 @@ def test_lines_break_between_characters_and_punctuation_stays_with_its_word(wrap
     assert wrap("等待 50 秒。") == ["等待", "50 秒。"]
 
 
-def test_the_mark_of_the_right_option_stays_in_one_row(monkeypatch):
-    monkeypatch.setattr("raftlab.tui.prose.RIGHT_MARK", "← 正确")
-
-    rows = flow(prose("不能。 ← 正确")[0], 12)
-
-    assert ["".join(it.text for it in row) for row in rows] == ["不能。", "← 正确"]
-
-
 def test_chinese_is_cut_and_read_by_characters():
     assert widths.cut("领导者崩溃", 6) == "领导…"
     assert widths.words_to_read("n1 成为领导者。") == 5

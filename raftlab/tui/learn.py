@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
+from itertools import accumulate
 from typing import TYPE_CHECKING, ClassVar, Final
 
 from textual.binding import Binding, BindingType
 from textual.containers import Container, Vertical
 from textual.content import Content
 
-from raftlab.core.errors import RaftlabError
+from raftlab.core.errors import LessonError, RaftlabError
+from raftlab.core.widths import cells
 from raftlab.language import tr, tr_as
 from raftlab.scene.sheet import Sheet
 from raftlab.session.actions import ACTIONS, WITH_KEY
@@ -29,7 +32,7 @@ from raftlab.tui.reading_pause import ReadingPause
 from raftlab.tui.scene_view import SceneView
 from raftlab.tui.sheet_view import SheetView
 from raftlab.tui.task import step_parts
-from raftlab.tutor.course import lesson_after
+from raftlab.tutor.course import lesson_after, lesson_number
 from raftlab.tutor.library import last_change, open_lesson
 from raftlab.tutor.report import free_path, write_report
 
@@ -44,6 +47,8 @@ if TYPE_CHECKING:
 BESIDE: Final = (124, 28)
 """The smallest width and height at which the text and the picture are side by side."""
 TEXT_WIDTH: Final = 42
+NAME_WIDTH: Final = 12
+"""The title line needs this many cells for the name raftlab and the gaps."""
 LEAST_PICTURE: Final = 13
 """The fewest lines that a picture needs."""
 _WORDS: Final[dict[str, tuple[str, ...]]] = {
@@ -94,6 +99,9 @@ class LearnScreen(Acting):
         self._front = self._notice = ""
         self._saved = last_change(play.lesson)
         self._turned = self._is_tight = False
+        self._number: int | None = None
+        with suppress(LessonError):  # A lesson also works if the list of lessons is broken.
+            self._number = lesson_number(play.lesson.name)
         self._keys = KeyLine(id="keys")
         self._pause = ReadingPause(self._keys)
         self._clock = Clock(self, lambda: self.show.moving, self._move)
@@ -148,21 +156,27 @@ class LearnScreen(Acting):
             return
         self._show_text()
         self._show_clusters()
-        gap = " " if 4 * self.play.steps + (60 if self.play.label else 28) <= self.size.width else ""
-        marks = gap.join("■" if at <= self.play.index else "□" for at in range(self.play.steps))
         if self.play.progress.notice not in ("", self._notice):
             self._notice = self.play.progress.notice
             self.notify(self._notice, severity="error", timeout=20)
-        self.query_one(TitleLine).show(
-            "" if self._cannot_save else self.play.words.title,  # A long title would hide the warning.
-            "",
-            tr("step {number} of {count}", number=self.play.index + 1, count=self.play.steps) + f"  {marks}",
-            tr("progress not saved") if self._cannot_save else "",
-            self.play.label,
-        )
+        self._show_title()
         self._keys.is_tight = self._is_crowded
         self._keys.redraw()
         self._clock.follow()
+
+    def _show_title(self) -> None:
+        """Show the lesson's number, its title and the step. If there is room, each step also gets a small box."""
+        play, title = self.play, self.play.words.title
+        if self._number is not None:
+            title = tr("Lesson {number}: {title}", number=self._number, title=title)
+        warning = tr("progress not saved") if self._cannot_save else ""
+        step = tr("step {number} of {count}", number=play.index + 1, count=play.steps)
+        boxes = "■" * (play.index + 1) + "□" * (play.steps - play.index - 1)
+        room = self.size.width - NAME_WIDTH - cells(warning or title) - (cells(play.label) + 3 if play.label else 0)
+        forms = (f"{step}  {' '.join(boxes)}", f"{step}  {boxes}")
+        right = next((it for it in forms if cells(it) < min(room, self.size.width // 2)), step)
+        # A long title would hide the warning.
+        self.query_one(TitleLine).show("" if warning else title, "", right, warning, play.label)
 
     def _show_text(self) -> None:
         """Show the text. If its important part doesn't fit below the picture, the text gets the whole screen first."""
@@ -188,6 +202,9 @@ class LearnScreen(Acting):
         wants_picture = important <= most if self._wants_picture is None else self._wants_picture
         self._with_picture = with_picture = wants_picture or not self._is_tight
         room = height if self.beside or not with_picture else min(needed, most)
+        if has_news and room == most < needed:  # Begin with a whole paragraph, not with its last words.
+            ends = accumulate(pane.height_of([line], width) for part in reversed(parts) for line in reversed(part))
+            room = max((it for it in ends if reply <= it <= most), default=most)
         is_ruled = with_picture and not self.beside and room < most
         self.query_one("#lesson").set_class(is_ruled, "ruled")
         pane.styles.height = room + is_ruled

@@ -8,14 +8,11 @@ from typing import Final
 from rich.cells import cell_len
 
 from raftlab.core.widths import WORD
-from raftlab.language import tr
 from raftlab.scene.cells import BOLD
 from raftlab.tui.cells import ITALIC, REVERSE
 from raftlab.tui.pane import Line, Pane, Said
 from raftlab.view.markdown import blocks, spans
 
-RIGHT_MARK: Final = tr("← right")
-"""This mark follows the right option of a question."""
 _STYLES: Final = {"strong": BOLD, "em": ITALIC}
 
 
@@ -66,8 +63,8 @@ def flow(line: Line, room: int) -> list[Line]:
     inset = len(mark[0]) if mark else len(text) - len(text.lstrip(" "))
     rows: list[Line] = []
     start = stop = 0
-    # The mark stays in one row. The keys ← and esc stay in the same row as their word.
-    for word in re.finditer(f"{re.escape(RIGHT_MARK)}$|(?:← |esc )?{WORD}", text):
+    # The keys ← and esc stay in the same row as their word.
+    for word in re.finditer(f"(?:← |esc )?{WORD}", text):
         room_here = room - inset if start else room
         if cell_len(text[start : word.end()]) > room_here and word.start() > (start or inset):
             rows.append(_part(line, start, stop))

@@ -10,7 +10,7 @@ from raftlab.language import tr
 from raftlab.scene.cells import BOLD
 from raftlab.tui.cells import REVERSE
 from raftlab.tui.pane import Line, Said
-from raftlab.tui.prose import RIGHT_MARK, prose
+from raftlab.tui.prose import prose
 from raftlab.tutor.course import lesson_after
 from raftlab.view.markdown import without_buttons
 
@@ -66,11 +66,14 @@ def _answers(controls: LessonControls) -> list[Line]:
         return [(), *(row for line in play.form(controls.typed) for row in prose(line) or [()])]
     found: list[Line] = [()] if play.choices else []
     is_solved = any(right for _, _, right in controls.options())
+    is_wrong = (reply := controls.reply()) is not None and not reply[0]
     for place, (label, marked, right) in enumerate(controls.options()):
         if is_solved and not (marked or right):
             continue
-        attributes = BOLD | REVERSE if marked else BOLD if right else 0
-        end = f"  {RIGHT_MARK}" if right and not marked else ""
-        pieces = prose(label, attributes=attributes)[0]
-        found.append((Said(f" {place + 1}  ", "ink", attributes | BOLD), *pieces, Said(end, "muted")))
+        if marked and is_wrong:
+            sign, ink, attributes = "✗ ", "bad_text", 0
+        else:
+            sign = "✓ " if right and not marked else ""
+            ink, attributes = "ink", BOLD | REVERSE if marked or right else 0
+        found.append((Said(f" {place + 1}  {sign}", ink, attributes | BOLD), *prose(label, ink, attributes)[0]))
     return found

@@ -88,6 +88,12 @@ def _our_course() -> tuple[Group, ...]:
     return json.decode(read_text_file(index, LessonError), type=tuple[Group, ...]) if index.exists() else _read_course()
 
 
+def lesson_number(name: str) -> int | None:
+    """Return the number of the lesson `name`, counted from 1. Return None if the course doesn't have this lesson."""
+    names = [it for names in _names_by_group().values() for it in names]
+    return names.index(name) + 1 if name in names else None
+
+
 def lesson_after(name: str) -> Entry | None:
     """Return the lesson that comes after the lesson `name` in the course, or None."""
     pairs = enumerate(pairwise(it for names in _names_by_group().values() for it in names), 2)

@@ -407,7 +407,7 @@ def test_the_first_lesson_says_node_instead_of_voter() -> None:
 
 
 def test_a_follower_that_commits_too_far_ends_with_wrong_data() -> None:
-    show = at("commit", 6)
+    show = at("disks", 7)
     show.solve()
     show.finish()
 
@@ -913,7 +913,7 @@ def captions(show: LessonShow) -> str:
 
 
 def test_a_wrong_commit_index_of_a_follower_does_not_fill_its_entry() -> None:
-    show = at("commit", 6)
+    show = at("disks", 7)
     show.solve()
     show.finish()
     timeline = show.play.session.timeline
@@ -982,29 +982,31 @@ def test_the_task_about_figure_7_has_no_bar_for_an_entry_of_an_older_term() -> N
     show.do(SetTimer("f", 0))
     while "becomes the leader" not in show.players[0].scene().sentence:
         show.tick(200)
-    show.do(Partition((("f",), ("g", "a"))))
-    show.finish()
+    story = show.players[0].show
+    beat = [it.kind for it in story.beats].index("entry.old")
 
-    scene = show.players[0].scene()
-    assert (scene.sentence, scene.after.bars) == ("Node g can't commit entry 1 yet.", ())
+    scene = story.scene(beat, story.result_ms(beat))
+    assert (scene.sentence, scene.after.bars) == ("Node f can't commit entry 3 yet.", ())
 
 
 def test_the_heartbeat_to_the_follower_with_a_bug_checks_the_last_entry_of_the_leader() -> None:
-    check = at("commit", 6).players[0].scene().after.check
+    check = at("disks", 7).players[0].scene().after.check
 
     assert check is not None
     assert check.words == "entry 2 from term 2?"
 
 
 def test_the_late_answer_starts_while_its_entries_are_in_the_picture() -> None:
-    show = at("commit", 8)
+    show = at("figure-8", 7)
 
     assert show.play.session.state().nodes["n2"].log.last_index == 2
     assert [(it.flight.source, it.flight.target) for it in show.players[0].scene().flying] == [("n2", "n1")]
 
 
 def test_the_late_answer_is_in_the_picture_of_its_question() -> None:
-    assert [(it.flight.source, it.flight.target) for it in at("commit", 9).players[0].scene().flying] == [("n2", "n1")]
+    assert [(it.flight.source, it.flight.target) for it in at("figure-8", 8).players[0].scene().flying] == [
+        ("n2", "n1")
+    ]
 
 
 def test_a_table_shows_that_a_node_forgets_its_vote() -> None:
@@ -1026,7 +1028,7 @@ def test_a_table_shows_that_an_entry_is_only_in_memory() -> None:
 
 
 def test_the_last_question_about_figure_8_ends_with_the_replaced_entries() -> None:
-    rows = last_scenes("figure-8", 8)[0].after.rows
+    rows = last_scenes("figure-8", 10)[0].after.rows
 
     assert [[cell.term for cell in row.log] for row in rows] == [[1, 1, 3]] * 5
 

@@ -91,7 +91,7 @@ async def test_after_a_wrong_prediction_the_right_answer_is_marked() -> None:
         await told(app, pilot)
 
         assert "Not quite." in words_in(app, "#text")
-        assert any("← right" in line and "2" in line for line in words_in(app, "#text").splitlines())
+        assert any(" 2  ✓ " in line for line in words_in(app, "#text").splitlines())
 
 
 async def test_a_number_is_typed_corrected_and_given() -> None:

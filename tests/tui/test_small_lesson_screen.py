@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from raftlab.core.commands import Partition, Restart, SetTimer
+from raftlab.tui.cells import REVERSE
+from raftlab.tui.task import step_parts
 from tests.tui.screens import SMALL, picture_on, showing, words_in, words_on
 from tests.tui.test_task_keys import screen_at
 
@@ -88,7 +91,7 @@ async def test_the_key_that_repairs_the_network_stays_after_a_cut() -> None:
 
 @pytest.mark.parametrize(
     ("lesson", "step"),
-    [("partition-recovery", 9), ("commit", 6), ("disks", 6), *(("partial-partitions", it) for it in (4, 6, 8))],
+    [("partition-recovery", 9), ("disks", 6), ("disks", 7), *(("partial-partitions", it) for it in (4, 6, 8))],
 )
 async def test_a_question_about_the_logs_leaves_room_for_them(lesson: str, step: int) -> None:
     async with showing(lambda: screen_at(lesson, step), SMALL) as (app, _):
@@ -126,3 +129,28 @@ async def test_after_a_wrong_number_the_right_numbers_before_it_stay() -> None:
 
         await pilot.press("2", "enter", "3", "enter")
         assert screen.play.passed
+
+
+async def test_after_a_wrong_prediction_only_the_right_option_is_highlighted() -> None:
+    screen = screen_at("disks", 5)
+    async with showing(lambda: screen, SMALL) as (app, pilot):
+        assert "Lesson 8: What a node must remember" in words_in(app, "#title")
+        await pilot.press("1", "enter", "n")
+
+        starts = [line[0] for line in step_parts(screen.controls)[2] if line]
+        assert [(it.text.strip(), bool(it.attributes & REVERSE)) for it in starts] == [("1  ✗", False), ("3  ✓", True)]
+        assert words_in(app, "#text").strip().startswith("What is x at the end?")
+
+
+def test_no_other_leader_gets_the_request_after_f_is_cut_off() -> None:
+    screen = screen_at("figure-7", 4)
+    screen.controls.give(Restart("f"))
+    screen.controls.give(SetTimer("f", 0))
+    while not screen.play.session.state().leaders():
+        screen.show.skip()
+        screen.show.hold()
+    screen.controls.give(Partition((("f",), ("g", "a"))))
+    screen.show.finish()
+
+    assert [it.name for it in screen.play.session.state().leaders()] == ["f"]
+    assert screen.show.stands_still

@@ -444,7 +444,7 @@ def test_enter_says_how_to_go_on_in_a_second_try():
     ("name", "step"),
     [
         *(("log-replication", it) for it in ("a-guess", "wrong-term", "wrong-entries", "exam-late-message")),
-        ("commit", "too-far"),
+        ("disks", "too-far"),
     ],
 )
 def test_after_going_back_the_picture_shows_no_other_message_than_the_text(name, step):
