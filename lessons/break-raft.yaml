@@ -298,7 +298,7 @@ experiments:
       - *commit
       - Now n1 can reach n2 again. n1 is a leader, too, and knows nothing about `x=1`.
       - n1's log was empty, so `x=2` becomes its entry 1.
-      - "With one leader in a term, the index and the term identify an entry. But term 1 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
+      - "With one leader in a term, an entry's number and term are enough to recognise it. But term 1 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.
       - "{apply} n1 committed `x=2`, and n3 committed `x=1`. So `x` is now 2 on n1, but 1 on n3."
     hint: No node has restarted. Which candidates get a vote from n2?
@@ -355,7 +355,7 @@ experiments:
       cut n1: "{term} {crown} The next step cuts off n1."
       elect n3: *without-n1
       heal all: n1 doesn't know about this election. {old_leader} The next step lets n3 reach n1.
-      write n3: n3 will pass `x=1` on to n1. With all rules on, n1 then steps down, because n3's term is higher. n1 becomes a **follower** of n3.
+      write n3: With all rules on, n1 steps down when n3's copy arrives, because n3's term is higher. n1 becomes a **follower** of n3.
     asides:
       2: *second-election
       5: "{client} {entry} {commit} {dashed}"
@@ -371,11 +371,11 @@ experiments:
     symptom: A node leads a term that it has never won. A term is the number of an election.
     damage: [cut n3, write n1]
     damage_notes:
-      - n1 has ignored `x=1`. But n2 follows n3, so it stores the entry.
+      - n1 still leads, so it has ignored `x=1`. But n2 follows n3, so it stores the entry.
       - A majority has `x=1`, so n3 commits it. Now this entry must never get lost.
       - n1 can still reach n2. n1 is a leader, too, and knows nothing about `x=1`.
       - n1's log was empty, so `x=2` becomes its entry 1.
-      - "With one leader in a term, the index and the term identify an entry. But term 2 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
+      - "With one leader in a term, an entry's number and term are enough to recognise it. But term 2 has two leaders. So n2 wrongly tells n1: “I have your entry 1”."
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.
       - "{apply} n1 committed `x=2`, and n3 committed `x=1`. So `x` is now 2 on n1, but 1 on n3."
     hint: n1 has won only term 1. Should n1 be a leader in term 2?

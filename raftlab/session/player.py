@@ -19,6 +19,7 @@ from raftlab.scene.scene import Show
 from raftlab.scene.story.after_action import (
     end_of_story,
     name_buyers,
+    name_new_buyers,
     name_other_client,
     name_own_entry,
     nothing_missing,
@@ -31,6 +32,7 @@ from raftlab.scene.story.gaps import (
     explain_surprises,
     name_skipped_elections,
     with_late_entries,
+    with_open_election,
 )
 
 if TYPE_CHECKING:
@@ -346,8 +348,9 @@ class Player:
         self.lane = lane
         stop = end_of_story(lane.timeline, position) if is_lecture else None
         self.show = Show(lane.timeline, start=position + 1, stop=stop, is_lecture=is_lecture, is_complete=True)
+        beats = with_open_election(lane.timeline, self.show.beats, position, self._seen())
         if is_lecture:
-            beats = with_late_entries(lane.timeline, self.show.beats)
+            beats = with_late_entries(lane.timeline, beats)
             if isinstance(command, Propose) and f"`{command.text}`" not in beats[0].sentence:
                 # Something else happens first. Without a beat for the request, an entry would appear without a word.
                 given = next(at for at in lane.timeline.postings("CommandGiven") if at > position)
@@ -355,8 +358,9 @@ class Player:
                 if node := lane.timeline.event(asked).node:
                     say = tr("You send `{command}` to {node}.", command=command.text, node=node)
                     beats = [Beat("own", given, at_us, {}, sentence=say), *beats]
-            if len(beats) > len(self.show.beats):
-                self.show = Show(lane.timeline, beats=beats, start=position + 1, stop=stop, is_lecture=True)
+        if len(beats) > len(self.show.beats):
+            self.show = Show(lane.timeline, beats=beats, start=position + 1, stop=stop, is_lecture=is_lecture)
+        if is_lecture:
             self.show.simplify_commits()
         if any(client.workload for client in lane.state().clients.values()):
             own = [it.text for _, it in self.actions if isinstance(it, Propose)]
@@ -366,10 +370,11 @@ class Player:
         if is_lecture:
             self.show.explain_filled_copies()
             explain_gaps(lane.timeline, self.show.beats, position)
-            name_buyers(self.show.beats)
         else:
             name_skipped_elections(lane.timeline, self.show.beats, position)
         explain_surprises(lane.timeline, self.show.beats)
+        if is_lecture:
+            name_buyers(self.show.beats)
         last = self.show.beats[-1]
         if self._is_live and not last.reason and not lane.timeline.postings("InvariantBroken"):
             columns = self.show.act(len(self.show.beats) - 1).end.columns
@@ -383,6 +388,7 @@ class Player:
                 self.show.ask_after(max(commits, default=0), beat)
         if is_lecture:
             explain_lost_answers(lane.timeline, self.show.beats, position)
+            name_new_buyers(lane.timeline, self.show.beats, position)
         self._begin(0, by_key=True)
 
     def undo(self) -> bool:

@@ -198,7 +198,7 @@ CLAIMS: dict[str, Callable[..., object]] = {
     r"of the new voters still run": lambda m: not m.node or m.is_majority(m.running),
     r"[Nn]o part of the network": lambda m: not m.node or not m.is_majority(m.can_answer() & m.running),
     r"no leader can commit new|can't commit it": lambda m: not m.commits_soon(),
-    r"doesn't know yet which other nodes have the entry": lambda m: m.confirmed() <= {m.node.name},
+    r"isn't committed. .* waits for confirmations": lambda m: m.confirmed() <= {m.node.name},
     r"(n\d) is cut off": lambda m, who: all(m.cluster.is_cut(who, it) for it in m.running - {who}),
     r"(?:is in term|stays in term|sees term|leader of term) (\d+)": lambda m, term: m.node.current_term == int(term),
     r"removes (.*) from": lambda m, who: not names(who) & m.voters(),

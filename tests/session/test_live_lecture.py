@@ -987,7 +987,7 @@ def test_the_first_page_up_closes_the_list_of_rules_after_a_live_scene() -> None
 
 def test_an_entry_that_is_committed_together_with_the_previous_entry_does_not_wait_again() -> None:
     show = acted(5, 1, ".1c../Lw..x").player.show
-    number = [it.sentence for it in show.beats].index("Eva has asked for a ticket. n3 commits Eva's entry, too.")
+    number = [it.sentence for it in show.beats].index("n3 commits Eva's entry, too.")
 
     assert show.lead_in(number) == ""
     assert show.act(number).start == show.act(number).end
@@ -1003,7 +1003,7 @@ def test_a_scene_from_the_list_begins_with_its_title_slide() -> None:
 
 
 def test_all_candidates_that_will_lose_are_named() -> None:
-    assert "n3 and n5 won't win term 5." in scene_of(acted(6, 5, "4c..w.w.x")).reason
+    assert "n3 and n5 won't win term 5." in scene_of(acted(6, 5, "4c..w.w..x")).reason
 
 
 def test_the_caption_names_the_leader_that_gets_your_entry() -> None:
@@ -1082,3 +1082,20 @@ def test_live_captions_name_a_rival_and_say_that_no_side_has_a_majority() -> Non
 
     press(it, "n", "n", "/", "1", "2", "enter")
     assert it.player.show.beats[it.player.beat].reason.startswith("No part of the network has enough running nodes")
+
+
+def test_an_election_that_a_crash_interrupts_gets_its_result() -> None:
+    it = at_step(scenario_part("split-vote"), 1)
+    press(it, "2", "c")
+
+    result = it.player.show.beats[1]
+    assert result.sentence == "Nobody wins term 1."
+    assert result.reason == "n1 has 2 of 4 votes. n4 has 2 of 4 votes. Nobody has a majority."
+
+
+def test_the_first_picture_with_a_new_buyer_names_this_buyer() -> None:
+    beats = acted(5, 2, "1c../Lw..x").player.show.beats
+
+    assert beats[1].kind == "log.catchup"
+    assert beats[1].reason.startswith("Eva has asked for a ticket.")
+    assert beats[2].reason.endswith("n3 commits Eva's entry at the same time.")

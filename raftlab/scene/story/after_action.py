@@ -104,6 +104,27 @@ def name_buyers(beats: list[Beat]) -> None:
         beat.sentence, beat.reason = (tight(re.sub("`([^`]*)`", named, it)) for it in (beat.sentence, beat.reason))
 
 
+def name_new_buyers(timeline: Timeline, beats: list[Beat], action: int) -> None:
+    """If a buyer's entry appears in a beat that isn't about storing it, say that this buyer has asked for a ticket."""
+
+    def buyers(position: int) -> set[str]:
+        logs = (node.log for node in timeline.state(position).nodes.values())
+        return {it.text for log in logs for it in log if is_person(it.text) and it.text != YOU}
+
+    known = buyers(action)
+    for beat in beats:
+        new = sorted(buyers(beat.position) - known)
+        known.update(new)
+        if beat.is_about("entry.send", "entry.wait", "entry.can", "entry.commit"):
+            new = [it for it in new if it not in beat.sentence]
+        if new:
+            text = tr_count("{who} has asked for a ticket.", "{who} have asked for tickets.", len(new), who=listed(new))
+            if new[0] in beat.sentence:
+                beat.sentence = sentences(text, beat.sentence)
+            else:
+                beat.reason = sentences(text, beat.reason)
+
+
 def name_other_client(timeline: Timeline, beats: list[Beat], own: list[str], seen: list[Beat]) -> None:
     """Say who sent a workload's command, in the first caption that names it. `own` has the user's commands.
 
@@ -115,11 +136,7 @@ def name_other_client(timeline: Timeline, beats: list[Beat], own: list[str], see
     sent = {it.text for it in requests if isinstance(it, ClientAsked) and it.client in writers} - set(own)
     strange = {it for it in sent if not is_person(it)}  # `name_buyers` explains a command that is a name.
     unnamed = {it for it in strange if not any(f"`{it}`" in beat.facts.get("whose", "") for beat in seen)}
-    for number, beat in enumerate(beats):
-        if beat.kind == "entry.more" and beat.facts["count"] == 1:
-            person = beat.facts["what"].strip("`")
-            if person in sent - strange and not any(person in it.sentence + it.reason for it in seen + beats[:number]):
-                beat.sentence = sentences(tr("{person} has asked for a ticket.", person=person), beat.sentence)
+    for beat in beats:
         if new := [it for it in dict.fromkeys(f"{beat.sentence} {beat.reason}".split("`")[1::2]) if it in unnamed]:
             unnamed -= set(new)
             beat.facts["whose"] = tr("An automatic client sent {what}.", what=listed([f"`{it}`" for it in new]))

@@ -387,7 +387,7 @@ def _unnoticed_conflict(step: NodeStep, message: m.Message | None) -> tuple[str,
     if step.after.role is LEADER or own is None or own == sent or own.term != sent.term:
         return None
     sentence = tr("{name} confuses {what} with {own}: both are entry {index} of term {term}.")
-    why = tr("Raft compares only the index and the term. So {name} keeps {own}.")
+    why = tr("Raft compares only an entry's number and term. So {name} keeps {own}.")
     values = {"name": step.name, "what": _content(sent), "own": _content(own), "index": sent.index, "term": sent.term}
     return sentence.format(**values), why.format(**values)
 
@@ -464,7 +464,8 @@ def _own_step(step: NodeStep, *, has_timers: bool) -> tuple[str, ...]:
         if node.current_term < step.before.current_term:
             notes.append(tr("{name} falls back to term {term}.", name=name, term=node.current_term))
         if node.commit_index < step.before.commit_index and not notes:
-            notes.append(tr("It keeps its log, but forgets which entries are committed."))
+            text = tr("It keeps its log, but forgets what is committed. That is normal: a leader can tell it again.")
+            notes.append(text)
         return tr("{name} crashes.", name=name), *notes
     if step.all(e.NodeRestarted):
         return tr("{name} restarts.", name=name), *_effects(step)

@@ -13,10 +13,10 @@ from raftlab.scene.reach import config_of, runs
 from raftlab.scene.story.after_action import YOU
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.words import entry_name, is_person, list_or_count
-from raftlab.view.quorum import voters_of
+from raftlab.view.quorum import count_words, voters_of
 
 if TYPE_CHECKING:
-    from raftlab.core.model import Cluster
+    from raftlab.core.model import Cluster, Node
     from raftlab.trace import Timeline
 
 
@@ -70,6 +70,36 @@ def with_late_entries(timeline: Timeline, beats: list[Beat]) -> list[Beat]:
     return found
 
 
+def with_open_election(timeline: Timeline, beats: list[Beat], action: int, seen: list[Beat]) -> list[Beat]:
+    """If the action comes during an election that nobody wins, return the beats and one more beat that says so.
+
+    `seen` has the beats that the user saw before the action.
+    """
+    term = max(it.current_term for it in timeline.state(action).nodes.values())
+    later = (at for at in timeline.postings("BecameCandidate") if at > action and _term_at(timeline, at) > term)
+    end = timeline.step_start(next(later, 0)) - 1
+    is_won = any(_term_at(timeline, at) == term for at in timeline.postings("BecameLeader"))
+    results = [it for it in seen if it.is_about("elect.lost", "elect.split", "own")]
+    is_told = any(it.facts.get("term") == term for it in (*results, *(it for it in beats if it.is_about("elect."))))
+    if is_won or is_told or not beats[0].position <= end < beats[-1].position:
+        return beats
+    cluster = timeline.state(end)
+    counts = [
+        tr("{node} has {count} votes.", node=name, count=count_words(config_of(cluster, name), _yes(node)))
+        for name, node in cluster.nodes.items()
+        if node.role is CANDIDATE and node.current_term == term
+    ]
+    if not counts:
+        return beats
+    sentence, reason = tr("Nobody wins term {term}.", term=term), sentences(*counts, tr("Nobody has a majority."))
+    lost = Beat("own", end, timeline.time_of(end), {"term": term}, sentence=sentence, reason=reason)
+    return sorted([*beats, lost], key=lambda it: it.position)
+
+
+def _yes(candidate: Node) -> list[str]:
+    return [name for name, granted in candidate.votes.items() if granted]
+
+
 def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -> None:
     """If `beats` skip terms that nobody wins, name the candidates of these terms in the next election's reason."""
     won = {_term_at(timeline, at) for at in timeline.postings("BecameLeader")}
@@ -89,9 +119,13 @@ def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -
 
 
 def explain_surprises(timeline: Timeline, beats: list[Beat]) -> None:
-    """Explain why a shorter log wins an election, and why an entry stays filled when only a crashed node knew that."""
+    """Explain a shorter log that wins, a commit that only a crashed node knew, and two commits in one picture."""
     if timeline.header.modified:
         return  # These reasons rely on the rules of Raft.
+    for beat, following in pairwise(beats):
+        if following.kind == "entry.more" and following.position == beat.position and following.facts["count"] == 1:
+            text = tr("{node} commits {what} at the same time.")
+            beat.reason = sentences(beat.reason, text.format(**following.facts))
     for beat in beats:
         before = timeline.state(max(0, timeline.step_start(beat.position) - 1)).nodes
         if beat.kind == "elect.win":

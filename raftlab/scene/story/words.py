@@ -67,7 +67,7 @@ TEXTS: Final[dict[str, tuple[int, str, str]]] = {
     "entry.send": (
         6,
         tr("{node} stores {what} and sends it to the others."),
-        tr("The entry isn't committed: {node} doesn't know yet which other nodes have the entry."),
+        tr("The entry isn't committed. {node} waits for confirmations."),
     ),
     "entry.yes": (6, tr("{who} sends its confirmation of {what}."), "{because}"),
     "entry.commit": (7, tr("{node} commits {what}."), "{because}"),

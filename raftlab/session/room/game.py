@@ -452,7 +452,7 @@ class Game:
         panel = Panel("won", tr("You found it!"), buttons=buttons, player=player)
         if shows_damage and (pictures_left := len(player.show.beats) - player.beat) <= len(experiment.damage_notes):
             text = tr(
-                "You see more steps after experiment {number}. The rule **{title}** is still off.",
+                "We continue experiment {number}. The rule **{title}** is still off.",
                 number=number,
                 title=rule.title,
             )
