@@ -903,3 +903,11 @@ def test_a_caption_says_that_only_the_crashed_leader_knew_about_a_commit() -> No
     press(it, "1", "c")
 
     assert it.player.show.beats[0].reason.endswith("Entry 3 is committed, but no running node knows that.")
+
+
+def test_a_caption_says_why_a_candidate_tries_a_term_that_has_a_leader() -> None:
+    it = scenario_at("figure-8", 14)
+    press(it, "w")
+
+    start = next(beat for beat in it.player.show.beats if beat.kind == "elect.start")
+    assert start.reason == "s4 hears no leader, and starts term 4. It doesn't know that s1 won this term."

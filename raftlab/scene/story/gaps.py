@@ -119,7 +119,7 @@ def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -
 
 
 def explain_surprises(timeline: Timeline, beats: list[Beat]) -> None:
-    """Explain a shorter log that wins, a commit that only a crashed node knew, and two commits in one picture."""
+    """Explain what would look like a mistake, such as a shorter log that wins, or two commits in one picture."""
     if timeline.header.modified:
         return  # These reasons rely on the rules of Raft.
     for beat, following in pairwise(beats):
@@ -136,6 +136,11 @@ def explain_surprises(timeline: Timeline, beats: list[Beat]) -> None:
                     "{voter} has more entries. But {node}'s log is newer, because its last entry has a higher term."
                 )
                 beat.reason, beat.marked = text.format(voter=voter.name, node=winner.name), (winner.name, voter.name)
+        elif beat.kind == "elect.start" and (leader := timeline.state(beat.position).leader()):
+            if leader.current_term != beat.facts["term"]:
+                continue
+            text = tr("{node} hears no leader, and starts term {term}. It doesn't know that {winner} won this term.")
+            beat.reason = text.format(**beat.facts, winner=leader.name)
         elif beat.kind == "fault" and isinstance(crash := timeline.event(beat.position), e.NodeCrashed):
             others = [it.commit_index for it in before.values() if it.name != crash.node]
             if others and (index := before[str(crash.node)].commit_index) > max(others):
