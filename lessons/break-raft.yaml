@@ -287,7 +287,7 @@ experiments:
       elect n3: With all rules on, n2 refuses, because it has already voted in term 1.
     asides:
       2: *election
-    predict: n3 has missed n1's election. So n3 will now start its own election in term 1. With all rules on, does n2 vote for n3?
+    predict: n3 has missed n1's election, and is still in term 0. So its own election will have term 1, too. With all rules on, does n2 vote for n3?
     answer: n2 has already voted in term 1, so only n1 wins. If n2 voted again, term 1 would have two leaders.
     finds: vote-twice
     danger: Without the rule, the nodes can get different data.
@@ -316,7 +316,7 @@ experiments:
       elect n3: With all rules on, n2 refuses, because its vote for n1 is on its disk.
     asides:
       4: *election
-    predict: n3 has missed n1's election. So n3 will now start its own election in term 1. With all rules on, does n2 vote for n3?
+    predict: n3 has missed n1's election, and is still in term 0. So its own election will have term 1, too. With all rules on, does n2 vote for n3?
     answer: n2 still knows its vote for n1, so it refuses to vote for n3. If n2 forgot this vote, term 1 would have two leaders.
     finds: forget-vote-at-restart
     symptom: One term gets two leaders. A term is the number of an election.
@@ -335,12 +335,12 @@ experiments:
       cut n1: "{client} {term} {crown} The next step cuts off n1."
       elect n2: &without-n1 "{majority} n2 and n3 are a majority, so they can elect a new leader without n1."
       write n2: n1 doesn't know about this election. {old_leader} The next step changes `x` on n2, and n1 won't notice this.
-      read n1: "With all rules on, n1 doesn't answer, because no node replies to its **heartbeats**. These messages ask: “Do you still follow me?”"
+      read n1: "With all rules on, n1 first asks the other nodes: “Do you still follow me?” Then n1 doesn't answer the client, because nobody replies."
     asides:
       2: &second-election "{candidate} {higher_term}"
       4: "{entry} {commit} {dashed}"
     predict: "`x` is now 2, but n1 still has `x=1`. A client must never get an old value. Now a client will ask n1 for `x`. With all rules on, does n1 answer?"
-    answer: n1 sends heartbeats to check that it still leads. No node replies, so the client gets no answer. That is better than an old value.
+    answer: n1 can't know whether it still leads, because no node replies. So the client gets no answer. That is better than an old value.
     finds: read-at-once
     danger: Without the rule, a client can get an old value.
     hint: n1 reaches no other node. Should n1 answer the client?

@@ -198,14 +198,14 @@ def test_a_broken_run_names_the_values_and_explains_the_guarantee(secret: str, k
             "vote-twice",
             "2",
             "forget-vote-at-restart",
-            "can't explain why experiment 2 went wrong. In this experiment, no restart can delete a vote",
+            "can't explain why experiment 2 went wrong. No node restarts in this experiment.",
         ),
         ("vote-twice", "2", "read-at-once", "No client reads"),
         ("read-at-once", "4", "vote-twice", "each term has only one candidate"),
         ("read-at-once", "4", "lead-on-in-higher-term", "No leader sees a higher term"),
         ("read-at-once", "4", "vote-without-comparing", "no node votes for a candidate whose log is behind"),
         ("read-at-once", "4", "append-without-comparing", "no follower stores an entry after a wrong"),
-        ("append-without-comparing", "6", "forget-vote-at-restart", "no restart can delete"),
+        ("append-without-comparing", "6", "forget-vote-at-restart", "No node votes twice"),
         ("vote-twice", "4", "read-at-once", "Experiment 4 tests this rule, and it went well. So this rule is on."),
         ("forget-vote-at-restart", "2", "vote-twice", "**Not yet.** Experiment 2 tests this rule, and it went well"),
         (
@@ -245,8 +245,9 @@ def test_the_reason_against_a_guess_is_true_in_each_experiment_that_goes_wrong(s
         candidates = {(it.current_term, it.name) for nodes in states for it in nodes if it.role.value == "candidate"}
         changes = [it for before, after in pairwise(states) for it in zip(before, after, strict=True)]
         facts = {
-            "no restart can delete": all(
-                it.voted_for in (None, it.name) for nodes in states for it in nodes if it.status.value == "crashed"
+            "No node restarts": not any(it.status.value == "crashed" for nodes in states for it in nodes),
+            "No node votes twice": all(
+                old.voted_for in (None, new.voted_for) for old, new in changes if old.current_term == new.current_term
             ),
             "No client reads": not any(isinstance(it, Read) for it in run.commands),
             "only one candidate": len(dict(candidates)) == len(candidates),
@@ -508,7 +509,7 @@ def captions_after(secret: str, moves: str, only: str = "") -> list[str]:
         ("read n1", "n1 knows no leader"),
         ("elect n1, read n2", "n2 doesn't know yet that entry 1 is committed"),
         ("elect n1, cut n1, read n1", "n1 must first commit an entry of its own term"),
-        ("elect n1, cut n1, read n2", "n1 never got the question"),
+        ("elect n1, cut n1, read n2", "this question never arrived"),
         ("elect n1, crash n1, read n2", "n1 is not running"),
         ("elect n1, crash n1, restart n1, read n2", "n1 is no longer the leader"),
         ("elect n1, cut n3, elect n2, elect n1, heal all, read n3", "n1 has moved to a higher term"),
@@ -525,7 +526,7 @@ def test_a_read_at_a_follower_goes_on_after_the_command_that_the_game_recommends
 
 
 def test_the_game_says_that_a_leader_waits_for_a_majority_before_a_read() -> None:
-    assert "until a majority replies" in captions_after("vote-twice", "elect n1, write n1, cut n1, read n1")[-1]
+    assert "whether a majority still follows" in captions_after("vote-twice", "elect n1, write n1, cut n1, read n1")[-1]
 
 
 def test_a_caption_tells_two_equal_refusals_only_once() -> None:

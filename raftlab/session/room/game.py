@@ -40,7 +40,7 @@ MOVES: Final[dict[str, tuple[str, Callable[[str, str], AnyCommand]]]] = {
 }
 _HARMLESS: Final = {
     "vote-twice": tr("In this experiment, each term has only one candidate."),
-    "forget-vote-at-restart": tr("In this experiment, no restart can delete a vote for another node."),
+    "forget-vote-at-restart": tr("No node votes twice in one term in this experiment."),
     "lead-on-in-higher-term": tr("No leader sees a higher term in this experiment."),
     "vote-without-comparing": tr("In this experiment, no node votes for a candidate whose log is behind."),
     "append-without-comparing": tr("In this experiment, no follower stores an entry after a wrong entry."),
@@ -273,6 +273,8 @@ class Game:
         for number, experiment in enumerate(content().experiments, 1):
             if self._results.get(experiment) and not _whole_run(variant, experiment).broken:
                 answer = tr("This rule can't explain why experiment {number} went wrong.", number=number)
+                if own.compare_with and not any(isinstance(it, Restart) for _, it in moves_of(experiment)):
+                    return sentences(answer, tr("No node restarts in this experiment."))
                 return sentences(answer, _HARMLESS[variant])
         if own in self._results and own.compare_with:
             return tr(

@@ -56,7 +56,11 @@ def _why_waiting(nodes: dict[str, Node], name: str, context: str, events: list[e
     if leader.status is not UP:
         return tr("{name} waits for {leader}, but {leader} is not running.", name=name, leader=leader.name)
     if asked.fate != "deliver":
-        return tr("{name} waits for {leader}, but {leader} never got the question.", name=name, leader=leader.name)
+        return tr(
+            "{name} must ask {leader} whether its data is up to date. But this question never arrived.",
+            name=name,
+            leader=leader.name,
+        )
     if leader.role is not LEADER:
         return tr("{name} waits for {leader}, but {leader} is no longer the leader.", name=name, leader=leader.name)
     if context in leader.reads:
@@ -67,4 +71,4 @@ def _why_waiting(nodes: dict[str, Node], name: str, context: str, events: list[e
 def _why_leader_waits(leader: Node) -> str:
     if leader.log.term_at(leader.commit_index) != leader.current_term:
         return tr("{leader} must first commit an entry of its own term.", leader=leader.name)
-    return tr("{leader} waits until a majority replies to its heartbeats.", leader=leader.name)
+    return tr("{leader} first asks whether a majority still follows it.", leader=leader.name)
