@@ -243,7 +243,7 @@ definitions:
   client: A **client** is a program that uses the nodes.
   entry: A node stores each command as an **entry** in its **log**, a numbered list.
   follower: The leader sends copies to the other nodes, its **followers**.
-  commit: When a majority has an entry, the leader **commits** it. From then on, the entry must never get lost.
+  commit: When a majority has a new entry, the leader **commits** it. From then on, the entry must never get lost.
   dashed: A dashed entry isn't committed.
   apply: To **apply** a committed entry means to run its command.
 

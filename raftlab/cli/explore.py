@@ -99,6 +99,9 @@ def command(
     With --off, raftlab chooses the limits for the rule that you switch off. If this rule depends on clocks, raftlab
     tries only random runs. If a guarantee breaks, the exit code is 1. With --reach, the exit code is 0, even if raftlab
     finds no run.
+
+    If a search stops early and has found nothing, the exit code is also 0. So a script should also read the field
+    `complete` of `--format json`.
     """
     from raftlab.explore import AllRuns, default_limits, reference
     from raftlab.jobs.question import Question

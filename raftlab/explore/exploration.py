@@ -19,7 +19,8 @@ from raftlab.explore.random_runs import SETTINGS, RandomRuns
 from raftlab.explore.replay import replay
 from raftlab.explore.result import Exploration, Result, SearchedRuns
 from raftlab.explore.search import Search
-from raftlab.language import shown, tr
+from raftlab.language import listed, shown, tr
+from raftlab.language import sentences as joined
 from raftlab.trace.query import Query
 from raftlab.trace.scope import field_hint
 
@@ -98,8 +99,8 @@ class AllRuns(SearchedRuns):
         self.off, self.limits = off, limits
         self.guarantee = None if guarantee is None else _guarantee(guarantee)
         self.reach = None if reach is None else _condition(reach, limits)
-        checked = [] if self.reach else [self.guarantee] if self.guarantee else list(GUARANTEES)
-        self.model = ClusterModel(off, limits, checked, self.reach, rules)
+        self.checked = [] if self.reach else [self.guarantee] if self.guarantee else list(GUARANTEES)
+        self.model = ClusterModel(off, limits, self.checked, self.reach, rules)
         self.search = Search(self.model, limits.depth)
 
     def result(self) -> Result:
@@ -113,6 +114,13 @@ class AllRuns(SearchedRuns):
             sentences.append(tr("This search checks only {guarantee}.", guarantee=shown(self.guarantee)))
         if not (path and self._is_standard):
             sentences += self._about_limits()
+        if self.limits.torn:
+            sentences.append(
+                tr(
+                    "The limit `torn` counts crashes that damage a disk. After each such crash, the node tries to "
+                    "restart. These restarts don't count toward `restarts`."
+                )
+            )
         is_complete = bool(path) or (self.done and not self.model.nodes.stuck)
         return Result(bool(path), is_complete, name, timeline, self.progress(), asdict(self.limits), tuple(sentences))
 
@@ -192,12 +200,13 @@ class AllRuns(SearchedRuns):
 
     def not_found(self) -> Iterator[str]:
         """Yield sentences for a search that has found nothing. They say what this proves, and what it doesn't prove."""
+        can_miss = self.guarantee == "Linearizable Read" and self.off and self.limits.reads
         if not self.done:
             yield tr("The answer is partial: the search stopped early. It has found nothing so far.")
             count = len(self.search.levels) - 1
             yield tr("Within the limits, the search has checked all runs up to step {count}.", count=count)
             yield from self._skipped()
-            yield from self._needed_limits(self.reach) if self.reach else self._needed_clients()
+            yield from self._needed_limits(self.reach) if self.reach else ()
         elif self.model.nodes.stuck:
             yield tr("The answer is partial: the search skipped some steps. It has found nothing in the other runs.")
             yield from self._skipped()
@@ -222,15 +231,17 @@ class AllRuns(SearchedRuns):
             )
             if self.limits.restarts and not self.limits.torn:
                 yield tr("In a search, a node that crashes always restarts in the same step.")
-        elif self.guarantee == "Linearizable Read" and self.off and self.limits.reads:
+        elif can_miss:
             yield tr("The search has found no read with an old answer, but this is not a proof.")
-            yield tr(
-                "If two nodes have applied different commands at the same index, this check can miss an old answer."
-            )
         elif self.guarantee:
             yield tr("No run within the limits breaks {guarantee}.", guarantee=shown(self.guarantee))
         else:
             yield tr("No run within the limits breaks a guarantee.")
+        if can_miss:
+            yield tr(
+                "If two nodes have applied different commands at the same index, this check can miss an old answer."
+            )
+        yield from self._untested()
         if self.done:
             yield from self._never_happened()
             yield tr("With larger limits, the result can be different.")
@@ -291,14 +302,38 @@ class AllRuns(SearchedRuns):
         if _highest_need("term", reach)[0] > self.limits.terms:
             yield tr("The limit `terms={terms}` allows no higher term than {terms}.", terms=self.limits.terms)
 
-    def _needed_clients(self) -> Iterator[str]:
-        """Yield a warning if the guarantee is about something that no client does within the limits."""
-        if self.guarantee not in (None, "Election Safety") and not self.limits.commands:
-            yield tr("No client sends a command. Add `--limit commands=2`.")
-        if self.guarantee == "Linearizable Read" and not self.limits.reads:
-            yield tr("In these runs, no client reads. Add `--limit reads=1`.")
-        if self.guarantee == "At Most Once" and not self.limits.retries:
-            yield tr("In these runs, no client repeats a command. Add `--limit retries=1`.")
+    def _untested(self) -> Iterator[str]:
+        """Yield warnings about the guarantees that the limits are too small to test, with the limits that they need."""
+        groups: dict[tuple[tuple[str, str], ...], list[str]] = {}
+        for name in self.checked:
+            if missing := tuple(self._missing(name)):
+                groups.setdefault(missing, []).append(shown(name))
+        for missing, names in groups.items():
+            yield joined(
+                tr("This search is too small to test {guarantees}.", guarantees=listed(names)),
+                *(reason for reason, _ in missing),
+                tr("Add `{options}`.", options=" ".join(f"--limit {limit}" for _, limit in missing)),  # not for people
+            )
+
+    def _missing(self, guarantee: str) -> Iterator[tuple[str, str]]:
+        """Yield a reason and a larger limit for each thing that a test of `guarantee` needs, but no run can have."""
+        limits = self.limits
+        lacks_term = guarantee == "Leader Completeness" and limits.terms < 2
+        if lacks_term:
+            yield tr("This guarantee is about the leader of a higher term."), "terms=2"
+        elif not limits.terms and "stand-without-raising-term" not in self.off:
+            yield tr("No node can start an election."), "terms=1"
+        # Membership changes, reads and retries can add entries, too.
+        has_other_entries = limits.changes or limits.reads or (limits.commands and limits.retries)
+        if guarantee in ("Linearizable Read", "At Most Once") or not has_other_entries:
+            if not limits.commands and guarantee != "Election Safety":
+                yield tr("No client sends a command."), "commands=2"
+            elif limits.commands == 1 and (lacks_term or guarantee in ("Log Matching", "State Machine Safety")):
+                yield tr("With only one command, no two entries can differ."), "commands=2"
+        if guarantee == "Linearizable Read" and not limits.reads:
+            yield tr("In these runs, no client reads."), "reads=1"
+        if guarantee == "At Most Once" and not limits.retries:
+            yield tr("In these runs, no client repeats a command."), "retries=1"
 
     def _never_happened(self) -> Iterator[str]:
         """Yield warnings if the limits were too small to test much, for example if no node became the leader."""
@@ -308,7 +343,6 @@ class AllRuns(SearchedRuns):
             return
         if not any(node.commit_index for node in nodes):
             yield tr("In these runs, no entry is committed.")
-        yield from self._needed_clients()
         used = {fact.limit for past in self.model.pasts.key for fact in past if type(fact) is Used}
         for name in ("commands", "retries", "reads", "restarts", "torn", "snapshots", "changes"):
             if getattr(limits, name) and name not in used:

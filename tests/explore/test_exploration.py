@@ -737,3 +737,40 @@ def test_a_search_that_skips_steps_is_not_complete_and_says_why(goal: dict[str, 
     assert result.sentences[0].startswith("The answer is partial")
     assert "the follower has more entries than the leader itself" in " ".join(result.sentences)
     assert "No run within the limits" not in " ".join(result.sentences)
+
+
+@pytest.mark.parametrize(
+    ("guarantee", "more"), [("leader-completeness", "terms=2 commands=2"), ("log-matching", "commands=2")]
+)
+@pytest.mark.parametrize("commands", [0, 1])
+def test_the_advice_names_all_limits_that_are_too_small(guarantee: str, more: str, commands: int) -> None:
+    limits = Limits(terms=1, commands=commands)
+
+    answer = " ".join(finished(explore(("vote-twice",), limits, guarantee)).sentences)
+
+    advice = re.findall(r"--limit (\w+=\d)", answer)
+    assert advice
+    assert set(advice) <= set(more.split())
+    assert finished(explore(("vote-twice",), limits.changed(advice), guarantee)).found
+
+
+@pytest.mark.parametrize(
+    ("off", "settings", "guarantee", "text"),
+    [
+        ((), "", None, "too small to test Linearizable Read. In these runs, no client reads."),
+        ((), "", None, "too small to test At Most Once."),
+        ((), "", None, "too small to test Log Matching and State Machine Safety."),
+        (("commit-past-message",), "reads=1", "linearizable-read", "can miss an old answer"),
+    ],
+)
+def test_a_partial_answer_and_a_complete_answer_have_the_same_warnings(
+    off: tuple[str, ...], settings: str, guarantee: str | None, text: str
+) -> None:
+    search = explore(off, default_limits(off).changed(["depth=2", *settings.split()]), guarantee)
+
+    assert text in " ".join(search.result().sentences)
+    assert text in " ".join(finished(search).sentences)
+
+
+def test_the_answer_says_that_a_torn_disk_includes_a_restart() -> None:
+    assert "don't count toward `restarts`" in " ".join(finished(explore(("start-from-torn-disk",))).sentences)
