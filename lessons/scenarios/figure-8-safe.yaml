@@ -52,7 +52,7 @@ beats:
     why: "Now s2 and s3 have newer logs. Their logs end with term 4, and s5's log with term 3."
   - {see: elect.win, why: "Nobody has won term 5, so s2 has started term 6. s2 has `x=2`."}
   - see: log.drop
-    say: "s2 sends its entries to s4 and s5. So s5 deletes `x=3`."
+    say: "s2 sends its entries. So s5 deletes `x=3`."
     why: "Followers copy the leader's log. `x=3` was never committed, so s5 can delete it."
   - see: stays
     say: "This time, `x=2` is safe."

@@ -102,6 +102,10 @@ class Director:
     def act(self, beat: Beat) -> Act:
         """Return the animation of a beat. The result depends only on the run and the beat."""
         act = self._recorded(beat) if self.stage.is_recording else _ACTS.get(beat.kind, Director.still)(self, beat)
+        cells = (it for picture in (act.start, act.end) for row in picture.rows for it in row.log)
+        named = tuple(sorted({it.index for it in cells if it.command and f"`{it.command}`" in beat.sentence}))
+        if len(named) > 1 and act.end.lit in named:
+            act = replace(act, start=replace(act.start, also_lit=named), end=replace(act.end, also_lit=named))
         names_entry = beat.is_about("elect.") and "`" in beat.sentence + beat.reason
         if beat.marked or names_entry or beat.facts.get("compares_logs"):
             act = replace(act, start=act.start.without_pale_nodes(), end=act.end.without_pale_nodes())

@@ -375,11 +375,11 @@ class Painting:
         ends = [row.log[-1].index if row.log else row.snapshot for row in picture.rows]
         last = max(picture.lit, *ends, *(cell.index for _, cell in picture.deleted))
         for place, index in enumerate(it for it in self.columns if it <= last):
-            x, lit = places.log_x + place * places.column, index == picture.lit
+            x, lit = places.log_x + place * places.column, index in (picture.lit, *picture.also_lit)
             if lit:  # The highlight has a gap at each partition line, so that it doesn't touch the line's words.
                 cuts = [(self.ys[it - 1] + self.ys[it]) / 2 for it in picture.cuts]
                 for part, (top, end) in enumerate(pairwise([places.top - 78, *cuts, places.bottom + 30])):
-                    key = f"lit {part}"  # not for people
+                    key = f"lit {part}" if index == picture.lit else f"lit {part} {index}"  # not for people
                     found.append(Box(key, 1, x - 6, top + 26, places.column + 4, end - top - 52, 16, theme.lit))
             text = str(index)
             colour = theme.ink if lit else theme.muted

@@ -142,7 +142,7 @@ class Moments:
             else row
             for row in rows
         )
-        picture = Picture(rows, bars, columns, lit, self._stage.cuts(cluster), is_from_log_files=is_from_log_files)
+        picture = Picture(rows, bars, columns, lit, cuts=self._stage.cuts(cluster), is_from_log_files=is_from_log_files)
         return Scene(sentence, reason, picture, picture, 1.0, _flying(event, picture), (), 0, 0)
 
     def _proven_by(self, position: int, event: Event) -> e.InvariantBroken | None:

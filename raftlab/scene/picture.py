@@ -213,6 +213,7 @@ class Picture(Struct, frozen=True):
     Attributes:
         columns: The entries with these indices are visible.
         lit: The entry with this index is highlighted.
+        also_lit: The entries with these indices are highlighted, too, because the caption names them.
         cuts: A red partition line runs above each of these rows.
         without_terms: If true, the terms are hidden, because the lesson hasn't explained them yet.
         has_ballots: If true, the numbers are ballots of Paxos. So no entry shows the word "term".
@@ -238,6 +239,7 @@ class Picture(Struct, frozen=True):
     bars: tuple[Bar, ...] = ()
     columns: tuple[int, ...] = ()
     lit: int = 0
+    also_lit: tuple[int, ...] = ()
     cuts: tuple[int, ...] = ()
     without_terms: bool = False
     has_ballots: bool = False

@@ -153,7 +153,7 @@ class Show:
     def simplify_commits(self) -> None:
         """Explain entries of older terms without the word "term", for people who don't know the commit rule yet."""
         for beat in self.beats:
-            beat.facts["is_simple"] = True
+            beat.facts["is_simple"], beat.reason = True, beat.facts.get("simple_reason", beat.reason)
             if beat.kind == "entry.old":
                 text = tr("{node} can't commit entry {index} yet.")
                 reason = tr("A new leader commits older entries only together with a new entry. Lesson 11 shows why.")

@@ -369,10 +369,10 @@ class Player:
             name_own_entry(self.show.beats, command.text)
         if is_lecture:
             self.show.explain_filled_copies()
-            explain_gaps(lane.timeline, self.show.beats, position)
+            explain_gaps(lane.timeline, self.show.beats)
         else:
             name_skipped_elections(lane.timeline, self.show.beats, position)
-        explain_surprises(lane.timeline, self.show.beats)
+        explain_surprises(lane.timeline, self.show.beats, position)
         if is_lecture:
             name_buyers(self.show.beats)
         last = self.show.beats[-1]

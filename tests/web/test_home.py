@@ -58,6 +58,16 @@ def test_an_election_changes_no_colour_and_explains_the_ring(clicks):
     assert any("marks a candidate" in it.reason for it in scenes)
 
 
+def test_a_visitor_hears_nothing_about_who_knows_a_commit():
+    reader = Reader("")
+    player = reader.host.page._player
+    while player.show.beats[player.beat].kind != "entry.commit":
+        reader.send({"tick": 100})
+    reader.use(f"Crash {player.state().leader().name}")
+
+    assert "knows" not in player.show.beats[0].reason
+
+
 def test_without_a_majority_the_cluster_waits_for_a_restart():
     reader = Reader("")
     for name in ("n1", "n2", "n3"):

@@ -86,7 +86,7 @@ class Painting:
         top, bottom = places.ys[0] - (2 if places.high else 1), places.ys[-1] + int(places.high)
         width = places.column - 1
         for place, index in enumerate(self.columns):
-            x, lit = places.log_x + place * places.column, index == picture.lit
+            x, lit = places.log_x + place * places.column, index in (picture.lit, *picture.also_lit)
             if lit:
                 self.canvas.fill(x, top, width, bottom - top + 1, palette.lit)
             ink = palette.ink if lit else palette.muted

@@ -20,16 +20,11 @@ if TYPE_CHECKING:
     from raftlab.trace import Timeline
 
 
-def explain_gaps(timeline: Timeline, beats: list[Beat], action: int) -> None:
-    """Rewrite the reasons of `beats`, so that they explain each skipped term.
-
-    `action` is the position of the last event before the teacher's action.
-    """
+def explain_gaps(timeline: Timeline, beats: list[Beat]) -> None:
+    """Rewrite the reasons of `beats`, so that they explain each skipped term."""
     if timeline.header.modified:
         return  # These reasons rely on the rules of Raft.
     wins = {at: _term_at(timeline, at) for at in timeline.postings("BecameLeader")}
-    winners = {(timeline.event(at).node, term) for at, term in wins.items()}
-    beats[0].reason = beats[0].reason or _lost_requests(timeline, action, winners)
     for beat in beats:
         if beat.is_about("elect.start", "elect.two", "elect.again", "elect.win"):
             won = max((term for at, term in wins.items() if at < beat.position), default=0)
@@ -81,7 +76,9 @@ def with_open_election(timeline: Timeline, beats: list[Beat], action: int, seen:
     is_won = any(_term_at(timeline, at) == term for at in timeline.postings("BecameLeader"))
     results = [it for it in seen if it.is_about("elect.lost", "elect.split", "own")]
     is_told = any(it.facts.get("term") == term for it in (*results, *(it for it in beats if it.is_about("elect."))))
-    if is_won or is_told or not beats[0].position <= end < beats[-1].position:
+    # A beat about another election would be cut in two.
+    is_interrupted = any(it.is_about("elect.") and it.position <= end for it in beats)
+    if is_won or is_told or is_interrupted or not beats[0].position <= end < beats[-1].position:
         return beats
     cluster = timeline.state(end)
     counts = [
@@ -92,7 +89,8 @@ def with_open_election(timeline: Timeline, beats: list[Beat], action: int, seen:
     if not counts:
         return beats
     sentence, reason = tr("Nobody wins term {term}.", term=term), sentences(*counts, tr("Nobody has a majority."))
-    lost = Beat("own", end, timeline.time_of(end), {"term": term}, sentence=sentence, reason=reason)
+    facts = {"term": term, "without_term": tr("Nobody wins this election.")}
+    lost = Beat("own", end, timeline.time_of(end), facts, sentence=sentence, reason=reason)
     return sorted([*beats, lost], key=lambda it: it.position)
 
 
@@ -118,10 +116,14 @@ def name_skipped_elections(timeline: Timeline, beats: list[Beat], action: int) -
         told = max(told, term)
 
 
-def explain_surprises(timeline: Timeline, beats: list[Beat]) -> None:
-    """Explain what would look like a mistake, such as a shorter log that wins, or two commits in one picture."""
+def explain_surprises(timeline: Timeline, beats: list[Beat], action: int) -> None:
+    """Explain what would look like a mistake, such as a shorter log that wins, or two commits in one picture.
+
+    `action` is the position of the last event before the user's action.
+    """
     if timeline.header.modified:
         return  # These reasons rely on the rules of Raft.
+    beats[0].reason = beats[0].reason or _lost_requests(timeline, action)
     for beat, following in pairwise(beats):
         if following.kind == "entry.more" and following.position == beat.position and following.facts["count"] == 1:
             text = tr("{node} commits {what} at the same time.")
@@ -136,25 +138,36 @@ def explain_surprises(timeline: Timeline, beats: list[Beat]) -> None:
                     "{voter} has more entries. But {node}'s log is newer, because its last entry has a higher term."
                 )
                 beat.reason, beat.marked = text.format(voter=voter.name, node=winner.name), (winner.name, voter.name)
-        elif beat.kind == "elect.start" and (leader := timeline.state(beat.position).leader()):
-            if leader.current_term != beat.facts["term"]:
-                continue
-            text = tr("{node} hears no leader, and starts term {term}. It doesn't know that {winner} won this term.")
-            beat.reason = text.format(**beat.facts, winner=leader.name)
+        elif beat.kind == "elect.start":
+            cluster = timeline.state(beat.position)
+            beat.reason = _why_term_is_old(cluster, beat.facts["node"], beat.facts["term"]) or beat.reason
         elif beat.kind == "fault" and isinstance(crash := timeline.event(beat.position), e.NodeCrashed):
             others = [it.commit_index for it in before.values() if it.name != crash.node]
             if others and (index := before[str(crash.node)].commit_index) > max(others):
                 text = tr("Entry {index} is committed, but no running node knows that.", index=index)
-                beat.reason = sentences(beat.reason, text)
+                beat.facts["simple_reason"], beat.reason = beat.reason, sentences(beat.reason, text)
 
 
 def _term_at(timeline: Timeline, position: int) -> int:
     return timeline.state(position).nodes[str(timeline.event(position).node)].current_term
 
 
-def _lost_requests(timeline: Timeline, action: int, winners: set[tuple[str | None, int]]) -> str:
+def _why_term_is_old(cluster: Cluster, node: str, term: int) -> str:
+    """If a candidate starts a term that is too low or already has a leader, say why. Otherwise return ""."""
+    highest, leader = max(it.current_term for it in cluster.nodes.values()), cluster.leader()
+    if term < highest:
+        text = tr("{node} hears no leader. It hasn't heard of term {highest}, so it starts only term {term}.")
+        return text.format(node=node, highest=highest, term=term)
+    if leader is None or leader.current_term != term:
+        return ""
+    text = tr("{node} hears no leader, and starts term {term}. It doesn't know that {winner} won this term.")
+    return text.format(node=node, term=term, winner=leader.name)
+
+
+def _lost_requests(timeline: Timeline, action: int) -> str:
     """If a partition has stopped requests of a candidate that won't win, name all candidates that won't win."""
     cluster = timeline.state(action)
+    winners = {(timeline.event(at).node, _term_at(timeline, at)) for at in timeline.postings("BecameLeader")}
     terms = {name: it.current_term for name, it in cluster.nodes.items() if it.role is CANDIDATE}
     losers = {name: term for name, term in terms.items() if runs(cluster, name) and (name, term) not in winners}
     if not losers:
@@ -179,15 +192,11 @@ def _lost_requests(timeline: Timeline, action: int, winners: set[tuple[str | Non
 
 
 def _why_this_term(timeline: Timeline, beat: Beat, won: int) -> str:
-    """Explain a candidate's term, if the term is too low or doesn't follow the last leader's term `won`.
+    """Explain a candidate's term, if the term doesn't follow the last leader's term `won`.
 
     If the running nodes use different lists of voters, also name the candidate's list.
     """
     cluster, node, term = timeline.state(beat.position), beat.facts["node"], beat.facts["term"]
-    highest = max(it.current_term for it in cluster.nodes.values())
-    if term < highest and beat.kind == "elect.start":
-        text = tr("{node} hears no leader. It hasn't heard of term {highest}, so it starts only term {term}.")
-        return text.format(node=node, highest=highest, term=term)
     if term <= won + 1:
         return _own_list(cluster, node)
     terms = [str(it) for it in range(won + 1, term)]
