@@ -1,7 +1,7 @@
 # The Break Raft room (docs/break-raft.md). Each rule has the name of its broken variant.
 words:
   - A **node** is one computer, such as n1. All nodes together are the **cluster**.
-  - A **client** sends **commands**, such as `x=1`, or **reads** a value. A node lists commands in its **log**. Each is an **entry**, and its place is its **index**.
+  - A **client** sends **commands**, such as `x=1`, or **reads** a value. A node lists commands in its **log**. Each is an **entry**, and its number is its **index**.
   - "The **leader** takes commands, and copies them to the other nodes (**followers**). Followers **confirm**: “I have it”. A **heartbeat** is a message without entries."
   - If a follower hears no leader, its **timer** runs out, and it starts an **election**. As a **candidate**, it votes for itself, and asks each node for a **vote**. A majority's votes make it the leader. The game has no timers.
   - A **majority** is more than half of the nodes, such as 2 of 3 nodes.
@@ -246,6 +246,8 @@ definitions:
   commit: When a majority has a new entry, the leader **commits** it. From then on, the entry must never get lost.
   dashed: A dashed entry isn't committed.
   apply: To **apply** a committed entry means to run its command.
+  heartbeat: A **heartbeat** is a leader's message without entries.
+  step_down: A leader that **steps down** becomes a follower.
 
 # The game. A move is a word of `MOVES` in session/room/game.py, and a node. `finds` is a rule that can be off.
 # A player can begin with any experiment. So each experiment defines a word in the first picture that needs it.
@@ -266,7 +268,7 @@ experiments:
       5: &commit "{commit} {dashed}"
       8: &old-leader n1 doesn't know about this election. {old_leader}
     predict: n3 will now start an election. With all rules on, does n2 vote for n3?
-    answer: n3's log is behind, because it lacks `x=1`. So n2 takes n3's higher term, but doesn't vote for n3. If n3 became the leader, the committed `x=1` could get lost.
+    answer: n3's log is behind, because it lacks `x=1`. So n2 takes n3's higher term, but doesn't vote for n3. Followers copy their leader's log. So as the leader, n3 could overwrite the committed `x=1` on n1 and n2.
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
     symptom: A node misses a command, but still becomes the leader.
@@ -288,7 +290,7 @@ experiments:
     asides:
       2: *election
     predict: n3 has missed n1's election, and is still in term 0. So its own election will have term 1, too. With all rules on, does n2 vote for n3?
-    answer: n2 has already voted in term 1, so only n1 wins. If n2 voted again, term 1 would have two leaders.
+    answer: n2 has already voted in term 1, so only n1 wins. With n2's vote and its own, n3 would have a majority, too. Then term 1 would have two leaders.
     finds: vote-twice
     danger: Without the rule, the nodes can get different data.
     symptom: One term gets two leaders. A term is the number of an election.
@@ -317,7 +319,7 @@ experiments:
     asides:
       4: *election
     predict: n3 has missed n1's election, and is still in term 0. So its own election will have term 1, too. With all rules on, does n2 vote for n3?
-    answer: n2 still knows its vote for n1, so it refuses to vote for n3. If n2 forgot this vote, term 1 would have two leaders.
+    answer: n2 still knows its vote for n1, so it refuses to vote for n3. If n2 forgot this vote, it would vote for n3, too. Then term 1 would have two leaders.
     finds: forget-vote-at-restart
     symptom: One term gets two leaders. A term is the number of an election.
     compare_with: 2
@@ -339,7 +341,7 @@ experiments:
     asides:
       2: &second-election "{candidate} {higher_term}"
       4: "{entry} {commit} {dashed}"
-    predict: "`x` is now 2, but n1 still has `x=1`. A client must never get an old value. Now a client will ask n1 for `x`. With all rules on, does n1 answer?"
+    predict: "n2 has told a client that `x=2` is done. But n1 still has `x=1`. A client must never get an old value. Now a client will ask n1 for `x`. With all rules on, does n1 answer?"
     answer: n1 can't know whether it still leads, because no node replies. So the client gets no answer. That is better than an old value.
     finds: read-at-once
     danger: Without the rule, a client can get an old value.

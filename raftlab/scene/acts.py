@@ -283,7 +283,7 @@ class Director:
             event = self._timeline.event(position)
             assert isinstance(event, e.VoteRefused)
             if event.node in picture.refused and (event.candidate, event.term, event.pre) == (candidate, term, False):
-                reasons[str(event.node)] = _reason_words(event, self.state(position))
+                reasons[str(event.node)] = refusal_words(event, self.state(position))
         newer = [name for name, words in reasons.items() if words == NEWER_LOG]
         return replace(picture, reasons=tuple(reasons.items()), marked=(candidate, *newer) if newer else ())
 
@@ -770,7 +770,7 @@ def _client(beat: Beat, words: str) -> Client:
     return Client(who if is_person(who) else tr("client"), words, beat.facts["node"], has_answer)
 
 
-def _reason_words(refusal: e.VoteRefused, cluster: Cluster) -> str:
+def refusal_words(refusal: e.VoteRefused, cluster: Cluster) -> str:
     """Return the label of a refusal. It names a reason only if the state proves it, because a rule can be off."""
     voter, log = cluster.nodes[str(refusal.node)], cluster.nodes[refusal.candidate].log
     if refusal.reason == "voted" and voter.voted_for not in (UNKNOWN, None, refusal.candidate):

@@ -42,6 +42,7 @@ if TYPE_CHECKING:
 _WIDE: Final = 124
 _KEYS: Final = {"left": "←", "escape": "esc"}
 _ACTIONS: Final = ("crash", "restart", "cut", "heal", "propose", "more")
+_ACTION_KEYS: Final = ("e", "c", "r", "p", "slash", "x", "m")
 _ON, _OFF = tr_as("switch", "on"), tr_as("switch", "off")
 _GREEN: Final = 3
 """This term's colour is green."""
@@ -75,8 +76,9 @@ class RoomScreen(Acting):
         shown("e", "ask_for('timer')", tr_as("key", "elect"), tr("start an election on a node")),
         # The key for a repair comes directly after the key for its fault.
         *(it for action in _ACTIONS[:-1] for it in Acting.BINDINGS if isinstance(it, Binding) and it.action == action),
-        hidden("p", "press('p')"),  # This comes after the actions, because `p` sends a command in an experiment.
         shown("m", "ask_for('read')", tr_as("key", "read"), tr("read a value")),
+        # If no action is possible, these keys say why. `p` also pauses a search.
+        *(hidden(key, f"press('{key}')") for key in _ACTION_KEYS),
         shown("q", "app.go_back", tr_as("key", "quit"), tr("go back, or leave")),
     ]
     SIGNS: Final = (
@@ -222,6 +224,7 @@ class RoomScreen(Acting):
             self._cursors[panel.id] = 0 if way < 0 else len(panel.options) - 1
             self.update_views()
         elif panel.player is not None and not (panel.news or panel.hint):
+            self._refusal = ""
             panel.player.go(0 if way < 0 else len(panel.player.show.beats) - 1)
             self.update_views()
         else:
@@ -242,10 +245,12 @@ class RoomScreen(Acting):
         offers = [it for it in (*panel.options, *panel.buttons) if key in it.key.split()]
         if key == "enter" and panel.options:
             offers = [panel.options[self._cursors.get(panel.id, 0)]]
-        if offers:
+        if key == "left" and panel.player and not panel.player.beat:
+            self.refused(tr("This is the first picture."))
+        elif offers:
             self._take(panel, offers[0])
-        elif key == "enter" and any(it.look == "answer" for it in panel.buttons):
-            self.refused(tr("Answer first: press `1` or `2`."))
+        elif words := _why_nothing_happens(panel, key):
+            self.refused(words)
 
     def on_click(self, event: events.Click) -> None:
         panel, place = self.room.panel(), self._rows.get(event.y + self._list.top)
@@ -291,6 +296,23 @@ class RoomScreen(Acting):
         except CommandError as error:
             self.refused(str(error))
         self.update_views()
+
+
+def _why_nothing_happens(panel: Panel, key: str) -> str:
+    """Say what to do instead of pressing a key that has no button now. Outside an experiment, return ""."""
+    if panel.id != "running" or key not in ("enter", "u", *_ACTION_KEYS):
+        return ""
+    if key == "u":
+        return tr("You have no action of your own to undo.")
+    if any(it.look == "answer" for it in panel.buttons):
+        return tr("Answer first: press `1` or `2`.")
+    if key == "enter":
+        return tr("This is the last picture. Choose an action from the bottom line.")
+    if panel.look != "bad":
+        return tr("Press `enter` to see the next pictures first.")
+    if any(it.key == "u" for it in panel.buttons):
+        return tr("This run has ended. To act again, undo your action: press `u`.")
+    return tr("This run has already gone wrong. Try another experiment.")
 
 
 def _has_entries(player: Player | None) -> bool:

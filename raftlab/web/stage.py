@@ -176,9 +176,10 @@ def description(shown: Picture) -> Element:
     """Return a hidden list that describes the picture for a screen reader."""
     lines = [row.words or sentences(*_row_in_words(row, shown)) for row in shown.rows]
     if shown.cuts:
+        lines.append(tr("The network has a partition."))
         for start, stop in pairwise((0, *shown.cuts, len(shown.rows))):
             names = ", ".join(row.name for row in shown.rows[start:stop])
-            lines.append(tr("The network has a partition. One part contains {names}.", names=names))
+            lines.append(tr("One part contains {names}.", names=names))
     if shown.check:
         lines.append(
             tr("The leader's check at {node}: {quotation}", node=shown.check.node, quotation=shown.check.words)

@@ -1841,6 +1841,7 @@ def test_experiment_6_asks_while_the_message_is_on_its_way(secret: str) -> None:
     scene = room.game.run.player.scene()
     assert [(it.flight.text, it.flight.target) for it in scene.flying] == [("y=3", "n3")]
     assert scene.after.check == Check("n3", 1, 2)
+    assert room.game.run.player.show.act(scene.beat).start.check == scene.after.check  # The question needs it at once.
     assert not room.game.saved()  # The list of experiments must not tell the result yet.
 
 
@@ -1998,3 +1999,44 @@ async def test_the_terminal_says_in_a_whole_sentence_that_the_rule_is_on() -> No
     async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
         await pilot.pause()
         assert "This rule is on The rule: A leader or candidate" in " ".join(words_on(app).split())
+
+
+def test_an_own_experiment_says_when_the_player_cannot_act_and_that_leaving_deletes_it() -> None:
+    room = game_with("lead-on-in-higher-term")
+    press(room, "7")
+    for node in ("n1", "n2"):
+        room.game.give(SetTimer(node, 0))
+
+    assert room.panel().text == "First watch what your last action does."
+    assert "Experiments (deletes my actions)" in [it.label for it in room.panel().buttons]
+    room.game.hold()
+    assert room.panel().text == 'To act again, use "Undo my action".'
+
+
+@pytest.mark.parametrize(("key", "reason"), [("1", "no: my log is newer"), ("3", "no: already voted")])
+def test_a_refusal_stays_in_the_last_picture(key: str, reason: str) -> None:
+    picture = after_experiment("read-at-once", key).game.run.player.scene().after
+
+    assert [(it.voter, it.text) for it in picture.arrows()] == [("n2", "no")]
+    assert picture.reasons == (("n2", reason),)
+
+
+def test_a_new_partition_names_the_link_that_works_again() -> None:
+    cuts = [MOVES["cut"][1](node, "") for node in ("n1", "n3")]
+
+    assert [it.sentence for it in SecretRun("", [*cuts]).player.show.beats[1:]] == [
+        "n1 is cut off from the other two nodes.",
+        "The link between n1 and n2 works again, but n3 is cut off.",
+    ]
+
+
+def test_an_own_experiment_defines_the_new_words_of_a_caption() -> None:
+    room = game_with("vote-twice")
+    press(room, "7")
+    room.game.give(SetTimer("n1", 0))
+    room.game.give(Propose("x=1", "n1"))
+
+    assert "**entry**" in room.panel().note
+    room.game.hold()
+    assert "**commits**" in room.panel().note
+    assert "**entry**" not in room.panel().note

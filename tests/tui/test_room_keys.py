@@ -131,3 +131,22 @@ async def test_enter_works_soon_after_an_animation_has_ended_by_itself(monkeypat
         now_s = 0.7
         await pilot.press("enter")
         assert room.panel().id == "experiments"
+
+
+@pytest.mark.parametrize(
+    ("keys", "words"),
+    [
+        ("e 1 e 2 p", "Press enter to see the next pictures first."),
+        ("e 1 e 2 end slash", "This run has ended. To act again, undo your action: press u."),
+        ("e 1 end enter", "This is the last picture."),
+        ("left", "This is the first picture."),
+        ("u", "You have no action of your own to undo."),
+    ],
+)
+async def test_a_key_that_does_nothing_in_an_experiment_says_why(keys: str, words: str) -> None:
+    room = Room("game")
+    room.game = Game(["lead-on-in-higher-term"])
+    async with showing(lambda: RoomScreen(room), SMALL) as (app, pilot):
+        await pilot.press("7", *keys.split())
+
+        assert words in words_on(app)

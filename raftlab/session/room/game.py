@@ -326,8 +326,11 @@ class Game:
             )
         elif experiment is _OWN and not self.run.commands:
             text = sentences(text, tr("Start an election first."))
+        elif experiment is _OWN and self.run.broken:
+            undo = tr('To act again, use "Undo my action".')
+            text = undo if has_ended(player) else tr("First watch what your last action does.")
         can_act = not (self.run.broken or self.run.is_paused)
-        panel = Panel("running", _numbered(experiment), text, note=experiment.about, can_act=can_act)
+        panel = Panel("running", _numbered(experiment), text, note=experiment.about * can_act, can_act=can_act)
         is_over = self.run.broken or (left == [] and not self.run.is_paused)
         if not (has_ended(player) if is_over else is_last(player)) or caption_waits(player):
             # The result soon replaces the note of the last picture. Nobody could read a definition there.
@@ -350,11 +353,28 @@ class Game:
             buttons.append(self._guess_button())
         if player.beat or len(self.run.commands) > len(self._experiment.prepared_moves):
             buttons.append(self._previous_button())
+        back = self._back_button()
         if left is None and self.run.commands:
             buttons.append(Button(tr("Undo my action"), self._undo, "u"))
-        buttons += [self._hint_button(), self._back_button()]
-        note = "" if panel.news or self._news else self._with_definitions(panel.note, experiment)
+            back = replace(back, label=tr("Experiments (deletes my actions)"))
+        buttons += [self._hint_button(), back]
+        note = (experiment is _OWN and self._new_words()) or panel.note
+        note = "" if panel.news or self._news else self._with_definitions(note, experiment)
         return replace(panel, buttons=buttons, hint=self._news, note=note, player=player)
+
+    def _new_words(self) -> str:
+        """Return a note that defines up to two new words of the caption. A definition has its word in bold."""
+        player = self.run.player
+        if not player.beat or (self.run.broken and is_last(player)):
+            return ""
+        beat, here = player.show.beats[player.beat], (_OWN, player.beat)
+        words = [
+            f"{{{word}}}"
+            for word, text in content().definitions.items()
+            if self._defined_at.get(word, here) == here
+            and any(bold.removesuffix("s") in beat.sentence + beat.reason for bold in text.split("**")[1::2])
+        ]
+        return " ".join(words[:2])
 
     def _with_definitions(self, note: str, experiment: Experiment) -> str:
         """Fill in the definitions of a note. A definition stays in the first picture that has shown it."""

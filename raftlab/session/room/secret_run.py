@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import partial
-from itertools import islice
+from itertools import islice, takewhile
 from typing import Final
 
 from msgspec.structs import replace
@@ -21,6 +21,7 @@ from raftlab.core.events import (
     InvariantBroken,
     MessageReceived,
     NodeCrashed,
+    VoteRefused,
 )
 from raftlab.core.messages import AppendEntries
 from raftlab.core.model import Cluster
@@ -28,7 +29,7 @@ from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
 from raftlab.explore import GUARANTEES
 from raftlab.language import tr, tr_as
-from raftlab.scene.acts import Act, look_of
+from raftlab.scene.acts import Act, look_of, refusal_words
 from raftlab.scene.evidence import double_vote_bars
 from raftlab.scene.log_details import check_in
 from raftlab.scene.scene import Show
@@ -115,7 +116,7 @@ class SecretRun:
             if is_paused and (checks := [at for at, it in enumerate(told) if "check" in it.facts]):
                 beats += told[: checks[0] + 1]
                 break
-            beats += told or [_beat(lane, _quiet_words(command), _quiet_reason(command))]
+            beats += told or [_beat(lane, _quiet_words(command, timeline.state(start - 1)), _quiet_reason(command))]
             if not broken:
                 beats += [_beat(lane, *words) for words in dict.fromkeys(unanswered_reads(timeline, start))]
             if broken:
@@ -234,12 +235,23 @@ def _stop_note(command: AnyCommand, timeline: Timeline, start: int, stop: int) -
     return tr("The experiment stops at the first problem.")
 
 
-def _for_players(act: Act, beat: Beat, _: object) -> Act:
-    """Return the act with the beat's own bars, check and message. Players take a pale node for a crashed one."""
+def _for_players(act: Act, beat: Beat, timeline: Timeline) -> Act:
+    """Return the act with its own bars, check, message and refusals. Players take a pale node for a crashed one."""
     end = replace(act.end, bars=beat.facts.get("bars") or act.end.bars, check=beat.facts.get("check"))
     end = replace(end, lit=beat.facts.get("compared", end.lit))
+    if reasons := dict(_refusals(timeline, beat)):  # In the game, each answer arrives, but a "no" gets no beat.
+        end = replace(end, refused=tuple(reasons), reasons=tuple(reasons.items()))
     flights = (beat.facts["sent"],) if "sent" in beat.facts else act.flights
-    return Act(act.start.without_pale_nodes(), end.without_pale_nodes(), flights)
+    start = replace(act.start, check=end.check)  # The prediction about a check appears before the picture moves.
+    return Act(start.without_pale_nodes(), end.without_pale_nodes(), flights)
+
+
+def _refusals(timeline: Timeline, beat: Beat) -> Iterator[tuple[str, str]]:
+    """Yield each node that refuses to vote when a message of the beat arrives, and the label of its answer."""
+    for start in beat.facts.get("arrivals", ()):
+        for at, it in takewhile(lambda it: not it[1].starts_step, enumerate(timeline.events(start + 1), start + 1)):
+            if isinstance(it, VoteRefused):
+                yield str(it.node), refusal_words(it, timeline.state(at))
 
 
 def _beat(lane: Lane, sentence: str, reason: str = "", client_waits_at: str = "") -> Beat:
@@ -254,10 +266,15 @@ def _quiet_reason(command: AnyCommand) -> str:
     return ""
 
 
-def _quiet_words(command: AnyCommand) -> str:
+def _quiet_words(command: AnyCommand, before: Cluster) -> str:
     """Return the sentence for a command that causes no beat."""
     if isinstance(command, Partition):
-        return tr("{node} is cut off from the other two nodes.", node=min(command.groups, key=len)[0])
+        node = min(command.groups, key=len)[0]
+        one, other = (it for it in NODES if it != node)
+        if before.is_cut(one, other):
+            text = tr("The link between {one} and {other} works again, but {node} is cut off.")
+            return text.format(one=one, other=other, node=node)
+        return tr("{node} is cut off from the other two nodes.", node=node)
     if isinstance(command, SetTimer):  # Each other node would start an election.
         return tr("{node} is a leader, so it starts no election.", node=command.node)
     return tr("All links work again.") if isinstance(command, Heal) else tr("Nothing changes.")
