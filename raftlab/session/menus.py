@@ -255,7 +255,7 @@ class Menus:
         ]
         self._display.ask(
             Choice(
-                tr("The link starts at {one}. Which node is at the other end?", one=one),
+                tr("Choose the other end of {one}'s link.", one=one),
                 options,
                 then=lambda other: self._ask_link_change(one, other),
             )

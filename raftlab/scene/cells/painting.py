@@ -30,8 +30,7 @@ DIM: Final = 0.42
 LEAST_WAY: Final = 10
 """Normally, this many columns stay free between a client's text and its node, so that a request can fly there."""
 SHORTER: Final = {
-    JOINT: tr_as("entry", "joint"),
-    tr_as("entry", "joint"): tr_as("entry", "both"),
+    JOINT: tr_as("entry", "both"),
     MEMBERS: tr_as("entry", "list"),
     LEARNER: tr_as("entry", "list"),
 }
