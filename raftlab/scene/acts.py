@@ -477,6 +477,7 @@ class Director:
         end = _given(start, node, set(near) - late)
         flights = tuple(replace(it, is_late=it.target in late) for it in self._entries(cluster, node, near, index))
         if beat.kind == "entry.wait":
+            flights = tuple(replace(it, text=_label(facts["entries"])) for it in flights)
             # No later beat shows the confirmations, so this beat shows them.
             near = [it for it in near if cluster.nodes[it].stalled_us <= beat.at_us]
             end = replace(end, bars=self._entry_bars(cluster, node, (node, *near), index))

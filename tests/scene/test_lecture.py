@@ -566,7 +566,7 @@ def test_the_first_pictures_have_no_number_that_nobody_has_explained() -> None:
 
 
 def test_a_caption_says_that_the_colours_of_terms_repeat() -> None:
-    assert any(f"term {len(TERMS) + 1}, too. We reuse the colour of term 1." in beat.reason for beat in scene(10).beats)
+    assert any(f"After term {len(TERMS)}, our colours repeat." in beat.reason for beat in scene(10).beats)
 
 
 def test_a_refusal_shows_all_nodes_that_get_the_request_at_the_same_time() -> None:
@@ -746,7 +746,7 @@ def test_anns_ticket_is_not_collected_until_she_asks_for_it() -> None:
 
 
 def test_all_nodes_of_etcd_have_heard_of_term_7_when_the_caption_names_it() -> None:
-    end = scene(10).act(step_with("reuse the colour", scene(10))).end
+    end = scene(10).act(step_with("our colours repeat", scene(10))).end
     assert [(row.role, row.term) for row in end.rows] == [("candidate", 7), ("follower", 7), ("follower", 7)]
 
 

@@ -1074,7 +1074,7 @@ def test_the_partition_line_begins_at_the_margin_if_no_bar_is_in_its_way(step: i
 
 
 def test_live_captions_name_a_rival_and_say_that_no_side_has_a_majority() -> None:
-    it = at_step(scenario_part("symmetric-partition"), 0)
+    it = at_step(scenario_part("symmetric-partition", "7s"), 0)
     it.player.go(len(it.player.show.beats) - 1)
 
     press(it, "4", "c", "n")

@@ -571,7 +571,7 @@ def test_the_hall_sees_the_live_question_once(was_seen: bool) -> None:
 
 def test_an_old_leader_stays_bright_when_another_node_wins() -> None:
     it = presenter("symmetric-partition")
-    it.player.go(6)
+    it.player.go(7)
 
     assert [row.name for row in it.view().scene.after.rows if row.is_dim] == ["n2"]
 
@@ -827,7 +827,7 @@ def test_a_new_crown_stays_below_the_caption() -> None:
 
 @pytest.mark.parametrize("keys", ["1 w", "w", "4 c"])
 def test_the_hint_after_an_action_says_that_the_next_key_undoes_it(keys: str) -> None:
-    it = scenario_at("symmetric-partition", 10)
+    it = scenario_at("symmetric-partition", 12)
     press(it, *keys.split())
     it.player.go(len(it.player.show.beats))
     press(it, "pagedown")
@@ -838,7 +838,7 @@ def test_the_hint_after_an_action_says_that_the_next_key_undoes_it(keys: str) ->
 
 
 def test_the_first_action_in_a_scenario_says_that_it_replaces_the_prepared_steps() -> None:
-    it = scenario_at("symmetric-partition", 2)
+    it = scenario_at("symmetric-partition", 3)
     press(it, "5", "c")
     assert it.view().message == "Your action replaces the prepared steps. Press u to return to them."
 
@@ -863,7 +863,7 @@ def test_figure_8_shows_the_lost_election_as_a_step_of_its_own() -> None:
 
 
 def test_the_message_that_makes_a_leader_step_down_stays_in_the_picture() -> None:
-    assert [it.flight.text for it in scene_of(scenario_at("symmetric-partition", 11)).flying] == ["term 2"]
+    assert [it.flight.text for it in scene_of(scenario_at("symmetric-partition", 13)).flying] == ["term 2"]
 
 
 def test_page_down_goes_from_figure_8_to_its_safe_ending() -> None:
@@ -876,20 +876,21 @@ def test_page_down_goes_from_figure_8_to_its_safe_ending() -> None:
     assert {node.log.entry(2).text for node in it.player.state().nodes.values()} == {"x=2"}
 
 
-def test_the_message_that_replaces_two_entries_names_both() -> None:
+@pytest.mark.parametrize(("kind", "label"), [("entry.wait", "x=7 y=8"), ("log.drop", "x=3 y=4")])
+def test_a_message_with_two_entries_names_both(kind: str, label: str) -> None:
     show = scenario_part("symmetric-partition").begin().show
-    number = next(at for at, it in enumerate(show.beats) if it.kind == "log.drop")
+    number = next(at for at, it in enumerate(show.beats) if it.kind == kind)
 
-    assert {it.text for it in show.act(number).flights} == {"x=3 y=4"}
+    assert {it.text for it in show.act(number).flights if it.kind == "entry"} == {label}
 
 
 def test_the_summary_of_a_partition_says_that_the_partition_has_ended() -> None:
     scene = scene_of(scenario_at("symmetric-partition", 99))
-    assert (scene.after.cuts, scene.sentence) == ((), "Summary: The partition has ended, and all logs are equal.")
+    assert (scene.after.cuts, scene.sentence) == ((), "Summary: the partition has ended, and all logs are equal.")
 
 
 def test_a_caption_says_why_a_shorter_log_wins() -> None:
-    it = scenario_at("symmetric-partition", 8)
+    it = scenario_at("symmetric-partition", 10)
     press(it, "1", "w", "4", "c", "x")
 
     (win,) = [beat for beat in it.player.show.beats if beat.kind == "elect.win"]
@@ -913,13 +914,13 @@ def test_a_caption_says_why_a_candidate_tries_a_term_that_has_a_leader() -> None
     assert start.reason == "s4 hears no leader, and starts term 4. It doesn't know that s1 won this term."
 
 
-@pytest.mark.parametrize("step", [4, 8, 12])
+@pytest.mark.parametrize("step", [5, 14])
 def test_both_entries_that_a_caption_names_are_highlighted(step: int) -> None:
     assert scene_of(scenario_at("symmetric-partition", step)).after.also_lit == (3, 4)
 
 
 def test_a_scenario_explains_the_old_term_of_a_candidate_after_a_repair() -> None:
-    it = scenario_at("symmetric-partition", 7)
+    it = scenario_at("symmetric-partition", 8)
     press(it, "1", "w")
     it.player.go(1)
     press(it, "4", "c")
