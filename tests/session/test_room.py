@@ -139,7 +139,7 @@ def test_an_own_action_leaves_the_experiment_and_undo_returns_to_it() -> None:
     room.game.give(Propose("x=1", "n2"))
     assert "n2 is not the leader" in room.game.run.player.scene().sentence
     assert room.panel().title == "Your own experiment"
-    assert 'differ from experiment 2. To go back, use "Undo my action"' in room.panel().text
+    assert 'differ from experiment 2. To go back, use "Undo my last action"' in room.panel().text
     press(room, "u")
     assert room.panel().title == "Experiment 2: Two candidates"
 
@@ -2008,9 +2008,9 @@ def test_an_own_experiment_says_when_the_player_cannot_act_and_that_leaving_dele
         room.game.give(SetTimer(node, 0))
 
     assert room.panel().text == "First watch what your last action does."
-    assert "Experiments (deletes my actions)" in [it.label for it in room.panel().buttons]
+    assert "Discard this experiment" in [it.label for it in room.panel().buttons]
     room.game.hold()
-    assert room.panel().text == 'To act again, use "Undo my action".'
+    assert room.panel().text == 'To act again, use "Undo my last action".'
 
 
 @pytest.mark.parametrize(("key", "reason"), [("1", "no: my log is newer"), ("3", "no: already voted")])

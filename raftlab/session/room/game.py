@@ -321,13 +321,13 @@ class Game:
         text = experiment.question
         if experiment is not self._experiment:
             text = tr(
-                'Your steps now differ from experiment {number}. To go back, use "Undo my action".',
+                'Your steps now differ from experiment {number}. To go back, use "Undo my last action".',
                 number=content().experiments.index(self._experiment) + 1,
             )
         elif experiment is _OWN and not self.run.commands:
             text = sentences(text, tr("Start an election first."))
         elif experiment is _OWN and self.run.broken:
-            undo = tr('To act again, use "Undo my action".')
+            undo = tr('To act again, use "Undo my last action".')
             text = undo if has_ended(player) else tr("First watch what your last action does.")
         can_act = not (self.run.broken or self.run.is_paused)
         panel = Panel("running", _numbered(experiment), text, note=experiment.about * can_act, can_act=can_act)
@@ -355,8 +355,8 @@ class Game:
             buttons.append(self._previous_button())
         back = self._back_button()
         if left is None and self.run.commands:
-            buttons.append(Button(tr("Undo my action"), self._undo, "u"))
-            back = replace(back, label=tr("Experiments (deletes my actions)"))
+            buttons.append(Button(tr("Undo my last action"), self._undo, "u"))
+            back = replace(back, label=tr("Discard this experiment"))
         buttons += [self._hint_button(), back]
         note = (experiment is _OWN and self._new_words()) or panel.note
         note = "" if panel.news or self._news else self._with_definitions(note, experiment)
