@@ -5,7 +5,7 @@ words:
   - "The **leader** takes commands, and copies them to the other nodes (**followers**). Followers **confirm**: “I have it”. A **heartbeat** is a message without entries."
   - If a follower hears no leader, its **timer** runs out, and it starts an **election**. As a **candidate**, it votes for itself, and asks each node for a **vote**. A majority's votes make it the leader. The game has no timers.
   - A **majority** is more than half of the nodes, such as 2 of 3 nodes.
-  - A **term** is a counter on each node. A candidate adds 1 to its term. A node that sees a higher term takes this term, and becomes a follower.
+  - A **term** is the number of an election. A candidate adds 1 to its term. A node that sees a higher term takes this term, and becomes a follower.
   - A leader **commits** a new entry when a majority has it. Now it must never be lost. Each node can **apply** it (run its command).
   - Nodes identify an entry only by its index and term. A log is **behind** if its last entry has a lower term. In a tie, the shorter log is behind.
   - A **run** is one order of events. A **guarantee** must hold in every run.
@@ -268,7 +268,7 @@ experiments:
       5: &commit "{commit} {dashed}"
       8: &old-leader n1 doesn't know about this election. {old_leader}
     predict: n3 will now start an election. With all rules on, does n2 vote for n3?
-    answer: n3's log is behind, because it lacks `x=1`. So n2 takes n3's higher term, but doesn't vote for n3. Followers copy their leader's log. So as the leader, n3 could overwrite the committed `x=1` on n1 and n2.
+    answer: n3's log is behind, because it lacks `x=1`. So n2 takes n3's higher term, but doesn't vote for n3. If n3 had won, its followers would copy its log. Then the committed `x=1` could get lost.
     finds: vote-without-comparing
     danger: Without the rule, a committed command can get lost.
     symptom: A node misses a command, but still becomes the leader.
@@ -290,7 +290,7 @@ experiments:
     asides:
       2: *election
     predict: n3 has missed n1's election, and is still in term 0. So its own election will have term 1, too. With all rules on, does n2 vote for n3?
-    answer: n2 has already voted in term 1, so only n1 wins. With n2's vote and its own, n3 would have a majority, too. Then term 1 would have two leaders.
+    answer: n2 has already voted in term 1, so only n1 wins. If n2 had voted again, n3 would have a majority, too. Then term 1 would have two leaders.
     finds: vote-twice
     danger: Without the rule, the nodes can get different data.
     symptom: One term gets two leaders. A term is the number of an election.
@@ -394,7 +394,7 @@ experiments:
         why: Then n3 crashed. No other node got this entry.
       - moves: [restart n3, elect n2]
         sentence: n3 restarts, and n2 becomes the leader of term 2.
-        why: n3 still has `x=1`, but n2's log is empty.
+        why: n1's vote was enough for n2. n3 still has `x=1`, but n2's log is empty.
     moves: [cut n3, write n2, heal all, write n2 y=3]
     purposes:
       cut n3: "{crown} The next step cuts off n3, so that n3 misses the next command."
@@ -422,7 +422,7 @@ experiments:
     damage: [read n3]
     damage_stops_at: Linearizable Read
     damage_notes:
-      - "{apply} n2 has told n3 that entry 1 is committed. So n3 has applied its own entry 1, the wrong `x=1`."
+      - "{apply} n2's messages say: “Entry 1 is committed”. n2 means `x=2`. But n3 applies its own entry 1, the dashed `x=1`."
       - "`x` is now 2 on n1 and n2, but 1 on n3. What will the client get?"
       - "Before each read, the leader asks the other nodes: “Do you still follow me?”"
       - n2 believes that n3's log is correct. So n2 lets n3 answer.

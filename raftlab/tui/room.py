@@ -359,6 +359,6 @@ def _words(panel: Panel, width: int, *, enter_works: bool = True, has_room: bool
     about_terms = tr("Each entry shows its term first, and then its command.")
     legend = prose(about_terms, "muted") * (has_room and _has_entries(panel.player))
     if is_wide:
-        keys = prose(tr("You can also change the cluster. The bottom line shows the keys."), "muted") * panel.can_act
+        keys = prose(tr("The bottom line shows the keys that change the cluster."), "muted") * panel.can_act
         return lines + others + [line for it in (*legend, *keys) for line in ((), it)]
     return [line for line in (*lines, *_in_rows(others, width - 4), *prose(panel.harm), *legend) if line]
