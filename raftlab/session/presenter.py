@@ -17,7 +17,7 @@ from msgspec.structs import replace
 from raftlab.core.commands import Crash, Heal, Partition, Pause, Propose, Restart, Resume
 from raftlab.core.errors import CommandError
 from raftlab.core.model import CRASHED, LEADER, PAUSED, UP
-from raftlab.language import sentences, tr, tr_as
+from raftlab.language import listed, sentences, tr, tr_as
 from raftlab.scene.hall import PLACES, Key, View
 from raftlab.scene.reach import has_majority, longer_logs, sides
 from raftlab.scene.story.after_action import YOU, waits_for_new_entry
@@ -117,9 +117,11 @@ class Presenter:
         self._longer_numbers: dict[str, Part] = {}  # After the digit 1 in the list, "0" opens scene 10.
         self._node: str | None = None
         self._cut: int | None = None
+        self._to_cut_off: list[str] = []  # After the key `/`, the teacher has chosen these nodes instead of a line.
         self.shows_rules = False
         self.slide: Literal["", "lecture", "scene"] = ""  # This title slide hides the scene.
         self._is_back = False  # The scene has just returned from the teacher's actions.
+        self._has_left_steps = False  # The teacher's last key has replaced the prepared steps.
         self._message = ""
         self._skipped = ""  # This is the sentence of a beat that the choice of a node or a cut has jumped to.
         self._helping = False
@@ -174,7 +176,7 @@ class Presenter:
         if self._ending == "rule" and key in BACK:
             self._ending = ""  # The rule is no beat of the player, so the player must not go back.
             return
-        self._message, self._helping, self._is_back = "", False, False
+        self._message, self._helping, self._is_back, self._has_left_steps = "", False, False, False
         self._ending = self._ending if key in NEXT else ""
         longer_numbers, self._longer_numbers = self._longer_numbers, {}
         if self._black:
@@ -452,7 +454,7 @@ class Presenter:
             self._refuse()
         elif key == "/":
             self._finish_step()
-            self._cut = max(1, len(self._names()) // 2)
+            self._cut, self._to_cut_off = max(1, len(self._names()) // 2), []
         elif key == "x":
             self._repair()
         elif key == "w":
@@ -491,16 +493,17 @@ class Presenter:
         names = self._names()
         assert self._cut is not None
         if key in ("down", "up"):
-            self._cut = max(1, min(len(names) - 1, self._cut + (1 if key == "down" else -1)))
-        elif key.isdecimal():  # The cut goes below this node. For the last node, it goes above.
-            if name := self._node_for(key):
-                self._cut = max(1, min(len(names) - 1, names.index(name) + 1))
+            self._cut, self._to_cut_off = max(1, min(len(names) - 1, self._cut + (1 if key == "down" else -1))), []
+        elif key.isdecimal():  # A second press takes the node out again. One node must stay on the other side.
+            chosen = {*self._to_cut_off} ^ {self._node_for(key)}
+            if not chosen >= {*names}:
+                self._to_cut_off = [it for it in names if it in chosen]
         elif key in ("l", "L") and (leader := self._leader()):
             self._cut = None
             self._do(self._partition((leader,)))
         elif key == "enter":
             place, self._cut = self._cut, None
-            self._do(self._partition(names[:place]))
+            self._do(self._partition(self._to_cut_off or names[:place]))
         else:
             self._cut = None
 
@@ -523,8 +526,7 @@ class Presenter:
         else:
             if self._skipped:  # After two quick keys, the students haven't read that beat.
                 self._message = tr("Just before that: {quotation}", quotation=self._skipped)
-            elif has_more_steps and self.player.has_acted:
-                self._message = tr("Your action replaces the prepared steps. Press u to return to them.")
+            self._has_left_steps = has_more_steps and self.player.has_acted
         self._skipped = ""
 
     # -- what the students see ------------------------------------------------------------------------------------
@@ -607,6 +609,9 @@ class Presenter:
             taught = tuple(part.rule for part in self.parts[: self.at + 1] if part.rule) or self._rules
             return View(rules=taught, scene=self.player.scene(), keys=_LAST_KEYS if self._helping else ())
         scene = replace(self.player.scene(), earlier_terms=self.player.earlier_terms)
+        if self._cut is not None and self._to_cut_off:
+            cut_off = ("enter", tr("cut off {nodes}", nodes=listed(self._to_cut_off)))
+            return View(scene, keys=(cut_off, (self._node_hint()[0], tr("add or remove a node"))))
         if self._cut is not None:
             keys: tuple[Key, ...] = (("↑ ↓", tr("move the line")), ("enter", tr_as("action", "cut")))
             if leader := self._leader():
@@ -631,7 +636,7 @@ class Presenter:
             heading = "" if self.part.lecture else self.part.title  # A title slide has shown the title.
             return View(scene, heading=heading, keys=keys, message=self._message)
         is_rule = bool(self.part.rule) and scene.sentence == self.part.rule
-        keys = ()
+        keys = (("u", tr("return to the prepared steps")),) if self._has_left_steps else ()
         if self._needs_new_entry(scene):
             reason = tr("A new leader commits older entries only together with a new entry.")
             if self.player.show.beats[self.player.beat - 1].reason == reason:

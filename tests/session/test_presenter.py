@@ -98,8 +98,9 @@ def test_escape_goes_back_one_level_and_never_ends_the_lecture() -> None:
         (("1", "c"), Crash("n1")),
         (("w",), Propose("z=2")),
         (("/", "down", "enter"), Partition((("n1", "n2", "n3"), ("n4", "n5")))),
-        (("/", "3", "enter"), Partition((("n1", "n2", "n3"), ("n4", "n5")))),
-        (("/", "5", "9", "0", "enter"), Partition((("n1", "n2", "n3", "n4"), ("n5",)))),
+        (("/", "3", "enter"), Partition((("n3",), ("n1", "n2", "n4", "n5")))),
+        (("/", "1", "2", "3", "4", "5", "2", "enter"), Partition((("n1", "n3", "n4"), ("n2", "n5")))),
+        (("/", "5", "9", "0", "enter"), Partition((("n5",), ("n1", "n2", "n3", "n4")))),
         (("3", "/"), Partition((("n3",), ("n1", "n2", "n4", "n5")))),
     ],
 )
@@ -318,7 +319,7 @@ escape: one 0
 up: one 0 cut 1 ↑ ↓ enter
 down: one 0 cut 2 ↑ ↓ enter
 down: one 0 cut 2 ↑ ↓ enter
-1: one 0 cut 1 ↑ ↓ enter
+1: one 0 enter 1-3
 q: one 0
 /: one 0 cut 1 ↑ ↓ enter
 down: one 0 cut 2 ↑ ↓ enter
@@ -840,7 +841,7 @@ def test_the_hint_after_an_action_says_that_the_next_key_undoes_it(keys: str) ->
 def test_the_first_action_in_a_scenario_says_that_it_replaces_the_prepared_steps() -> None:
     it = scenario_at("symmetric-partition", 3)
     press(it, "5", "c")
-    assert it.view().message == "Your action replaces the prepared steps. Press u to return to them."
+    assert (it.view().message, it.view().keys) == ("", (("u", "return to the prepared steps"),))
 
     press(it, "4", "c")
     assert "prepared" not in it.view().message
@@ -903,7 +904,7 @@ def test_a_caption_says_that_only_the_crashed_leader_knew_about_a_commit() -> No
     it.player.go(2)
     press(it, "1", "c")
 
-    assert it.player.show.beats[0].reason.endswith("Entry 3 is committed, but no running node knows that.")
+    assert it.player.show.beats[0].reason.endswith("so we draw it filled. But no running node knows that yet.")
 
 
 def test_a_caption_says_why_a_candidate_tries_a_term_that_has_a_leader() -> None:

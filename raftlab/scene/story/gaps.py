@@ -9,7 +9,7 @@ from raftlab.core import events as e
 from raftlab.core.messages import RequestVote
 from raftlab.core.model import CANDIDATE
 from raftlab.language import listed, sentences, tr, tr_count
-from raftlab.scene.reach import config_of, runs
+from raftlab.scene.reach import config_of, has_majority, runs, sides
 from raftlab.scene.story.after_action import YOU
 from raftlab.scene.story.beat import Beat
 from raftlab.scene.story.words import entry_name, is_person, list_or_count
@@ -143,9 +143,12 @@ def explain_surprises(timeline: Timeline, beats: list[Beat], action: int) -> Non
             beat.reason = _why_term_is_old(cluster, beat.facts["node"], beat.facts["term"]) or beat.reason
         elif beat.kind == "fault" and isinstance(crash := timeline.event(beat.position), e.NodeCrashed):
             others = [it.commit_index for it in before.values() if it.name != crash.node]
-            if others and (index := before[str(crash.node)].commit_index) > max(others):
-                text = tr("Entry {index} is committed, but no running node knows that.", index=index)
-                beat.facts["simple_reason"], beat.reason = beat.reason, sentences(beat.reason, text)
+            index = before[str(crash.node)].commit_index
+            if others and index > max(others):
+                cluster = timeline.state(beat.position)
+                problem = "" if has_majority(cluster) and len(sides(cluster)) == 1 else beat.reason
+                text = tr("Entry {index} is committed, so we draw it filled. But no running node knows that yet.")
+                beat.facts["simple_reason"], beat.reason = beat.reason, sentences(problem, text.format(index=index))
 
 
 def _term_at(timeline: Timeline, position: int) -> int:
