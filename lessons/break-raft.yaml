@@ -234,6 +234,7 @@ famous:
 
 # A note in the game can contain one of these definitions, such as {term}. A player gets each definition only once.
 definitions:
+  empty_entry: An **empty entry** has no command. A new leader doesn't always know which old entries are committed. When it commits the empty entry, all earlier entries are committed, too. Then its data is up to date.
   term: A **term** is the number of an election. Each node shows its term, and each term has its own colour.
   crown: A crown marks a leader.
   old_leader: An old leader's crown has no colour. Alone, this leader can't change the data.

@@ -2040,3 +2040,14 @@ def test_an_own_experiment_defines_the_new_words_of_a_caption() -> None:
     room.game.hold()
     assert "**commits**" in room.panel().note
     assert "**entry**" not in room.panel().note
+
+
+def test_your_own_experiment_says_why_a_read_needs_an_empty_entry() -> None:
+    room = game_with("vote-twice")
+    press(room, "7")
+    room.game.give(SetTimer("n1", 0))
+    room.game.give(Read("x", "n1"))
+    player = room.game.run.player
+    player.go(next(at for at, it in enumerate(player.show.beats) if "empty entry" in it.sentence))
+
+    assert "doesn't always know which old entries are committed" in room.panel().note
