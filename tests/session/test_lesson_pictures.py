@@ -68,7 +68,7 @@ def pictures(name: str, step: int) -> list[str]:
         ("uses", 4, "missing"),
         ("snapshots", 1, "4 5 6 7 8"),
         ("final-exam", 5, "+n4 +n5"),
-        ("single-server-changes", 9, "-n1"),
+        ("single-server-changes", 8, "-n1"),
         ("partition-recovery", 1, "Alice ┈"),
     ],
 )
@@ -136,7 +136,7 @@ def test_a_step_ends_with_the_picture_that_its_explanation_is_about(name: str, s
 
 
 def test_the_lesson_about_the_bug_of_2015_says_which_nodes_disagree() -> None:
-    show = at("single-server-changes", 8)
+    show = at("single-server-changes", 7)
     show.answer("wins")
     show.finish()
 
@@ -846,7 +846,7 @@ def test_the_bars_count_like_a_node_that_merges_old_and_new_voters() -> None:
 
 
 def test_the_learner_sees_the_commit_of_a_membership_change_before_the_next_turn() -> None:
-    show = at("single-server-changes", 12)
+    show = at("single-server-changes", 11)
     show.do(ChangeMembers(voters=("n1", "n2"), learners=("n4",)))
     show.finish()
 
@@ -1077,7 +1077,7 @@ def test_a_leader_in_the_middle_does_not_hide_the_broken_link_between_its_follow
 
 
 def test_a_question_can_have_its_own_caption() -> None:
-    assert at("single-server-changes", 11).players[0].scene().sentence == "n4 has refused to vote for n1."
+    assert at("single-server-changes", 10).players[0].scene().sentence == "n4 has refused to vote for n1."
 
 
 @pytest.mark.parametrize(("step", "client"), [(1, "Bob"), (2, "Bob"), (4, "Bob"), (5, "Carol"), (6, "Bob"), (7, "Bob")])
@@ -1089,7 +1089,7 @@ def test_the_captions_about_a_read_name_the_reader(step: int, client: str) -> No
 
 
 def test_the_story_of_july_2015_stops_at_the_two_lists() -> None:
-    assert captions_of("single-server-changes", 7)[-1] == "n2 commits its list: n2, n3 and n4."
+    assert captions_of("single-server-changes", 6)[-1] == "n2 commits its list: n2, n3 and n4."
 
 
 def captions_of(name: str, step: int) -> list[str]:
