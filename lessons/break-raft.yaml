@@ -15,7 +15,7 @@ words:
 symptoms:
   Election Safety: One term gets two leaders.
   Leader Completeness: A new leader is missing a committed entry.
-  Log Matching: In two logs, one entry is the same, but an earlier entry is different.
+  Log Matching: Two logs share an entry, but an earlier entry differs.
   State Machine Safety: Two nodes apply different commands as the same entry.
   Linearizable Read: A client reads an old value.
   Liveness: The data stays correct, but many commands fail.
@@ -419,7 +419,7 @@ experiments:
     danger: Without the rule, the nodes can keep different data.
     symptom: A node keeps a wrong entry 1, and stores the leader's entry 2 after it. An entry is a stored command.
     own_hint: In your own experiment, give two nodes different first entries. Then elect one of them.
-    harm: n3 keeps the wrong `x=1`, and no node notices this.
+    harm: n2 will believe that n3's whole log is correct. So n3 keeps the wrong `x=1`.
     damage: [read n3]
     damage_stops_at: Linearizable Read
     damage_notes:

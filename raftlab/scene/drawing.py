@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from raftlab.language import tr
 from raftlab.scene.colours import contrast, mix, term_colour, term_line, text_on_term
-from raftlab.scene.measure import size_to_fit, two_lines, width_of
+from raftlab.scene.measure import size_to_fit, two_lines, width_of, wrapped
 from raftlab.scene.picture import (
     ASK,
     COLUMNS,
@@ -142,8 +142,13 @@ class Drawing:
             size = size_to_fit(scene.reason, 54, room, bold=True)
             found.append(Text("reason", 1, 72, 180, scene.reason, size, theme.gold, bold=True))
         elif scene.reason:
-            size = size_to_fit(scene.reason, 42, room)
-            found.append(Text("reason", 1, 72, 174, scene.reason, size, mix(theme.muted, theme.ink, 0.5)))
+            size, colour = size_to_fit(scene.reason, 42, room), mix(theme.muted, theme.ink, 0.5)
+            if size >= 34:
+                return [*found, Text("reason", 1, 72, 174, scene.reason, size, colour)]
+            first = wrapped(scene.reason, 34, room)[0]  # The last row can't read a smaller text.
+            second = scene.reason[len(first) :].strip()
+            found.append(Text("reason", 1, 72, 160, first, 34, colour))
+            found.append(Text("reason 2", 1, 72, 198, second, size_to_fit(second, 34, room), colour))
         return found
 
     def _foot(self, scene: Scene) -> list[Shape]:

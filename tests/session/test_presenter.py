@@ -904,7 +904,9 @@ def test_a_caption_says_that_only_the_crashed_leader_knew_about_a_commit() -> No
     it.player.go(2)
     press(it, "1", "c")
 
-    assert it.player.show.beats[0].reason.endswith("so we draw it filled. But no running node knows that yet.")
+    assert it.player.show.beats[0].reason.endswith(
+        "We draw `z=3` filled, because it is committed. But no running node knows that yet."
+    )
 
 
 def test_a_caption_says_why_a_candidate_tries_a_term_that_has_a_leader() -> None:
@@ -932,3 +934,12 @@ def test_a_scenario_explains_the_old_term_of_a_candidate_after_a_repair() -> Non
     assert repair.reason == "n5's vote requests never reached n1 and n2. n5 won't win term 13."
     assert start.reason == "n2 hears no leader. It hasn't heard of term 13, so it starts only term 2."
     assert refusal.kind == "elect.no"
+
+
+def test_a_long_reason_takes_two_lines_that_the_last_row_can_read() -> None:
+    it = scenario_at("symmetric-partition", 10)
+    press(it, "4", "c")
+
+    lines = [shape for shape in Hall(DARK).frame(it.view()).moving if shape.key.startswith("reason")]
+    assert [line.size for line in lines] == [34, 34]
+    assert " ".join(line.text for line in lines) == scene_of(it).reason

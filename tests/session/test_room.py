@@ -1287,7 +1287,7 @@ def test_the_site_shows_no_bar_for_only_one_picture() -> None:
 def test_the_player_predicts_the_last_move_of_an_experiment(number: int, right: str, key: str) -> None:
     room, experiment = game_with("vote-twice"), content().experiments[number - 1]
     press(room, "1")  # A prediction counts for only one experiment.
-    for name in ("1", str(number)):
+    for name in ("2" if number == 1 else "1", str(number)):
         press(room, "escape", name)
         while room.panel().buttons[0].key == "enter":
             press(room, "enter")
@@ -2051,3 +2051,14 @@ def test_your_own_experiment_says_why_a_read_needs_an_empty_entry() -> None:
     player.go(next(at for at, it in enumerate(player.show.beats) if "empty entry" in it.sentence))
 
     assert "doesn't always know which old entries are committed" in room.panel().note
+
+
+def test_an_experiment_goes_on_where_the_player_has_left_it() -> None:
+    room = game_with("vote-twice")
+    press(room, "1", "enter")
+    commands = room.game.run.commands
+
+    press(room, "escape", "1")
+
+    assert commands
+    assert room.game.run.commands == commands

@@ -88,7 +88,7 @@ def test_playing_stops_at_a_question_until_the_reader_answers():
     assert "s5 can still win" not in reader.view.text
     reader.use("Yes,")
     assert values(reader, "data-look") == ["wrong", "right"]
-    assert "s5 can still win" in reader.view.text
+    assert "s5 can win" in reader.view.text
     reader.use("Next")
     assert "Is it committed?" not in reader.view.text
 

@@ -143,12 +143,15 @@ def explain_surprises(timeline: Timeline, beats: list[Beat], action: int) -> Non
             beat.reason = _why_term_is_old(cluster, beat.facts["node"], beat.facts["term"]) or beat.reason
         elif beat.kind == "fault" and isinstance(crash := timeline.event(beat.position), e.NodeCrashed):
             others = [it.commit_index for it in before.values() if it.name != crash.node]
-            index = before[str(crash.node)].commit_index
-            if others and index > max(others):
+            node = before[str(crash.node)]
+            if others and node.commit_index > max(others) and (entry := node.log.entry(node.commit_index)):
                 cluster = timeline.state(beat.position)
                 problem = "" if has_majority(cluster) and len(sides(cluster)) == 1 else beat.reason
-                text = tr("Entry {index} is committed, so we draw it filled. But no running node knows that yet.")
-                beat.facts["simple_reason"], beat.reason = beat.reason, sentences(problem, text.format(index=index))
+                text = tr("We draw {what} filled, because it is committed. But no running node knows that yet.")
+                beat.facts["simple_reason"], beat.reason = (
+                    beat.reason,
+                    sentences(problem, text.format(what=entry_name(entry))),
+                )
 
 
 def _term_at(timeline: Timeline, position: int) -> int:

@@ -171,6 +171,13 @@ class Game:
         self._open_hint = ""  # A hint stays on all panels until the player goes on with an experiment.
         self._show(self._running)
 
+    def _choose(self, experiment: Experiment) -> None:
+        """Continue the last experiment if the player has left it in the middle. Otherwise start the experiment."""
+        if experiment is self._experiment and (self._moves_left() or self.run.is_paused) and not self.run.broken:
+            self._show(self._running)
+        else:
+            self._try(experiment)
+
     def _predict(self, *, is_yes: bool) -> None:
         is_right = is_yes == self._experiment.is_yes
         self._verdict = tr("**You are right.**") if is_right else tr("**Not quite.**")
@@ -300,7 +307,9 @@ class Game:
     def _experiments(self) -> Panel:
         options = []
         for number, experiment in enumerate([*content().experiments, _OWN], 1):
-            button = partial(Button, experiment.title, partial(self._try, experiment), str(number), experiment.question)
+            button = partial(
+                Button, experiment.title, partial(self._choose, experiment), str(number), experiment.question
+            )
             if self._results.get(experiment):
                 options.append(button(tr("went wrong"), "bad"))
             else:
@@ -493,7 +502,7 @@ class Game:
         player, experiment = self.run.player, _experiment_for(self._secret)[1]
         new_game, previous = Button(tr("New game"), self._begin, "g"), self._previous_button()
         buttons, news = [_next_button(player), previous, new_game, _LEAVE], ""
-        text = tr("You now see the end of the experiment again. This time, the nodes follow the rule.")
+        text = tr("You now see the experiment again. This time, the nodes follow the rule.")
         if has_ended(player):
             buttons, text = [replace(new_game, key="enter g"), previous, _LEAVE], experiment.question
             news = tr("**With the rule on:** {text}", text=experiment.answer)
