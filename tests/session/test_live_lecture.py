@@ -568,7 +568,7 @@ def test_the_captions_explain_why_the_old_leader_wins_again() -> None:
     said = " ".join(beat.reason for beat in it.player.show.beats)
     assert "n3's vote requests never reached n1 and n2." in said
     assert "n1 no longer leads, so Bob must ask again." in said
-    assert "It hasn't heard of term 3, so it starts only term 2." in said
+    assert "hasn't heard of term 3, so it starts only term 2." in said
     assert "Nobody has won terms 3 and 4." in said
     assert "n1 has a newer log than n5" in said
 

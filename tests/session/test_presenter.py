@@ -914,7 +914,7 @@ def test_a_caption_says_why_a_candidate_tries_a_term_that_has_a_leader() -> None
     press(it, "w")
 
     start = next(beat for beat in it.player.show.beats if beat.kind == "elect.start")
-    assert start.reason == "s4 hears no leader, and starts term 4. It doesn't know that s1 won this term."
+    assert start.reason == "s4 starts term 4. It doesn't know that s1 won this term."
 
 
 @pytest.mark.parametrize("step", [5, 14])
@@ -932,7 +932,7 @@ def test_a_scenario_explains_the_old_term_of_a_candidate_after_a_repair() -> Non
 
     repair, _, start, refusal, *_ = it.player.show.beats
     assert repair.reason == "n5's vote requests never reached n1 and n2. n5 won't win term 13."
-    assert start.reason == "n2 hears no leader. It hasn't heard of term 13, so it starts only term 2."
+    assert start.reason == "n2 hasn't heard of term 13, so it starts only term 2."
     assert refusal.kind == "elect.no"
 
 

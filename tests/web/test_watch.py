@@ -85,7 +85,7 @@ def test_playing_stops_at_a_question_until_the_reader_answers():
     reader = Reader("#/watch/figure-8")
     reader.use("Play")
     reader.wait()
-    assert "s5 can still win" not in reader.view.text
+    assert "s5 can win" not in reader.view.text
     reader.use("Yes,")
     assert values(reader, "data-look") == ["wrong", "right"]
     assert "s5 can win" in reader.view.text

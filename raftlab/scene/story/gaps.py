@@ -129,29 +129,43 @@ def explain_surprises(timeline: Timeline, beats: list[Beat], action: int) -> Non
             text = tr("{node} commits {what} at the same time.")
             beat.reason = sentences(beat.reason, text.format(**following.facts))
     for beat in beats:
-        before = timeline.state(max(0, timeline.step_start(beat.position) - 1)).nodes
         if beat.kind == "elect.win":
-            winner, voters = before[beat.facts["node"]], map(before.__getitem__, beat.facts["voters"])
-            longer = (it for it in voters if it.log.last_index > winner.log.last_index)
-            if voter := next((it for it in longer if it.log.last_term < winner.log.last_term), None):
-                text = tr(
-                    "{voter} has more entries. But {node}'s log is newer, because its last entry has a higher term."
-                )
-                beat.reason, beat.marked = text.format(voter=voter.name, node=winner.name), (winner.name, voter.name)
+            _explain_shorter_log(timeline, beat)
         elif beat.kind == "elect.start":
             cluster = timeline.state(beat.position)
             beat.reason = _why_term_is_old(cluster, beat.facts["node"], beat.facts["term"]) or beat.reason
-        elif beat.kind == "fault" and isinstance(crash := timeline.event(beat.position), e.NodeCrashed):
-            others = [it.commit_index for it in before.values() if it.name != crash.node]
-            node = before[str(crash.node)]
-            if others and node.commit_index > max(others) and (entry := node.log.entry(node.commit_index)):
-                cluster = timeline.state(beat.position)
-                problem = "" if has_majority(cluster) and len(sides(cluster)) == 1 else beat.reason
-                text = tr("We draw {what} filled, because it is committed. But no running node knows that yet.")
-                beat.facts["simple_reason"], beat.reason = (
-                    beat.reason,
-                    sentences(problem, text.format(what=entry_name(entry))),
-                )
+        elif beat.kind == "fault":
+            _explain_unknown_commit(timeline, beat)
+
+
+def _nodes_before(timeline: Timeline, beat: Beat) -> dict[str, Node]:
+    return timeline.state(max(0, timeline.step_start(beat.position) - 1)).nodes
+
+
+def _explain_shorter_log(timeline: Timeline, win: Beat) -> None:
+    """If a node with more entries has voted for the winner, say why, and mark the last entries of both nodes."""
+    nodes = _nodes_before(timeline, win)
+    winner = nodes[win.facts["node"]]
+    longer = (nodes[name] for name in win.facts["voters"] if nodes[name].log.last_index > winner.log.last_index)
+    if voter := next((it for it in longer if it.log.last_term < winner.log.last_term), None):
+        text = tr("{voter} has more entries. But {node}'s log is newer, because its last entry has a higher term.")
+        win.reason, win.marked = text.format(voter=voter.name, node=winner.name), (winner.name, voter.name)
+
+
+def _explain_unknown_commit(timeline: Timeline, fault: Beat) -> None:
+    """If the only node that knew about a commit crashes, say why the entry stays filled."""
+    crash = timeline.event(fault.position)
+    if not isinstance(crash, e.NodeCrashed):
+        return
+    nodes = _nodes_before(timeline, fault)
+    node = nodes[str(crash.node)]
+    others = [it.commit_index for it in nodes.values() if it.name != node.name]
+    if others and node.commit_index > max(others) and (entry := node.log.entry(node.commit_index)):
+        cluster = timeline.state(fault.position)
+        problem = "" if has_majority(cluster) and len(sides(cluster)) == 1 else fault.reason
+        text = tr("We draw {what} filled, because it is committed. But no running node knows that yet.")
+        fault.facts["simple_reason"] = fault.reason
+        fault.reason = sentences(problem, text.format(what=entry_name(entry)))
 
 
 def _term_at(timeline: Timeline, position: int) -> int:
@@ -162,11 +176,11 @@ def _why_term_is_old(cluster: Cluster, node: str, term: int) -> str:
     """If a candidate starts a term that is too low or already has a leader, say why. Otherwise return ""."""
     highest, leader = max(it.current_term for it in cluster.nodes.values()), cluster.leader()
     if term < highest:
-        text = tr("{node} hears no leader. It hasn't heard of term {highest}, so it starts only term {term}.")
+        text = tr("{node} hasn't heard of term {highest}, so it starts only term {term}.")
         return text.format(node=node, highest=highest, term=term)
     if leader is None or leader.current_term != term:
         return ""
-    text = tr("{node} hears no leader, and starts term {term}. It doesn't know that {winner} won this term.")
+    text = tr("{node} starts term {term}. It doesn't know that {winner} won this term.")
     return text.format(node=node, term=term, winner=leader.name)
 
 
