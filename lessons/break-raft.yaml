@@ -368,7 +368,7 @@ experiments:
       after: 6
       sentence: Soon all nodes have `x=1`, and n3 commits it.
       why: n1 and n2 both follow n3 now.
-    answer: n3's message has a higher term. So n1 takes term 2, and becomes a follower. If n1 took term 2 and kept its crown, this term would have two leaders.
+    answer: A node always takes a higher term that it sees. So n1 has term 2 now. But n3 has won this term, not n1. If n1 had kept its crown, term 2 would have two leaders.
     finds: lead-on-in-higher-term
     danger: These leaders can give the nodes different data.
     symptom: A node leads a term that it has never won. A term is the number of an election.
@@ -382,7 +382,7 @@ experiments:
       - n1 trusts n2's answer, and counts 2 copies of `x=2`. That looks like a majority.
       - "{apply} n1 committed `x=2`, and n3 committed `x=1`. So `x` is now 2 on n1, but 1 on n3."
     hint: n1 has won only term 1. Should n1 be a leader in term 2?
-  - title: A command from an old leader
+  - title: An entry that an old leader left
     question: n2 and n3 get different first commands. Does n3 notice this?
     # Without pipelining, n2 would send both entries together. Then the experiment would need a third election.
     # The old leader crashes, so that the preparation also goes well if "Step down" is off.

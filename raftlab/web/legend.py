@@ -85,12 +85,9 @@ def _signs_of_elections() -> _Signs:
             _FIRST,
             Cell(2, 2, "y=2", "committed"),
         ),
-        tr(
-            "A node's **small clock** is its election timer. The filled part is the time that is left."
-            " A black clock (white in dark mode) has the least time left."
-        ): (
+        tr("A node's **small clock** is its election timer. The filled part is the time that is left."): (
             Row("n1", term=1, timer=0.8),
-            Row("n2", term=1, timer=0.3, runs_out_next=True),
+            Row("n2", term=1, timer=0.3),
         ),
     }
 

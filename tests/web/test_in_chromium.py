@@ -709,7 +709,7 @@ def test_each_typed_digit_goes_into_the_next_field_of_the_lock(visit):
     page.get_by_text("The lock opens.").wait_for(timeout=20_000)
 
 
-@pytest.mark.parametrize("title", ["A leader that is cut off", "A command from an old leader"])
+@pytest.mark.parametrize("title", ["A leader that is cut off", "An entry that an old leader left"])
 def test_all_buttons_fit_a_laptop_at_the_end_of_an_experiment(visit, title):
     page = visit("#/break/game", 1366, 768, reduced_motion="reduce")
     page.evaluate("localStorage['raftlab game'] = 'vote-twice'")  # The run must go well, so that all buttons stay.
