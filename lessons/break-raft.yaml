@@ -237,9 +237,9 @@ definitions:
   empty_entry: An **empty entry** has no command. A new leader doesn't always know which old entries are committed. When it commits the empty entry, all earlier entries are committed, too. Then its data is up to date.
   term: A **term** is the number of an election. Each node shows its term, and each term has its own colour.
   crown: A crown marks a leader.
-  old_leader: An old leader's crown has no colour. Alone, this leader can't change the data.
+  old_leader: An old leader's crown has no colour. Two leaders are allowed if their terms differ. Alone, the old one can't change the data.
   candidate: A **candidate** adds 1 to its term, votes for itself, and asks the other nodes for their votes. To win, it needs votes from a majority.
-  majority: A **majority** is at least 2 of 3 nodes.
+  majority: A **majority** is at least 2 of 3 nodes. It fills a bar up to the line.
   higher_term: A node that sees a higher term takes this term.
   client: A **client** is a program that uses the nodes.
   entry: A node stores each command as an **entry** in its **log**, a numbered list.
@@ -368,7 +368,7 @@ experiments:
       after: 6
       sentence: Soon all nodes have `x=1`, and n3 commits it.
       why: n1 and n2 both follow n3 now.
-    answer: A node always takes a higher term that it sees. So n1 has term 2 now. But n3 has won this term, not n1. If n1 had kept its crown, term 2 would have two leaders.
+    answer: A node always takes a higher term that it sees, so n1 has term 2 now. n1 must step down, because n3 leads this term. Two leaders in the *same* term are not allowed.
     finds: lead-on-in-higher-term
     danger: These leaders can give the nodes different data.
     symptom: A node leads a term that it has never won. A term is the number of an election.
