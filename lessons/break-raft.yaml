@@ -238,8 +238,8 @@ definitions:
   term: A **term** is the number of an election. Each node shows its term, and each term has its own colour.
   crown: A crown marks a leader.
   old_leader: An old leader's crown has no colour. Two leaders are allowed if their terms differ. Alone, the old one can't change the data.
-  candidate: A **candidate** adds 1 to its term, votes for itself, and asks the other nodes for their votes. To win, it needs votes from a majority.
-  majority: A **majority** is at least 2 of 3 nodes. It fills a bar up to the line.
+  candidate: A **candidate** adds 1 to its term, votes for itself, and asks the other nodes for their votes. To win, it needs 2 votes, which fill the boxes at the left of the mark “majority”.
+  majority: A **majority** is at least 2 of 3 nodes.
   higher_term: A node that sees a higher term takes this term.
   client: A **client** is a program that uses the nodes.
   entry: A node stores each command as an **entry** in its **log**, a numbered list.
