@@ -943,3 +943,10 @@ def test_a_long_reason_takes_two_lines_that_the_last_row_can_read() -> None:
     lines = [shape for shape in Hall(DARK).frame(it.view()).moving if shape.key.startswith("reason")]
     assert [line.size for line in lines] == [34, 34]
     assert " ".join(line.text for line in lines) == scene_of(it).reason
+
+
+def test_a_live_run_says_once_that_the_colours_repeat() -> None:
+    it = scenario_at("symmetric-partition", 9)
+    press(it, "4", "c")
+
+    assert ["our colours repeat" in beat.reason for beat in it.player.show.beats].count(True) == 1

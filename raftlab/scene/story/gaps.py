@@ -9,6 +9,7 @@ from raftlab.core import events as e
 from raftlab.core.messages import RequestVote
 from raftlab.core.model import CANDIDATE
 from raftlab.language import listed, sentences, tr, tr_count
+from raftlab.scene.colours import TERMS
 from raftlab.scene.reach import config_of, has_majority, runs, sides
 from raftlab.scene.story.after_action import YOU
 from raftlab.scene.story.beat import Beat
@@ -136,6 +137,8 @@ def explain_surprises(timeline: Timeline, beats: list[Beat], action: int) -> Non
             beat.reason = _why_term_is_old(cluster, beat.facts["node"], beat.facts["term"]) or beat.reason
         elif beat.kind == "fault":
             _explain_unknown_commit(timeline, beat)
+    if high := next((it for it in beats if it.is_about("elect.") and it.facts["term"] > len(TERMS)), None):
+        high.reason = sentences(high.reason, tr("After term {count}, our colours repeat.", count=len(TERMS)))
 
 
 def _nodes_before(timeline: Timeline, beat: Beat) -> dict[str, Node]:
