@@ -368,7 +368,7 @@ experiments:
       after: 6
       sentence: Soon all nodes have `x=1`, and n3 commits it.
       why: n1 and n2 both follow n3 now.
-    answer: A node always takes a higher term that it sees, so n1 has term 2 now. n1 must step down, because n3 leads this term. Two leaders in the *same* term are not allowed.
+    answer: The higher term tells n1 that it is out of date. So n1 takes term 2, to get the new commands, and steps down. Two leaders in the *same* term could give the nodes different data.
     finds: lead-on-in-higher-term
     danger: These leaders can give the nodes different data.
     symptom: A node leads a term that it has never won. A term is the number of an election.
@@ -424,7 +424,7 @@ experiments:
     damage_stops_at: Linearizable Read
     damage_notes:
       - "{apply} n2's messages say: “Entry 1 is committed”. n2 means `x=2`. But n3 applies its own entry 1, the dashed `x=1`."
-      - "`x` is now 2 on n1 and n2, but 1 on n3. What will the client get?"
+      - "`x` is now 2 on n1 and n2, but 1 on n3. n3 asks n2 only how many entries are committed. Then it answers from its own data."
       - "Before each read, the leader asks the other nodes: “Do you still follow me?”"
       - n2 believes that n3's log is correct. So n2 lets n3 answer.
       - "**The client gets a wrong value.** n2 committed `x=2`, but n3 never got this command. No leader has ever committed `x=1`."
