@@ -34,7 +34,7 @@ DATA = {
     "lessons/break-raft.yaml": r"words|(symptoms|harms|examples|definitions)\..+|.+\.(purposes|remarks|asides)\..+|"
     r".+\.(title|sentence|why|with_rule|mistake|failure|goes_on|on_note|about|question|hint|own_hint|answer|symptom"
     r"|doubt|harm|danger|predict|verdict|damage_notes)",
-    "lessons/scenarios/*.yaml": r"title|topic|teaches|beats\.(say|why|ask|options|because)",
+    "lessons/scenarios/*.yaml": r"title|topic|teaches|beats(_without)?\.(say|why|ask|options|because)",
     "lessons/lecture/scenarios/*.yaml": r"title|teaches",
     "lessons/lecture/lecture.yaml": r"title|about|scenes\.(title|rule|(long_)?notes"
     r"|beats(_without)?\.(say|why|ask|options|because|frames\.label))",

@@ -34,13 +34,13 @@ beats:
   - {skip: all}
   - at: 700ms
     say: "What if leader s1 adds one more entry before its crash?"
-    why: "As in Figure 8, 3 of 5 nodes have `x=2` from term 2. It isn't committed yet."
+    why: "We go back to (c): 3 of 5 nodes have `x=2` from term 2. It isn't committed yet."
     check: s1.leads and s3.log_has("x=2") and s1.commit <= 1
   - at: 755ms
     say: "s1 stores `y=4`."
     why: "s1 leads term 4. So this is an entry of the leader's own term."
   - see: entry.can
-    say: "s1 commits `y=4`. This also commits `x=2`."
+    say: "(e) s1 commits `y=4`. This also commits `x=2`."
     why: "A majority has an entry of s1's own term. Now no leader can replace `x=2`."
   - {at: 850ms, say: "Leader s1 crashes.", why: "This time, s1 has committed `x=2`."}
   - {at: 900ms, say: "s5 restarts, and the partition ends.", why: "s5 still has `x=3` from term 3. It doesn't know about term 4."}

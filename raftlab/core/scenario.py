@@ -71,7 +71,8 @@ class Scenario(Struct, frozen=True):
     vote and a log (`histories`). `script` has the commands in the order of their times. The run ends at `end_us`, or
     never if `end_us` is None. `off` names the broken rules that the nodes use. `links`, `clocks` and `disks` list only
     the links, clocks and disks with their own settings. raftlab shows the run as pictures with captions, and `beats`
-    has the author's changes to these pictures and captions.
+    has the author's changes to these pictures and captions. On a projector, the key `o` shows the run with the broken
+    rule `without`, and `beats_without` has the beats of that run.
     """
 
     name: str = "scenario"
@@ -92,6 +93,8 @@ class Scenario(Struct, frozen=True):
     disks: dict[str, DiskModel] = {}
     topic: str = ""
     beats: tuple[StoryLine, ...] = ()
+    without: str = ""
+    beats_without: tuple[StoryLine, ...] = ()
 
     def created(self) -> ClusterCreated:
         """Return the first event of the trace."""

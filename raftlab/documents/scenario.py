@@ -32,6 +32,7 @@ from raftlab.core.errors import ScenarioError
 from raftlab.core.events import InitialState
 from raftlab.core.model import DiskModel, Entry, LinkModel, Parameters, Scheduled, Workload
 from raftlab.core.operations import wrong_key
+from raftlab.core.rulebook import RULES
 from raftlab.core.scenario import MOST_NODES, TOPICS, Scenario, is_alias, names_in
 from raftlab.documents import settings
 from raftlab.documents.commands import COMMANDS, CONSISTENCY, read_commands
@@ -46,7 +47,7 @@ _NAME = re.compile(r"[A-Za-z][A-Za-z0-9_-]*")
 KEYS: Final = (
     "title", "topic", "teaches", "nodes", "learners", "needs-odd", "seed", "parameters", "disk", "disks", "link",
     "regions", "wan", "links", "clocks", "workload", "workloads", "until", "off", "script", "histories",
-    "beats",
+    "beats", "without", "beats_without",
 )  # fmt: skip
 
 WORKLOAD: Final[dict[str, settings.Setting]] = {
@@ -86,6 +87,8 @@ def read_fields(reader: Reader, name: str) -> Scenario:
         )
     parameters = settings.read_parameters(fields.get("parameters"), Parameters(), fields.get("disk"))
     link = settings.read_model(fields["link"], settings.LINK, LinkModel()) if "link" in fields else LinkModel()
+    if "beats_without" in fields and "without" not in fields:
+        reader.wrong(tr("`beats_without` needs the key `without`. Add this key, and name the rule to turn off"))
     loads = [fields["workload"]] if "workload" in fields else []
     if "workloads" in fields:
         loads += fields["workloads"].items()
@@ -108,6 +111,10 @@ def read_fields(reader: Reader, name: str) -> Scenario:
         disks=_disks(fields["disks"], nodes, parameters) if "disks" in fields else {},
         topic=fields["topic"].choice(TOPICS) if "topic" in fields else "",
         beats=read_story(fields["beats"]) if "beats" in fields else (),
+        without=fields["without"].choice([it.id for rule in RULES for it in rule.variants])
+        if "without" in fields
+        else "",
+        beats_without=read_story(fields["beats_without"]) if "beats_without" in fields else (),
     )
 
 

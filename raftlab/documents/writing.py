@@ -73,9 +73,12 @@ def _lines(scenario: Scenario) -> Iterator[str]:
     if scenario.histories:
         yield "histories:"
         yield from (f"  {write_text(name)}: {_history(it)}" for name, it in scenario.histories.items())
-    if scenario.beats:
-        yield "beats:"
-        yield from (f"  - {write_line(line)}" for line in scenario.beats)
+    if scenario.without:
+        yield f"without: {scenario.without}"
+    for key, lines in (("beats", scenario.beats), ("beats_without", scenario.beats_without)):
+        if lines:
+            yield f"{key}:"
+            yield from (f"  - {write_line(line)}" for line in lines)
 
 
 # -- Settings -------------------------------------------------------------------------------------------------------

@@ -109,7 +109,8 @@ class Director:
         names_entry = beat.is_about("elect.") and "`" in beat.sentence + beat.reason
         if beat.marked or names_entry or beat.facts.get("compares_logs"):
             act = replace(act, start=act.start.without_pale_nodes(), end=act.end.without_pale_nodes())
-        return replace(act, end=replace(act.end, marked=beat.marked)) if beat.marked else act
+        is_marked = beat.marked and beat.question is None  # A question's marks appear with its answer.
+        return replace(act, end=replace(act.end, marked=beat.marked)) if is_marked else act
 
     def _recorded(self, beat: Beat) -> Act:
         """Return the animation of a recording's beat. A recording shows no messages, so only recorded votes fly."""
@@ -222,7 +223,7 @@ class Director:
                 after -= 1  # In etcd, a candidate gives up after the deciding "no", and forgets its votes.
             start, end = self._with_votes(start, before, candidate), self._with_votes(end, after, candidate)
             if beat.kind == "message":  # In the game, the player must find the reasons.
-                start, end = self._with_reasons(start, candidate), self._with_reasons(end, candidate)
+                start, end = (self._with_rivals(self._with_reasons(it, candidate), candidate) for it in (start, end))
         commits = {self.state(it).nodes[flight.target].commit_index for it in (before, after)}
         if beat.kind == "message" and flight.text == HEARTBEAT and start.rows == end.rows and len(commits) == 1:
             # Heartbeats change nothing here. Without them, the last picture wouldn't show what the caption says.
@@ -273,6 +274,18 @@ class Director:
         no = tuple(name for name in cluster.nodes[node].votes if name not in yes)
         is_pre = cluster.nodes[node].role is PRE_CANDIDATE
         return _asking(replace(picture, refused=no), cluster, node, yes, is_pre=is_pre)
+
+    def _with_rivals(self, picture: Picture, candidate: str) -> Picture:
+        """Return the picture with the bars of the other candidates in the same term. Their votes get no arrows."""
+        cluster, bars = self.state(picture.position), picture.bars
+        for it in cluster.nodes.values():
+            is_rival = it.role is CANDIDATE and it.current_term == cluster.nodes[candidate].current_term
+            if is_rival and it.name != candidate and it.votes is not UNKNOWN:
+                yes = [name for name, granted in it.votes.items() if granted]
+                bars += tuple(
+                    replace(bar, has_votes=False) for bar in _bars(cluster, it.name, yes, it.current_term, "votes")
+                )
+        return replace(picture, bars=bars)
 
     def _with_reasons(self, picture: Picture, candidate: str) -> Picture:
         """Return the picture with the reason for each refusal. If the logs are the reason, mark their last entries."""
@@ -427,7 +440,10 @@ class Director:
         return Act(replace(start, bars=coming), end, tuple(votes))
 
     def step_down(self, beat: Beat) -> Act:
-        """Show how a leader steps down. If a message with a higher term is the cause, animate this message."""
+        """Show how a leader steps down. If a message with a higher term is the cause, animate this message.
+
+        If this message is an answer, first animate the leader's own message.
+        """
         node, sender = beat.facts["node"], beat.facts.get("by") if beat.kind == "down.term" else None
         start = self.show(self.before(beat.position), about=(node, sender) if sender else (node,))
         end = self.show(self.after(beat.position), about=(node, sender) if sender else (node,))
@@ -450,7 +466,13 @@ class Director:
         end = replace(end, rows=rows, columns=start.columns)
         term = beat.facts["term"]
         text = tr("term {term}", term=term)
-        return Act(start, end, (Flight("term", sender, node, text, term, back=_is_forward(start, node), stays=True),))
+        higher = Flight("term", sender, node, text, term, back=_is_forward(start, node), stays=True)
+        request = beat.facts.get("request")
+        if request is None or request.message is None or (request.sender, request.node) != (node, sender):
+            return Act(start, end, (higher,))
+        text = look_of(request.message, node, sender).flight.text
+        sent = Flight("term", node, sender, text, request.message.term, stays=True, is_paired=True)
+        return Act(start, end, (sent, replace(higher, after_ms=ROUND_TRIP_MS, is_paired=True)))
 
     def transfer(self, beat: Beat) -> Act:
         """Show how a leader asks another node to become the leader."""

@@ -109,7 +109,12 @@ class Drawing:
             before = self._picture(scene.before, scene.after)
             still = before if scene.change <= 0 else between(before, after, scene.change)
         picture = scene.after if scene.change >= 0.5 else scene.before
-        flying = [shape for it in scene.flying for shape in self._flight(it, picture)]
+        flying = list[Shape]()
+        for it in scene.flying:
+            if it.flight.stays and 0 < scene.change < 1:  # The arrow follows a node that moves to the other column.
+                flying += between(self._flight(it, scene.before), self._flight(it, scene.after), scene.change)
+            else:
+                flying += self._flight(it, picture)
         flying.sort(key=lambda it: " way" not in it.key)  # Trails go first, so that they cross no label.
         return Frame(still, flying)
 
@@ -191,7 +196,8 @@ class Drawing:
             top, room = self.painting(scene.after).free_place(_LEAST_STEP * count)
             step = min(124.0, room / count)
             width, height, most = OPTION, step - 20, min(42.0, (step - 20) * 0.6)
-            corners = [(72, top + place * (height + 8)) for place in range(count)]
+            top += min(32.0, (room - count * step) / 2)  # Spare room keeps the options away from a bar or a line.
+            corners = [(72, top + place * (height + 18)) for place in range(count)]
             texts = [[it] for it in question.options]
         size = min(size_to_fit(line, most, width - 136, bold=True) for lines in texts for line in lines)
         for place, (x, y) in enumerate(corners):
@@ -229,7 +235,7 @@ class Drawing:
             x -= copysign(self.painting(picture).places.fan - 10, back)
             trail = _arrow_shapes(key, (*way[:6], x + back, y), (x, y), back, colour)
         # A request stops near the middle, where its label is far from the answer's arrow.
-        progress = flying.progress * (0.6 if flight.is_paired and not flight.back else 1)
+        progress = flying.progress * (0.6 if flight.is_paired and not flight.after_ms else 1)
         return [*trail, *moved(self.flyer(flight), *_point(way, progress))]
 
     def way(self, flight: Flight, picture: Picture) -> tuple[float, ...] | None:
@@ -238,13 +244,21 @@ class Drawing:
         if flight.source not in painting.y or flight.target not in painting.y:
             return None
         way = painting.way(flight.source, flight.target, back=flight.back)
+        side = copysign(1, way[2] - way[0])
+        if flight.is_paired and side == copysign(1, way[4] - way[6]):
+            # Both nodes are in one column. The answer goes around the request, so that the arrows don't cross.
+            room = painting.places.line_x - painting.places.forward_x
+            bend, lane = (0.68 * room, -_LANE) if flight.after_ms else (0.2 * room, _LANE)
+            x1, x2, down = way[0], way[6], copysign(1, way[7] - way[1])
+            y1, y2 = way[1] + lane * down, way[7] - lane * down
+            return x1, y1, x1 + side * bend, y1, x2 + side * bend, y2, x2, y2
         # Two arrows with the same ends would look like one loop.
         shift = copysign(_LANE, way[7] - way[1]) if flight.is_paired else 0
         return tuple(it + shift * (place % 2) for place, it in enumerate(way))
 
     def way_colour(self, flight: Flight) -> str:
         """Return the colour of the trail behind a message."""
-        is_grey = flight.back if flight.is_paired else flight.kind in ("no", "value")
+        is_grey = flight.kind in ("no", "value")
         return self.theme.muted if is_grey else term_line(flight.term, self.theme)
 
     def flyer(self, flight: Flight) -> list[Shape]:
@@ -442,7 +456,8 @@ class Painting:
             found.append(Text(f"{row.name} role", 1, x, y + 13, words, size, self.theme.muted))
         # Among arrows, only a log needs the dots. Without them, its entries would belong to no node.
         has_arrows = not row.log and any(it.candidate == row.name for it in self.picture.arrows())
-        if (self.picture.has_logs or row.time_left) and row.role != "follower" and not (has_arrows or is_blank):
+        has_text = self.picture.has_logs or (row.time_left and not self._has_times_at_nodes())
+        if has_text and row.role != "follower" and not (has_arrows or is_blank):
             found.append(self._way(row, y))
         is_asked = any(it.voter == row.name for it in self.picture.arrows())
         if self.picture.is_cut(row) and not is_asked:  # Dashes across a request would say that it is lost.
@@ -528,13 +543,16 @@ class Painting:
         rivals = [row.name for row in self.picture.rows if row.role != "follower"]
         pairs = ((bar, name) for bar in self.picture.bars if bar.node in rivals for name in bar.asked if name in rivals)
         side = self.picture.sides()
-        return [it for bar, name in pairs if side[bar.node] == side[name] for it in self._rival_request(bar, name)]
+        near = (
+            (bar.node, name, term_line(bar.term, self.theme)) for bar, name in pairs if side[bar.node] == side[name]
+        )
+        return [shape for it in near for shape in self._rival_arrow(*it)]
 
-    def _rival_request(self, bar: Bar, name: str) -> list[Shape]:
+    def _rival_arrow(self, sender: str, name: str, colour: str) -> list[Shape]:
         """Draw a straight arrow from a candidate to a rival. If there is no room between them, draw an arc."""
-        key, colour = f"rival {bar.node} {name}", term_line(bar.term, self.theme)  # not for people
-        x, one, other = self.places.forward_x, self.y[bar.node], self.y[name]
-        reach, down = max(self._reach(self.rows[it]) for it in (bar.node, name)) + 18, 1 if one < other else -1
+        key = f"rival {sender} {name}"  # not for people
+        x, one, other = self.places.forward_x, self.y[sender], self.y[name]
+        reach, down = max(self._reach(self.rows[it]) for it in (sender, name)) + 18, 1 if one < other else -1
         forward = (self.y[it.name] for it in self.picture.rows if it.role != "follower")
         hits_crown = one < other and self.rows[name].role in ("leader", "old")
         hits_node = any(min(one, other) < y < max(one, other) for y in forward)
@@ -551,14 +569,22 @@ class Painting:
         """Return half the width of a node."""
         return PILL[0] / 2 if self.has_pills else self.size(row)
 
+    def _has_times_at_nodes(self) -> bool:
+        """Return whether the picture is about the race of the timers, and each time has room right beside its node."""
+        is_free = not (self.picture.has_logs or self.picture.arrows() or self.places.bars_on_top)
+        return is_free and any(it.runs_out_next for it in self.picture.rows)
+
     def _time_left(self, row: Row, y: float) -> list[Shape]:
         """Write the time on a node's election timer into its row, after the longest log. Label an empty log."""
         if not row.time_left:
             return []
         used = max(sum(cell.index in self.columns for cell in it.log) for it in self.picture.rows)
         x, text = self.places.log_x + used * self.places.column + 8, tr("timer: {time} left", time=row.time_left)
-        size = size_to_fit(text, 40, self.places.right - x)
-        timer = Text(f"{row.name} time left", 1, x, y + size * 0.35, text, size, self.theme.ink)
+        if self._has_times_at_nodes():
+            x = self.x(row) + self._reach(row) + 48
+        size = size_to_fit(text, 40, self.places.right - x, bold=row.runs_out_next)
+        colour = self.theme.gold if row.runs_out_next else self.theme.ink
+        timer = Text(f"{row.name} time left", 1, x, y + size * 0.35, text, size, colour, bold=row.runs_out_next)
         is_empty = used and not row.log and row.name not in self.picture.marked
         return [timer, *(self._compared(row, y) if is_empty else ())]
 
@@ -602,8 +628,14 @@ class Painting:
     def _refusal(self, row: Row, y: float) -> list[Shape]:
         """Draw the answer "no" beside a node, on the side where its messages leave."""
         x = self.x(row) + self._door(row)[1] * (self._reach(row) + 62)
-        key = f"{row.name} refusal"  # not for people
-        return _tag(key, self.theme, x, y, min(60, self.cell_height), NO, self.theme.muted)
+        key, colour = f"{row.name} refusal", self.theme.muted  # not for people
+        asking = [it for it in self.picture.bars if it.has_votes and it.node in self.y and it.node != row.name]
+        arrow = list[Shape]()
+        if row.role != "follower" and len(asking) == 1 and self.rows[asking[0].node].role != "follower":
+            arrow = self._rival_arrow(row.name, asking[0].node, colour)
+            if abs(self.y[asking[0].node] - y) > 2 * _CROWN_ROOM:  # The label has room on the arrow.
+                x, y = self.x(row), y + copysign(self._reach(row) + 84, self.y[asking[0].node] - y)
+        return [*arrow, *_tag(key, self.theme, x, y, min(60, self.cell_height), NO, colour)]
 
     def _entry_x(self, index: int) -> float:
         return self.places.log_x + (index - self.columns[0]) * self.places.column
@@ -850,7 +882,7 @@ class Painting:
         """Draw an election timer as a small clock. An arc around the node would look like a candidate's ring."""
         if not (row.timer or row.time_left) or row.is_dim or row.role in ("leader", "old"):
             return []
-        key, colour = f"{row.name} timer", self.theme.ink if row.runs_out_next else self.theme.muted  # not for people
+        key, colour = f"{row.name} timer", self.theme.gold if row.runs_out_next else self.theme.muted  # not for people
         angles = (radians(330 * row.timer * step / 24) for step in range(25))  # A full circle would look like a dot.
         edge = (it for angle in angles for it in (x - 21 * sin(angle), y - 21 * cos(angle)))
         return [

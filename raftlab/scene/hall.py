@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 PLACES: Final = 6
 """One page of the list shows this many scenes."""
 _KEYS_IN_LINE: Final = 7
-"""The last line of hints has at most this many keys. The other keys go into a line above it."""
+"""The last line of hints has at most this many keys. The other keys take the place of the sentence."""
 
 Key = tuple[str, str]
 """The name of a key and what the key does. Such hints appear at the bottom of the picture."""
@@ -35,6 +35,7 @@ class View(Struct, frozen=True):
         slide: A title slide has these two lines: a title, and a smaller line above it.
         heading: This title of the scene appears above the sentence.
         is_rule: If true, the sentence is the scene's rule, and gets a frame.
+        is_modified: If true, a label says that a rule of Raft is off.
         titles: These scenes are on the current page of the list. `pictures` has their previews.
         first: This is the number of the first scene on the page, from 0.
         node: The row of this node is highlighted.
@@ -47,6 +48,7 @@ class View(Struct, frozen=True):
     slide: tuple[str, str] | None = None
     heading: str = ""
     is_rule: bool = False
+    is_modified: bool = False
     black: bool = False
     titles: tuple[str, ...] = ()
     pictures: tuple[Scene, ...] = ()
@@ -91,7 +93,10 @@ class Hall:
         frame = self._drawing.frame(view.scene)
         moving = frame.moving
         if view.keys:
-            moving = [shape for shape in moving if not shape.key.startswith(("beat", "clock"))] + self._keys(view)
+            covered = ("beat", "clock", "sentence") if len(view.keys) > _KEYS_IN_LINE else ("beat", "clock")
+            moving = [shape for shape in moving if not shape.key.startswith(covered)] + self._keys(view)
+        if view.is_modified:
+            moving = [*moving, *self._modified_label()]
         if view.is_rule:
             moving = [*self._rule_frame(), *moving]
         if view.heading:
@@ -125,16 +130,21 @@ class Hall:
             Text("title", 1, 72, 52, tr("Remember this rule"), 34, self.theme.gold, bold=True),
         ]
 
+    def _modified_label(self) -> list[Shape]:
+        text = tr("modified Raft: a rule is off")
+        width = width_of(text, 40, bold=True) + 40
+        return [
+            Box("title modified", 1, 1872 - width, 4, width, 50, 12, self.theme.bad),
+            Text("title modified text", 1, 1852, 43, text, 40, self.theme.ground, "end", bold=True),
+        ]
+
     def _keys(self, view: View) -> list[Shape]:
-        """Draw the hints for keys at the bottom of the picture, in one or two lines."""
+        """Draw the hints for keys below the picture. If there are many, draw the first ones above the picture."""
         if view.node is not None:
             name = Text("keys node", 1, 72, 1051, view.node, 40, self.theme.ink, bold=True)
             return [name, *self._key_line(view.keys, 112 + width_of(view.node, 40, bold=True), 1008)]
         upper, lower = view.keys[:-_KEYS_IN_LINE], view.keys[-_KEYS_IN_LINE:]
-        found = self._key_line(upper, 72, 946) + self._key_line(lower, 72, 1008)
-        if upper:  # The upper line needs the place of the tickets and of a bar's label.
-            return [Box("keys", 1, 44, 934, 1868, 142, 18, self.theme.ground, self.theme.slot, 3), *found]
-        return found
+        return self._key_line(upper, 72, 70) + self._key_line(lower, 72, 1008)
 
     def _key_line(self, keys: tuple[Key, ...], x: float, y: float) -> list[Shape]:
         theme, found = self.theme, list[Shape]()

@@ -42,6 +42,8 @@ def with_details(picture: Picture, cluster: Cluster, timed: Collection[str], fir
 def with_timers(picture: Picture, timeline: Timeline) -> Picture:
     """Return the picture with the election timers of all nodes. A scenario's beat can ask for them, too."""
     cluster = timeline.state(picture.position)
+    # The arrows of old votes would touch the clocks.
+    picture = replace(picture, bars=tuple(replace(it, has_votes=False) for it in picture.bars))
     return with_details(picture, cluster, cluster.nodes, next_to_time_out(timeline, picture.position))
 
 

@@ -545,6 +545,8 @@ class Show:
         if question is not None:
             if is_revealed is None:
                 is_revealed = at_ms > self.result_ms(number) + ANSWER_MS
+            if is_revealed and beat.marked:
+                pictures = (replace(pictures[0], marked=beat.marked), replace(pictures[1], marked=beat.marked))
             reason = (
                 question.because
                 if is_revealed

@@ -22,6 +22,8 @@ from raftlab.session.time_of_day import asked_range
 from raftlab.trace import Timeline
 
 if TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
+
     from raftlab.core.scenario import Scenario
     from raftlab.documents.lecture import LectureScene
 
@@ -56,7 +58,24 @@ def scenario_part(name: str, first: str | None = None, last: str | None = None) 
         asked = asked_range(lane.timeline, first, last)
         return Player(lane, Show(lane.timeline, scenario.topic, start=asked.start, stop=asked.stop))
 
-    return Part(scenario.name, scenario.title, begin)
+    return Part(scenario.name, scenario.title, begin, without=without_rule(scenario))
+
+
+def without_rule(scenario: Scenario) -> Part | None:
+    """Return the scene that the key `o` shows for a scenario. Most scenarios have none."""
+    return _without(lambda: scenario, scenario.title, scenario.without, scenario.beats_without, is_lecture=False)
+
+
+def _without(
+    scenario: Callable[[], Scenario], title: str, variant: str, lines: Sequence[StoryLine], *, is_lecture: bool
+) -> Part | None:
+    """Return a scene that plays a scenario with the broken rule `variant`, or None if `variant` is empty."""
+
+    def begin() -> Player:
+        lane, topic = recorded(replace(scenario(), off=(variant,))), "broken rules"  # not for people
+        return Player(lane, Show(lane.timeline, topic, lines=lines, only_lines=bool(lines), is_lecture=is_lecture))
+
+    return Part(variant, tr("{title} (without the rule)", title=title), begin) if variant else None
 
 
 def sequel_of(name: str) -> list[Part]:
@@ -152,17 +171,7 @@ def _scene(scene: LectureScene, folder: Path) -> Part:
             show.show_all_nodes(len(show.beats) - 1)
         return Player(lane, show, is_live=scene.is_live)
 
-    def begin_without() -> Player:
-        lane = recorded(replace(scenario(), off=(scene.without,)))
-        lines, topic = scene.beats_without, "broken rules"  # not for people
-        show = Show(lane.timeline, topic, lines=lines, only_lines=bool(lines), is_lecture=True)
-        return Player(lane, show)
-
-    without = (
-        Part(scene.without, tr("{title} (without the rule)", title=scene.title), begin_without)
-        if scene.without
-        else None
-    )
+    without = _without(scenario, scene.title, scene.without, scene.beats_without, is_lecture=True)
     return Part(
         scene.scenario or scene.trace, scene.title, begin, scene.rule, scene.notes, without, is_live=scene.is_live,
         minutes=scene.minutes, is_extra=scene.only == "extra",

@@ -592,6 +592,15 @@ class Presenter:
 
     def view(self) -> View:
         """Return what the screen shows now."""
+        view = self._view()
+        if view.scene is None or view.rules or not self.player.lane.timeline.header.modified:
+            return view
+        # Before a lecture's question, the label would give away the answer.
+        show = self.player.show
+        is_secret = show.is_lecture and any(it.question for it in show.beats[self.player.beat :])
+        return replace(view, is_modified=not is_secret)
+
+    def _view(self) -> View:
         if self._black:
             return View(black=True)
         if self._listing:

@@ -46,7 +46,7 @@ def test_figure_8_says_that_three_copies_are_not_enough() -> None:
     drop = next(beat for beat in beats if beat.kind == "log.drop")
 
     assert old.sentence == "3 of 5 nodes have `x=2`. It is still not committed."
-    assert drop.sentence == "s5 sends `x=3`. So s2 and s3 delete `x=2`."
+    assert drop.sentence == "(d) s5 sends `x=3`. So s2 and s3 delete `x=2`."
     assert old.position < drop.position
     assert beats[beats.index(old) - 1].question is not None
 
@@ -55,12 +55,13 @@ def test_a_split_vote_has_no_winner_until_the_next_term() -> None:
     beats = show("split-vote").beats
 
     assert kinds("split-vote") == [
-        "own", "elect.two", "elect.pair", "ask", "elect.split", "elect.start", "elect.votes", "elect.win", "stays",
+        "own", "elect.two", "elect.pair", "message", "message", "ask", "own", "elect.start", "elect.votes", "elect.win",
+        "stays",
     ]  # fmt: skip
-    assert beats[5].reason.startswith("Its random timer ran out first, so it starts term 2.")
-    rows = show("split-vote").act(4).end.rows
+    assert beats[7].reason.startswith("Its random timer ran out first, so it starts term 2.")
+    rows = show("split-vote").act(6).end.rows
     assert all(row.timer for row in rows)
-    assert [row.name for row in rows if row.runs_out_next] == [beats[5].facts["node"]]
+    assert [row.name for row in rows if row.runs_out_next] == [beats[7].facts["node"]]
 
 
 def test_a_second_candidate_has_not_got_the_request_of_the_first_one() -> None:
@@ -118,7 +119,8 @@ def test_a_story_of_two_candidates_has_a_result(name: str) -> None:
 
     started = {beat.facts["term"] for beat in beats if beat.kind == "elect.two"}
 
-    assert started <= {beat.facts["term"] for beat in beats if beat.is_about("elect.split", "elect.lost")}
+    written = {term for term in started if any(it.sentence.startswith(f"Nobody wins term {term}.") for it in beats)}
+    assert started - written <= {beat.facts["term"] for beat in beats if beat.is_about("elect.split", "elect.lost")}
 
 
 def test_nodes_that_crash_together_are_named_in_their_order() -> None:
@@ -268,7 +270,7 @@ def test_figure_8_shows_how_the_old_entry_gets_its_third_copy() -> None:
     copy = next(number for number, beat in enumerate(beats) if beat.kind == "entry.copy")
     act = show("figure-8").act(copy)
 
-    assert beats[copy].sentence == "s1 sends `x=2` to s3."
+    assert beats[copy].sentence == "(c) s1 sends `x=2` to s3."
     assert [[len(row.log) for row in picture.rows if row.name == "s3"] for picture in (act.start, act.end)] == [
         [1],
         [2],

@@ -864,7 +864,70 @@ def test_figure_8_shows_the_lost_election_as_a_step_of_its_own() -> None:
 
 
 def test_the_message_that_makes_a_leader_step_down_stays_in_the_picture() -> None:
-    assert [it.flight.text for it in scene_of(scenario_at("symmetric-partition", 13)).flying] == ["term 2"]
+    request, answer = (it.flight for it in scene_of(scenario_at("symmetric-partition", 13)).flying)
+
+    assert [(it.source, it.target, it.text) for it in (request, answer)] == [
+        ("n1", "n4", "x=7 y=8"),
+        ("n4", "n1", "term 2"),
+    ]
+    assert request.after_ms < answer.after_ms
+
+
+@pytest.mark.parametrize(("step", "candidate", "refused"), [(4, "n1", {"n3", "n4"}), (5, "n4", {"n1", "n2"})])
+def test_a_split_vote_shows_who_refuses_each_candidate(step: int, candidate: str, refused: set[str]) -> None:
+    picture = scene_of(scenario_at("split-vote", step)).after
+
+    assert (set(picture.refused), {it.candidate for it in picture.arrows()}) == (refused, {candidate})
+    assert [it.label for it in picture.bars] == ["2 of 4 votes"] * 2
+
+
+def test_each_time_is_beside_its_node_and_the_shortest_time_is_highlighted() -> None:
+    view = scenario_at("split-vote", 7).view()
+    shapes = {it.key: it for it in Hall(DARK).frame(view).still}
+
+    assert not view.scene.after.arrows()
+    for name in ("n1", "n2", "n3", "n4"):
+        assert shapes[f"{name} time left"].x - shapes[f"{name} disc"].x < 130
+        assert shapes[f"{name} time left"].bold == (name == "n3")
+
+
+def test_the_key_o_shows_how_figure_8_loses_a_committed_entry() -> None:
+    it = scenario_at("figure-8", 14)
+    press(it, "o")
+    it.player.go(99)
+
+    assert it.view().is_modified
+    assert [(name, cell.text, cell.was_committed) for name, cell in scene_of(it).after.deleted] == [
+        ("s2", "x=2", True),
+        ("s3", "x=2", True),
+    ]
+    press(it, "o")
+    assert (it.player.beat, it.view().is_modified) == (13, False)
+
+
+def test_the_mark_of_a_question_appears_with_its_answer() -> None:
+    it = scenario_at("figure-8", 13)
+    assert scene_of(it).after.marked == ()
+
+    it.player.reveal()
+    assert scene_of(it).after.marked == ("x=3",)
+
+
+def test_the_help_leaves_the_nodes_free() -> None:
+    it = scenario_at("figure-8", 18)
+    press(it, "?")
+
+    keys = [shape for shape in Hall(DARK).frame(it.view()).moving if shape.key.startswith("key")]
+    assert keys
+    assert not [shape for shape in keys if 200 < shape.y < 1000]
+
+
+@pytest.mark.parametrize("step", [6, 9])
+def test_a_reason_after_a_crash_has_at_most_three_sentences(step: int) -> None:
+    it = scenario_at("symmetric-partition", step)
+    press(it, "4", "c")
+
+    assert max(beat.reason.count(". ") + 1 for beat in it.player.show.beats) == 3
 
 
 def test_page_down_goes_from_figure_8_to_its_safe_ending() -> None:
@@ -904,9 +967,7 @@ def test_a_caption_says_that_only_the_crashed_leader_knew_about_a_commit() -> No
     it.player.go(2)
     press(it, "1", "c")
 
-    assert it.player.show.beats[0].reason.endswith(
-        "We draw `z=3` filled, because it is committed. But no running node knows that yet."
-    )
+    assert it.player.show.beats[0].reason.endswith("`z=3` is committed, but no running node knows that yet.")
 
 
 def test_a_caption_says_why_a_candidate_tries_a_term_that_has_a_leader() -> None:

@@ -416,9 +416,9 @@ def test_the_first_click_in_a_presented_scenario_goes_to_the_second_step():
     assert "step=2" in reader.now["address"]
 
 
-def test_the_label_of_a_modified_run_moves_below_the_frame_of_a_rule():
-    before, rule = (str(Reader(f"#/present/lecture?scene=11&step={step}").now) for step in (11, 12))
-    assert ("below-rule" in before, "below-rule" in rule) == (False, True)
+@pytest.mark.parametrize("address", ["lecture?scene=11&step=12", "scenario/figure-8?without=1"])
+def test_a_presented_run_with_a_broken_rule_has_a_label(address):
+    assert "modified Raft: a rule is off" in Reader(f"#/present/{address}").view.text
 
 
 def test_a_screen_reader_hears_of_a_ticket_whose_buyer_nobody_has_told():

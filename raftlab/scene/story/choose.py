@@ -485,7 +485,7 @@ def _best(found: list[Beat], most: int) -> list[Beat]:
     def makes_sense(beat: Beat, among: list[Beat]) -> bool:
         cause = _CAUSES.get(beat.kind)
         if beat.kind == "elect.two":  # Two rival candidates are interesting only together with the result.
-            return any(
+            return "is_written" in beat.facts or any(
                 it.is_about("elect.split", "elect.lost") and it.facts["term"] == beat.facts["term"] for it in among
             )
         return cause is None or any(

@@ -250,7 +250,9 @@ class Elections:
         received = self._received(event)
         sender = received.sender if received else None
         text = tr("{name} sees term {term} and steps down.", name=name, term=term)
+        request = None
         if received and isinstance(received.message, _ANSWERS_TO_A_LEADER):
+            request = self._received(received)
             text = tr(
                 "{sender} answers {name} with the higher term {term}, so {name} steps down.",
                 name=name,
@@ -261,7 +263,7 @@ class Elections:
             text = tr(
                 "{name} sees term {term} in {sender}'s message and steps down.", name=name, term=term, sender=sender
             )
-        walk.note(kind, node=name, term=term, by=sender, text=text)
+        walk.note(kind, node=name, term=term, by=sender, text=text, request=request)
         walk.situation += 1
 
     def _follow_late(self, event: e.BecameFollower) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
@@ -137,7 +138,10 @@ def explain_surprises(timeline: Timeline, beats: list[Beat], action: int) -> Non
             beat.reason = _why_term_is_old(cluster, beat.facts["node"], beat.facts["term"]) or beat.reason
         elif beat.kind == "fault":
             _explain_unknown_commit(timeline, beat)
-    if high := next((it for it in beats if it.is_about("elect.") and it.facts["term"] > len(TERMS)), None):
+    short = (
+        it for it in beats if len(re.findall(r"\. |。(?=.)", it.reason)) < 2
+    )  # These have room for a third sentence.
+    if high := next((it for it in short if it.is_about("elect.") and it.facts["term"] > len(TERMS)), None):
         high.reason = sentences(high.reason, tr("After term {count}, our colours repeat.", count=len(TERMS)))
 
 
@@ -166,7 +170,7 @@ def _explain_unknown_commit(timeline: Timeline, fault: Beat) -> None:
     if others and node.commit_index > max(others) and (entry := node.log.entry(node.commit_index)):
         cluster = timeline.state(fault.position)
         problem = "" if has_majority(cluster) and len(sides(cluster)) == 1 else fault.reason
-        text = tr("We draw {what} filled, because it is committed. But no running node knows that yet.")
+        text = tr("{what} is committed, but no running node knows that yet.")
         fault.facts["simple_reason"] = fault.reason
         fault.reason = sentences(problem, text.format(what=entry_name(entry)))
 

@@ -19,7 +19,7 @@ from raftlab.scene.shapes import Text
 from raftlab.scene.story.beat import LETTERS
 from raftlab.session.experiment import Experiment, Replay, act_within_limits, moment_options, number_in
 from raftlab.session.opening import scenario_names
-from raftlab.session.parts import lecture_parts, lesson_parts, other_parts, sequel_of
+from raftlab.session.parts import lecture_parts, lesson_parts, other_parts, sequel_of, without_rule
 from raftlab.session.presenter import BACK, BLACK, NEXT, Part, Presenter
 from raftlab.web.elements import Element, button, marked, tag
 from raftlab.web.page import Address, Browser, Page, Problem
@@ -38,7 +38,9 @@ def open_page(browser: Browser, address: Address) -> Page:
         kind, name = "scenario", address.name
     if kind == "scenario":
         run = Experiment(name, address.options)
-        part = Part(name, run.scenario.title, lambda: run.player)
+        part = Part(
+            name, run.scenario.title, lambda: run.player, without=None if run.setup() else without_rule(run.scenario)
+        )
         sequel = [] if run.setup() or "embed" in address.options else sequel_of(name)
         return Lecture(browser, address, [part, *sequel], lambda: f"#/watch/{name}?{urlencode(run.options())}")
     if address.name in ("lecture", "short-lecture"):
@@ -157,16 +159,9 @@ class Lecture(Page):
             )
             for place, title in enumerate(view.titles)
         )  # fmt: skip
-        player = self._presenter.player
-        off = player.lane.timeline.header.modified if view.scene and not view.rules else ()
-        if off and player.show.is_lecture and any(it.question for it in player.show.beats[player.beat :]):
-            off = ()  # The label would give away the answer. The lecture names the rule after the question.
         words = self._words(view)  # This call draws the scene. `_nodes` needs the positions from that drawing.
-        label = tag(
-            "p.modified.below-rule" if view.is_rule else "p.modified", tr("modified Raft: a rule is off") if off else ""
-        )
         screen = tag(
-            "main", picture(self._draw, _AREA, self.title, label, scenes, self._nodes(view)),
+            "main", picture(self._draw, _AREA, self.title, scenes, self._nodes(view)),
             words, description(view.scene.after) if view.scene else None, id="screen",
             tabindex=0 if self._is_embedded else -1,
             data_focus=not self._is_embedded and str(self._clicks), on_click=partial(self.press, "space"),
