@@ -1,16 +1,18 @@
 # The Break Raft room (docs/break-raft.md). Each rule has the name of its broken variant.
+
+# The page "Raft words" shows each text of the tour at one picture of a correct run. Its list has the other words, too.
+tour:
+  - A **node** is one computer, such as n1. The number beside its name is its **term**, the number of an election. Each term has a colour.
+  - In an **election**, a **candidate** adds 1 to its term, and votes for itself. It asks each node for a **vote**. A node that sees a higher term takes this term.
+  - A **majority** is more than half of the nodes. A candidate with a majority becomes the **leader**, and gets a crown. The others are its **followers**.
+  - A **client** sends **commands**, such as `x=1`, to the leader. Each node stores a command as an **entry** in its **log**, a numbered list.
+  - When a majority has a new entry, the leader **commits** it. Now it must never get lost. All its copies change from dashed to filled at the same time.
 words:
-  - A **node** is one computer, such as n1. All nodes together are the **cluster**.
-  - A **client** sends **commands**, such as `x=1`, or **reads** a value. A node lists commands in its **log**. Each is an **entry**, and its number is its **index**.
-  - "The **leader** takes commands, and copies them to the other nodes (**followers**). Followers **confirm**: “I have it”. A **heartbeat** is a message without entries."
-  - If a follower hears no leader, its **timer** runs out, and it starts an **election**. As a **candidate**, it votes for itself, and asks each node for a **vote**. A majority's votes make it the leader. The game has no timers.
-  - A **majority** is more than half of the nodes, such as 2 of 3 nodes.
-  - A **term** is the number of an election. A candidate adds 1 to its term. A node that sees a higher term takes this term, and becomes a follower.
-  - A leader **commits** a new entry when a majority has it. Now it must never be lost. Each node can **apply** it (run its command).
-  - Nodes identify an entry only by its index and term. A log is **behind** if its last entry has a lower term. In a tie, the shorter log is behind.
-  - A **run** is one order of events. A **guarantee** must hold in every run.
-  - A leader's crown is yellow. An old leader's has no colour. A ring alone marks a candidate. A node's colour and small number show its term.
-  - An entry shows its term. Its index is above the column. When a leader commits it, all copies change from dashed to filled at the same time.
+  - "Followers **confirm** an entry: “I have it”. To **apply** it means to run its command."
+  - Nodes identify an entry only by its term and its **index** (its number). A log is **behind** if its last entry has a lower term. In a tie, the shorter log is behind.
+  - A **heartbeat** is a leader's message without entries. If a follower hears no leader, its **timer** runs out, and it starts an election. The game has no timers.
+  - An **old leader** hasn't seen the higher term yet. Its crown has no colour. A ring alone marks a candidate.
+  - All nodes together are the **cluster**. A **run** is one order of events. A **guarantee** must hold in every run.
 
 symptoms:
   Election Safety: One term gets two leaders.
@@ -238,7 +240,7 @@ definitions:
   term: A **term** is the number of an election. Each node shows its term, and each term has its own colour.
   crown: A crown marks a leader.
   old_leader: An old leader's crown has no colour. Two leaders are allowed if their terms differ. Alone, the old one can't change the data.
-  candidate: A **candidate** adds 1 to its term, votes for itself, and asks the other nodes for their votes. To win, it needs 2 votes, which fill the boxes at the left of the mark “majority”.
+  candidate: A **candidate** adds 1 to its term, votes for itself, and asks the other nodes for their votes. To win, it needs 2 votes. Each vote fills a box.
   majority: A **majority** is at least 2 of 3 nodes.
   higher_term: A node that sees a higher term takes this term.
   client: A **client** is a program that uses the nodes.
@@ -268,6 +270,8 @@ experiments:
       4: &copies "{entry} {follower}"
       5: &commit "{commit} {dashed}"
       8: &old-leader n1 doesn't know about this election. {old_leader}
+    surprises:
+      7: "**This vote breaks a rule.** n3's log is behind, but n2 votes for n3."
     predict: n3 will now start an election. With all rules on, does n2 vote for n3?
     answer: n3's log is behind, because it lacks `x=1`. So n2 takes n3's higher term, but doesn't vote for n3. If n3 had won, its followers would copy its log. Then the committed `x=1` could get lost.
     finds: vote-without-comparing
@@ -287,10 +291,13 @@ experiments:
       cut n3: "{term} The next step cuts off n3, so that n3 misses n1's election."
       elect n1: n1 wants to become the leader, so it will ask the other nodes for their votes.
       cut n1: "{crown} {higher_term} The next step reconnects n3 and cuts off n1, so only n2 can answer n3."
-      elect n3: With all rules on, n2 refuses, because it has already voted in term 1.
+      elect n3: With all rules on, n2 refuses, because it has already voted in term 1. So n3 can't win.
     asides:
       2: *election
-    predict: n3 has missed n1's election, and is still in term 0. So its own election will have term 1, too. With all rules on, does n2 vote for n3?
+    surprises:
+      5: &second-vote "**This vote breaks a rule.** n2 has already voted in term 1."
+    predict: n3 is still in term 0. So its own election will have term 1, too. With all rules on, does n1 stay the only leader?
+    is_yes: true
     answer: n2 has already voted in term 1, so only n1 wins. If n2 had voted again, n3 would have a majority, too. Then term 1 would have two leaders.
     finds: vote-twice
     danger: Without the rule, the nodes can get different data.
@@ -319,6 +326,8 @@ experiments:
       elect n3: With all rules on, n2 refuses, because its vote for n1 is on its disk.
     asides:
       4: *election
+    surprises:
+      4: *second-vote
     predict: n3 has missed n1's election, and is still in term 0. So its own election will have term 1, too. With all rules on, does n2 vote for n3?
     answer: n2 still knows its vote for n1, so it refuses to vote for n3. If n2 forgot this vote, it would vote for n3, too. Then term 1 would have two leaders.
     finds: forget-vote-at-restart
@@ -408,7 +417,8 @@ experiments:
       4: "{majority} {commit} {dashed}"
       6: n2 sends a copy of `y=3` to n1, and another copy to n3.
       7: n2 doesn't know that n3 missed `x=2`. So n2 doesn't send `x=2` again.
-    predict: n3's entry 1 is from term 1. With all rules on, does n3 accept this message?
+    predict: n3's entry 1 is from term 1. With all rules on, does n3 refuse this message?
+    is_yes: true
     verdict: With all rules on, n3 refuses this message, because its entry 1 differs from n2's entry 1.
     ending:
       after: 9

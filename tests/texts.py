@@ -31,7 +31,8 @@ DATA = {
     r"|boards\.[\w-]+\.(table\.(say|why|rows(\.\w+)?)|plot\.(source|bars:|bars\.[^.:]+)|recording\.beats\..+)",
     #
     # Scenarios and lessons
-    "lessons/break-raft.yaml": r"words|(symptoms|harms|examples|definitions)\..+|.+\.(purposes|remarks|asides)\..+|"
+    "lessons/break-raft.yaml": r"tour|words|(symptoms|harms|examples|definitions)\..+|"
+    r".+\.(purposes|remarks|asides|surprises)\..+|"
     r".+\.(title|sentence|why|with_rule|mistake|failure|goes_on|on_note|about|question|hint|own_hint|answer|symptom"
     r"|doubt|harm|danger|predict|verdict|damage_notes)",
     "lessons/scenarios/*.yaml": r"title|topic|teaches|beats(_without)?\.(say|why|ask|options|because)",

@@ -906,7 +906,7 @@ def _in_term(picture: Picture, names: Collection[str], term: int) -> Picture:
 def _given(picture: Picture, source: str, targets: Collection[str]) -> Picture:
     """Return the picture after the nodes in `targets` have copied the log of `source`."""
     log = next((row.log for row in picture.rows if row.name == source), ())
-    return _changed(picture, targets, lambda row: replace(row, log=log, last=""))
+    return _changed(picture, targets, lambda row: replace(row, log=log, last="", remark=""))
 
 
 def _crossed_out(picture: Picture, names: Collection[str], lost: Collection[tuple[int, int]]) -> Picture:

@@ -472,6 +472,7 @@ class Painting:
         if row.name in self.picture.refused and not is_asked:
             found += self._refusal(row, y)
         found += self._deleted(row, y) + self._commit_index(row, y) + self._group(row, y) + self._role(row, y)
+        found += self._remark(row, y)
         found += self._node(row, self.x(row), y, self.size(row))
         found = found if opacity == 1 else self._faded(found, opacity)
         return found + self._time_left(row, y)
@@ -587,6 +588,14 @@ class Painting:
         timer = Text(f"{row.name} time left", 1, x, y + size * 0.35, text, size, colour, bold=row.runs_out_next)
         is_empty = used and not row.log and row.name not in self.picture.marked
         return [timer, *(self._compared(row, y) if is_empty else ())]
+
+    def _remark(self, row: Row, y: float) -> list[Shape]:
+        """Write the row's remark after its last entry."""
+        if not row.remark:
+            return []
+        x = self.places.log_x + sum(cell.index in self.columns for cell in row.log) * self.places.column + 8
+        size = size_to_fit(row.remark, 36, self.places.right - x)
+        return [Text(f"{row.name} remark", 1, x, y + size * 0.35, row.remark, size, self.theme.ink)]
 
     def _group(self, row: Row, y: float) -> list[Shape]:
         """Write the node's group at the left of the followers, unless votes or deleted entries need this room."""

@@ -93,6 +93,7 @@ class Row(Struct, frozen=True):
         is_stopped: If true, this "crashed" node is down, but the log files show no crash.
         unlisted_by: This leader's list of voters lacks the node, although the node's own list has it.
         group: In a lecture about a membership change, this text says whether the node is an old or a new voter.
+        remark: This text follows the node's last entry, such as "voted for n1".
     """
 
     name: str
@@ -121,6 +122,7 @@ class Row(Struct, frozen=True):
     is_passed_candidate: bool = False
     unlisted_by: str = ""
     lost_way: str = ""
+    remark: str = ""
 
     @property
     def is_real_candidate(self) -> bool:

@@ -46,7 +46,9 @@ class KeyHelp(Modal[None]):
         self._owners = list(owners)
 
     def lines(self) -> list[Line]:
-        parts = [*self._keys(), _signs(sign for owner in self._owners for sign in getattr(owner, "SIGNS", ()))]
+        own = (sign for owner in self._owners for sign in getattr(owner, "SIGNS", ()))
+        unused = [sign for owner in self._owners for sign in getattr(owner, "unused_signs", list)()]
+        parts = [*self._keys(), _signs(own, unused)]
         room = self.app.size.width - 10  # The frame and the margins need the rest.
         if self.app.size.width < _TWO_COLUMNS:
             return [line for part in parts for line in (*_wrapped(part, room), ())][:-1]
@@ -57,7 +59,7 @@ class KeyHelp(Modal[None]):
         found: dict[str, list[Line]] = {}
         said: set[str] = set()
         for owner in self._owners:
-            for binding in bindings_of(owner):
+            for binding in (*getattr(owner, "button_keys", list)(), *bindings_of(owner)):
                 words = binding.tooltip or binding.description
                 if not words or binding.key in said or not is_enabled(owner, binding):
                     continue
@@ -72,8 +74,8 @@ class KeyHelp(Modal[None]):
         self.pane.scroll_lines(rows)
 
 
-def _signs(of_screen: Iterable[tuple[str, str]]) -> list[Line]:
-    """Return lines that explain the symbols. `of_screen` adds symbols that only the current screen has."""
+def _signs(of_screen: Iterable[tuple[str, str]], unused: list[str]) -> list[Line]:
+    """Return lines that explain the symbols, except the `unused` ones. `of_screen` adds the screen's own symbols."""
     signs = [
         ("n1  2", tr("node n1 in term 2. Each term has a colour")),
         (CROWN, tr("the leader")),
@@ -88,6 +90,7 @@ def _signs(of_screen: Iterable[tuple[str, str]]) -> list[Line]:
         (tr("dashed"), tr("not known to be committed")),
         ("● ✎ ⚑", tr("a breakpoint, a note, the marked event")),
     ]
+    signs = [it for it in signs if it[0] not in unused]
     rows: list[Line] = [(Said(right_aligned(sign, _KEYS), "ink", BOLD), Said(f"   {words}")) for sign, words in signs]
     return [(Said(tr("signs"), "muted", BOLD),), *rows]
 

@@ -41,8 +41,12 @@ if TYPE_CHECKING:
 
 _WIDE: Final = 124
 _KEYS: Final = {"left": "←", "escape": "esc"}
-_ACTIONS: Final = ("crash", "restart", "cut", "heal", "propose", "more")
-_ACTION_KEYS: Final = ("e", "c", "r", "p", "slash", "x", "m")
+_ACTIONS: Final = ("crash", "restart", "cut", "heal", "propose")  # A repair comes directly after its fault.
+_ACTION_BINDINGS: Final = (
+    shown("e", "ask_for('timer')", tr_as("key", "elect"), tr("start an election on a node")),
+    *(it for action in _ACTIONS for it in Acting.BINDINGS if isinstance(it, Binding) and it.action == action),
+    shown("m", "ask_for('read')", tr_as("key", "read"), tr("read a value")),
+)
 _ON, _OFF = tr_as("switch", "on"), tr_as("switch", "off")
 _GREEN: Final = 3
 """This term's colour is green."""
@@ -73,12 +77,9 @@ class RoomScreen(Acting):
         hidden("left", "press('left')", tr("show the previous picture")),
         hidden("escape", "press('escape')", tr("go back")),
         *(hidden(key, f"press('{key}')") for key in "1234567ghnuwL"),
-        shown("e", "ask_for('timer')", tr_as("key", "elect"), tr("start an election on a node")),
-        # The key for a repair comes directly after the key for its fault.
-        *(it for action in _ACTIONS[:-1] for it in Acting.BINDINGS if isinstance(it, Binding) and it.action == action),
-        shown("m", "ask_for('read')", tr_as("key", "read"), tr("read a value")),
+        *_ACTION_BINDINGS,
         # If no action is possible, these keys say why. `p` also pauses a search.
-        *(hidden(key, f"press('{key}')") for key in _ACTION_KEYS),
+        *(hidden(it.key, f"press('{it.key}')") for it in _ACTION_BINDINGS),
         shown("q", "app.go_back", tr_as("key", "quit"), tr("go back, or leave")),
     ]
     SIGNS: Final = (
@@ -203,12 +204,22 @@ class RoomScreen(Acting):
         ]
         return keys if self.room.panel().options else []
 
+    def button_keys(self) -> list[Binding]:
+        """Return the letters of the current buttons, for the help window."""
+        keys = ((key, it.label) for it in self.room.panel().buttons for key in it.key.split() if key.isalnum())
+        return [hidden(key, f"press('{key}')", label) for key, label in keys if len(key) == 1]
+
+    def unused_signs(self) -> list[str]:
+        """Return the symbols that the help window leaves out, because no picture of this page has them."""
+        never = ["● ✎ ⚑"]
+        return [*never, "║", "┆n4  2┆", "–", "+n4 -n4", "━ ━ →"] if self.room.name == "game" else never
+
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
         if action == "ask_for":
             return parameters[0] in ALLOWED and self.room.panel().can_act
         if (action, parameters) == ("press", ("escape",)):
             return any("escape" in it.key for it in self.room.panel().buttons)
-        return self.room.panel().can_act if action in _ACTIONS else action != "freeze"
+        return self.room.panel().can_act if action in _ACTIONS else action not in ("freeze", "more")
 
     def action_move(self, way: int) -> None:
         panel = self.room.panel()
@@ -300,7 +311,7 @@ class RoomScreen(Acting):
 
 def _why_nothing_happens(panel: Panel, key: str) -> str:
     """Say what to do instead of pressing a key that has no button now. Outside an experiment, return ""."""
-    if panel.id != "running" or key not in ("enter", "u", *_ACTION_KEYS):
+    if panel.id != "running" or key not in ("enter", "u", *(it.key for it in _ACTION_BINDINGS)):
         return ""
     if key == "u":
         return tr("You have no action of your own to undo.")
@@ -357,7 +368,7 @@ def _words(panel: Panel, width: int, *, enter_works: bool = True, has_room: bool
         else:
             others.append((Said(f" {key} ", "ink", BOLD), Said(f"{it.label}  ", "muted")))
     about_terms = tr("Each entry shows its term first, and then its command.")
-    legend = prose(about_terms, "muted") * (has_room and _has_entries(panel.player))
+    legend = prose(about_terms, "muted") * (has_room and panel.id != "words" and _has_entries(panel.player))
     if is_wide:
         keys = prose(tr("The bottom line shows the keys that change the cluster."), "muted") * panel.can_act
         return lines + others + [line for it in (*legend, *keys) for line in ((), it)]

@@ -305,14 +305,15 @@ def test_each_first_page_has_a_button_that_explains_the_words(address: str) -> N
     reader = Reader(address)
     before = reader.view.text
     reader.use("Raft words")
+    reader.use("List of all words")
     assert "more than half" in reader.view.text
-    reader.use("Back")
+    reader.use("Close")
     assert reader.view.text == before
 
 
 async def test_all_words_fit_in_a_small_terminal_and_the_experiment_waits() -> None:
     async with showing(lambda: RoomScreen(Room("game")), SMALL) as (app, pilot):
-        await pilot.press("1", "enter", "w")
+        await pilot.press("1", "enter", "w", "w")
         await pilot.pause()
         assert "A node is one computer" in words_on(app)
         assert all(
@@ -466,7 +467,7 @@ async def test_experiment_6_explains_its_moves_and_its_end_in_a_small_terminal()
         app.screen.update_views()
         await pilot.pause()
         seen = " ".join(words_on(app).split())
-        assert all(it in seen for it in ("entry 1 from term 2?", "accept this message?", "2 No", "esc Experiments"))
+        assert all(it in seen for it in ("entry 1 from term 2?", "refuse this message?", "2 No", "esc Experiments"))
         while not room.panel().news:
             go_on(room)
         app.screen.update_views()
@@ -1282,7 +1283,7 @@ def test_the_site_shows_no_bar_for_only_one_picture() -> None:
     assert counts == [0, 2]
 
 
-@pytest.mark.parametrize(("number", "right"), list(enumerate("222212", 1)))
+@pytest.mark.parametrize(("number", "right"), list(enumerate("212211", 1)))
 @pytest.mark.parametrize("key", "12")
 def test_the_player_predicts_the_last_move_of_an_experiment(number: int, right: str, key: str) -> None:
     room, experiment = game_with("vote-twice"), content().experiments[number - 1]
@@ -1901,7 +1902,7 @@ def test_the_site_shows_the_verdict_before_the_buttons() -> None:
     while "Predict:" not in reader.view.text:
         reader.use(next(it for it in ("Cut off only", "Start an election on", "Next") if it in reader.view.text))
     reader.use("Yes")
-    assert reader.view.text.index("Not quite") < reader.view.text.index("Start an election on n3")
+    assert reader.view.text.index("You are right") < reader.view.text.index("Start an election on n3")
 
 
 def test_only_a_solved_game_says_what_a_restart_does_to_a_vote() -> None:

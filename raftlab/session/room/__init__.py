@@ -10,8 +10,9 @@ from raftlab.core.errors import RaftlabError
 from raftlab.language import tr
 from raftlab.session.room.content import content
 from raftlab.session.room.game import Game, suspects
-from raftlab.session.room.panel import Button, Panel, paragraphs
+from raftlab.session.room.panel import Button, Panel, is_last, paragraphs
 from raftlab.session.room.trial import Trial
+from raftlab.session.room.words import IN_TOUR, Words
 
 __all__ = ["Button", "Panel", "Room"]
 
@@ -26,6 +27,7 @@ class Room:
     def __init__(self, name: str = "") -> None:
         self.game = Game(sample(suspects(), len(suspects())))
         self.trial: Trial | None = None
+        self._words: Words | None = None
         self.name = name
         self.open(name)
 
@@ -44,19 +46,19 @@ class Room:
             raise RaftlabError(text.format(names=names, rules=rules))
         if name and not self.name:  # The list of rules has already shown the welcome.
             self.game.welcome = ""
-        self.name, self._shows_words = name, False
+        self.name, self._words = name, None
 
     def panel(self) -> Panel:
         """Return what the screen shows now."""
-        if self._shows_words:
-            back = Button(tr("Back"), self._toggle_words, "escape")
-            page = "\n".join(f"- {text}" for text in content().words)
-            return Panel("words", tr("Raft words"), buttons=[back], page=page)
+        if self._words:
+            return self._words.panel()
         panel = self.trial.panel() if self.trial else self.game.panel() if self.name else _entrance(self.game)
-        return replace(panel, buttons=[*panel.buttons, Button(tr("Raft words"), self._toggle_words, "w")])
+        return replace(panel, buttons=[*panel.buttons, Button(tr("Raft words"), self._toggle_words, "w ?")])
 
     def _toggle_words(self) -> None:
-        self._shows_words = not self._shows_words
+        if self._words and is_last(self._words.player):
+            self.game.skip_definitions(IN_TOUR)
+        self._words = None if self._words else Words(self._toggle_words)
 
     def take(self, button: Button) -> None:
         """Handle a press of a button."""

@@ -77,6 +77,7 @@ class Experiment(Struct, frozen=True, eq=False):
     `finds` names a variant. If that variant is the secret mistake, the `moves` break a guarantee. If nothing breaks,
     the player sees `answer`. `purposes` says what a move is for, and `about` explains the whole experiment.
     `asides` explains the words in some pictures that have no move. The pictures count from 0.
+    If the experiment goes wrong, `surprises` comments on the picture in which a node breaks the rule.
     In the first hint, `symptom` can replace the general symptom of the guarantee. `harm` can replace its harm.
     During the player's own experiment, the first hint ends with `own_hint`.
     Before the last move, the player answers the question in `predict`. `is_yes` is the right answer.
@@ -113,6 +114,7 @@ class Experiment(Struct, frozen=True, eq=False):
     is_yes: bool = False
     has_pipelining: bool = False
     purposes: dict[str, str] = {}
+    surprises: dict[int, str] = {}
     asides: dict[int, str] = {}
 
     @property
@@ -124,12 +126,14 @@ class Experiment(Struct, frozen=True, eq=False):
 class Content(Struct, frozen=True):
     """The content of break-raft.yaml.
 
-    `words` explains the words of Raft. `symptoms` says for each guarantee what the user sees when it breaks.
+    `tour` explains the most important words of Raft, with one text for each picture. `words` explains the others.
+    `symptoms` says for each guarantee what the user sees when it breaks.
     `harms` says why this is bad. `examples` says how a second guarantee can break.
     `rules` has a switch for each variant's name. `groups` lists these names under headings.
     The notes of an experiment have placeholders for the `definitions`.
     """
 
+    tour: list[str]
     words: list[str]
     symptoms: dict[str, str]
     harms: dict[str, str]
@@ -159,11 +163,12 @@ def content() -> Content:
     stages += [it["ending"] for it in found["experiments"] if "ending" in it]
     for item in (*found["rules"].values(), *found["famous"].values(), *found["experiments"], *found["safe"], *stages):
         item |= {key: tr(item[key]) for key in texts if key in item}
-        for key in item.keys() & {"remarks", "asides", "purposes"}:
+        for key in item.keys() & {"remarks", "asides", "purposes", "surprises"}:
             item[key] = {place: tr(text) for place, text in item[key].items()}
     for item in found["experiments"]:
         item["damage_notes"] = [tr(text) for text in item.get("damage_notes", ())]
-    found["words"] = [tr(text) for text in found["words"]]
+    for key in ("tour", "words"):
+        found[key] = [tr(text) for text in found[key]]
     for key in ("symptoms", "harms", "examples", "definitions"):
         found[key] = {name: tr(text) for name, text in found[key].items()}
     found["groups"] = {tr(it["title"]): it["rules"] for it in found["groups"]}

@@ -13,7 +13,6 @@ from raftlab.core.errors import CommandError
 from raftlab.core.model import Cluster
 from raftlab.explore import GUARANTEES
 from raftlab.language import listed, sentences, tr, tr_count
-from raftlab.session.player import Player
 from raftlab.session.room.content import Experiment, content
 from raftlab.session.room.panel import (
     Button,
@@ -21,9 +20,9 @@ from raftlab.session.room.panel import (
     caption_waits,
     has_ended,
     is_last,
+    next_button,
     paragraphs,
     start_at_difference,
-    step_on,
 )
 from raftlab.session.room.secret_run import NODES, SecretRun, symptom_of
 
@@ -118,6 +117,10 @@ class Game:
             self._wrong = set(words) & set(self._secrets) - {secret}
             done = (it for number, it in enumerate(content().experiments, 1) if str(number) in words)
             self._results = {it: _whole_run(secret, it).broken for it in done}
+
+    def skip_definitions(self, words: Sequence[str]) -> None:
+        """Leave out the definitions of `words` from now on, because the player has read them elsewhere."""
+        self._defined_at = dict.fromkeys(words, (_OWN, -1)) | self._defined_at
 
     def _show(self, panel: Callable[[], Panel]) -> None:
         self.panel, self._news = panel, self._open_hint
@@ -318,6 +321,7 @@ class Game:
             "" if self.saved() else self.welcome,
             tr("In this game, all 3 nodes ignore the same rule of Raft. Which one?"),
             tr("1. Try experiments until one goes wrong.\n2. Look at what the nodes did.\n3. Name the rule."),
+            "" if self.saved() or self._defined_at else tr('New to Raft? First look at the pictures in "Raft words".'),
         )
         buttons, heading = [self._guess_button(), self._hint_button(), _LEAVE], tr("Choose an experiment")
         return Panel(
@@ -344,7 +348,9 @@ class Game:
         if not (has_ended(player) if is_over else is_last(player)) or caption_waits(player):
             # The result soon replaces the note of the last picture. Nobody could read a definition there.
             note = panel.note if is_over and is_last(player) else experiment.asides.get(player.beat, panel.note)
-            panel = replace(panel, note=note, buttons=[_next_button(player)])
+            if self.run.broken and not caption_waits(player):
+                text = experiment.surprises.get(player.beat, text)
+            panel = replace(panel, text=text, note=note, buttons=[next_button(player)])
         elif is_over:
             panel = self._with_result(panel, experiment)
         elif self.run.is_paused:
@@ -457,7 +463,7 @@ class Game:
             "Watch it now.",
             number=number,
         )
-        main, news = _next_button(player), ""
+        main, news = next_button(player), ""
         if has_ended(player):
             main, text = Button(tr("Next"), partial(self._show, self._won), "enter"), ""
             news = _explained(self.run.broken, experiment)
@@ -474,7 +480,7 @@ class Game:
         shows_damage = experiment.damage and self.run.commands == _commands(experiment, *experiment.damage)
         shows_experiment = shows_damage or self.run.commands == _commands(experiment)
         if not is_last(player):
-            main = _next_button(player)
+            main = next_button(player)
         elif experiment.damage and not shows_damage:
             elsewhere = tr("Watch the damage in experiment {number}", number=number)
             label = tr("Watch what happens to the data") if shows_experiment else elsewhere
@@ -501,7 +507,7 @@ class Game:
     def _with_rule(self) -> Panel:
         player, experiment = self.run.player, _experiment_for(self._secret)[1]
         new_game, previous = Button(tr("New game"), self._begin, "g"), self._previous_button()
-        buttons, news = [_next_button(player), previous, new_game, _LEAVE], ""
+        buttons, news = [next_button(player), previous, new_game, _LEAVE], ""
         text = tr("You now see the experiment again. This time, the nodes follow the rule.")
         if has_ended(player):
             buttons, text = [replace(new_game, key="enter g"), previous, _LEAVE], experiment.question
@@ -509,10 +515,6 @@ class Game:
         switch = (content().rules[self._secret].sentence, True)
         look: Literal["good", "plain"] = "good" if news else "plain"
         return Panel("won", _numbered(experiment), text, news, buttons, switch, player=player, look=look)
-
-
-def _next_button(player: Player) -> Button:
-    return Button(tr("Next"), partial(step_on, player), "enter")
 
 
 def _explained(guarantee: str, experiment: Experiment) -> str:

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from functools import partial
 from typing import Literal
 
 from msgspec import Struct
 
+from raftlab.language import tr
 from raftlab.session.player import Player
 
 
@@ -91,6 +93,11 @@ def caption_waits(player: Player) -> bool:
     """Return whether a part of the caption is still hidden, because the messages in the picture haven't arrived."""
     beat = player.show.beats[player.beat]
     return player.moving and ((scene := player.scene()).sentence, scene.reason) != (beat.caption, beat.reason)
+
+
+def next_button(player: Player) -> Button:
+    """Return the button that shows the next picture."""
+    return Button(tr("Next"), partial(step_on, player), "enter")
 
 
 def step_on(player: Player) -> None:

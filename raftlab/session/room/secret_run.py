@@ -21,6 +21,7 @@ from raftlab.core.events import (
     InvariantBroken,
     MessageReceived,
     NodeCrashed,
+    VoteGranted,
     VoteRefused,
 )
 from raftlab.core.messages import AppendEntries
@@ -28,10 +29,11 @@ from raftlab.core.model import Cluster
 from raftlab.core.scenario import Scenario
 from raftlab.core.settings import LinkModel, Parameters
 from raftlab.explore import GUARANTEES
-from raftlab.language import tr, tr_as
+from raftlab.language import listed, tr, tr_as
 from raftlab.scene.acts import Act, look_of, refusal_words
 from raftlab.scene.evidence import double_vote_bars
 from raftlab.scene.log_details import check_in
+from raftlab.scene.picture import Picture, Row
 from raftlab.scene.scene import Show
 from raftlab.scene.story import Beat
 from raftlab.scene.story.found import broken_beat, step_beats
@@ -243,7 +245,33 @@ def _for_players(act: Act, beat: Beat, timeline: Timeline) -> Act:
         end = replace(end, refused=tuple(reasons), reasons=tuple(reasons.items()))
     flights = (beat.facts["sent"],) if "sent" in beat.facts else act.flights
     start = replace(act.start, check=end.check)  # The prediction about a check appears before the picture moves.
-    return Act(start.without_pale_nodes(), end.without_pale_nodes(), flights)
+    start, end = (_with_remarks(it.without_pale_nodes(), timeline) for it in (start, end))
+    return Act(start, end, flights)
+
+
+def _with_remarks(picture: Picture, timeline: Timeline) -> Picture:
+    """Label each node with the committed entries that it lacks. While all logs are empty, show the votes instead."""
+    rows = (
+        replace(it, remark=_lacks(it, picture) if picture.has_logs else _votes(it, timeline, picture.position))
+        for it in picture.rows
+    )
+    return replace(picture, rows=tuple(rows))
+
+
+def _lacks(row: Row, picture: Picture) -> str:
+    """Name the committed entry that should follow a node's last entry, or return ""."""
+    index = row.log[-1].index + 1 if row.log else 1
+    cells = (it for other in picture.rows for it in other.log if it.index == index and it.state == "committed")
+    own = {it.text for it in row.log}  # A player can send the same command twice.
+    text = next((it.text for it in cells if it.text not in own), "")
+    return text and tr("lacks {command}", command=text)
+
+
+def _votes(row: Row, timeline: Timeline, position: int) -> str:
+    """Name the other nodes that a node has voted for in its term. This stays true if the node forgets a vote."""
+    votes = (it for it in timeline.events(0, position + 1) if isinstance(it, VoteGranted))
+    names = [it.candidate for it in votes if it.node == row.name != it.candidate and it.term == row.term]
+    return tr("voted for {names}", names=listed(list(dict.fromkeys(names)))) if names else ""
 
 
 def _refusals(timeline: Timeline, beat: Beat) -> Iterator[tuple[str, str]]:

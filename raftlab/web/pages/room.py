@@ -106,7 +106,10 @@ class RoomPage(Page):
         if "enter" not in button.key:
             return self._element("button", button, button.label, data_look=button.look)
         keys = f"{button.key} right" if panel.goes_on else button.key  # not for people
-        return self._element("button.main", button, marked(button.label), data_focus=button.label, data_keys=keys)
+        # These two attributes make app.js ignore a press that was meant for the button before the result.
+        pause = {"id": "go-on" if panel.goes_on else None, "data_leaves_reply": panel.look in ("good", "bad")}
+        label = marked(button.label)
+        return self._element("button.main", button, label, data_focus=button.label, data_keys=keys, **pause)
 
     def _options(self, *offers: Button, focused: Button | None = None) -> Element:
         tiles = (
@@ -147,7 +150,7 @@ class RoomPage(Page):
         return tag("div.card.playing", caption(scene), tag("div.floor", picture), bar)
 
     def _picture_number(self, place: int, scene: Scene) -> str:
-        if self.room.trial is None:  # In the game, each step adds pictures.
+        if self.room.panel().id != "words" and self.room.trial is None:  # In the game, each step adds pictures.
             return tr("Picture {number}", number=place + 1)
         return tr("Picture {number} of {count}", number=place + 1, count=len(scene.terms))
 
