@@ -64,7 +64,7 @@ def pictures(name: str, step: int) -> list[str]:
 @pytest.mark.parametrize(
     ("name", "step", "expected"),
     [
-        ("why-logs", 4, "tea="),
+        ("why-logs", 5, "tea="),
         ("uses", 4, "missing"),
         ("snapshots", 1, "4 5 6 7 8"),
         ("final-exam", 5, "+n4 +n5"),
@@ -268,8 +268,8 @@ def texts_in(scene: Scene) -> tuple[set[str], str]:
     [
         (4, "heartbeat", "entry 5 from term 2?", "No"),
         (5, "x=5", "entry 4 from term 2?", "No"),
-        (6, "x=3", "entry 2 from term 1?", "Yes"),
-        (10, "x=2", "entry 1 from term 1?", "Yes"),
+        (7, "x=3", "entry 2 from term 1?", "Yes"),
+        (9, "x=2", "entry 1 from term 1?", "Yes"),
     ],
 )
 def test_a_question_about_a_message_shows_its_check(step: int, label: str, check: str, result: str) -> None:
@@ -283,7 +283,7 @@ def test_a_question_about_a_message_shows_its_check(step: int, label: str, check
 
 def test_the_check_goes_back_until_an_entry_matches() -> None:
     show, checks = at("log-replication", 4), []
-    for _ in range(3):
+    for _ in range(4):
         show.solve()
         story = show.players[0].show
         checks += [story.act(it).end.check for it in range(len(story.beats))]
@@ -292,7 +292,7 @@ def test_the_check_goes_back_until_an_entry_matches() -> None:
     assert [(it.index, it.matches) for it in checks if it] == [(5, False), (4, False), (3, False), (2, True)]
 
 
-@pytest.mark.parametrize("step", [6, 8])
+@pytest.mark.parametrize("step", [7, 11])
 def test_a_deletion_highlights_the_checked_entry_and_no_second_one(step: int) -> None:
     show = at("log-replication", step)
     ends = [show.players[0].scene().after for _ in results(show)]
@@ -307,7 +307,7 @@ def test_a_deletion_shows_the_check_at_the_node_that_deletes() -> None:
 
 
 def test_the_suggested_command_continues_the_log_of_the_leader() -> None:
-    assert next_value(at("log-replication", 8).play.session.state()) == "x=3"
+    assert next_value(at("log-replication", 11).play.session.state()) == "x=3"
 
 
 def test_an_entry_names_its_term_with_a_word() -> None:
@@ -315,14 +315,14 @@ def test_an_entry_names_its_term_with_a_word() -> None:
 
 
 def test_the_picture_shows_who_knows_about_a_commit() -> None:
-    asked, answered = at("log-replication", 9).players[0].scene(), last_scenes("log-replication", 9)[0]
+    asked, answered = at("log-replication", 10).players[0].scene(), last_scenes("log-replication", 10)[0]
 
     assert {"n1 knows: committed up to 5", "n3 knows: committed up to 4"} <= texts_in(asked)[0]
     assert "n3 knows: committed up to 5" in texts_in(answered)[0]
 
 
 def test_a_message_with_a_committed_entry_is_not_dashed() -> None:
-    scene = at("log-replication", 10).players[0].scene()
+    scene = at("log-replication", 9).players[0].scene()
     without_message = replace(scene, flying=())
 
     in_cells = ("".join(CellDrawing(98, 38, DARK).draw(it).lines()).count("┆") for it in (scene, without_message))
@@ -351,7 +351,7 @@ def last_scenes(name: str, step: int) -> list[Scene]:
 
 
 def test_a_heartbeat_that_brings_a_commit_leaves_the_picture() -> None:
-    assert last_scenes("log-replication", 9)[0].flying == ()
+    assert last_scenes("log-replication", 10)[0].flying == ()
 
 
 def test_a_loser_that_the_caption_names_is_not_dimmed() -> None:
@@ -399,7 +399,7 @@ def test_a_table_changes_together_with_a_picture_without_movement() -> None:
 
 
 def test_the_first_lesson_says_node_instead_of_voter() -> None:
-    show = at("why-logs", 4)
+    show = at("why-logs", 5)
     for node in ("n1", "n2"):
         show.do(Crash(node))
         assert not any("voter" in it.sentence + it.reason for it in show.players[0].show.beats)
@@ -429,7 +429,7 @@ def test_candidates_in_a_minority_are_not_told_as_bad_luck() -> None:
 
 
 def test_the_reply_to_a_lost_command_stays_when_the_learner_skips_the_election() -> None:
-    controls = LessonControls(at("why-logs", 4).play, lambda: None)
+    controls = LessonControls(at("why-logs", 5).play, lambda: None)
     controls.give(Crash("n1"))
     controls.give(Propose("tea=6"))
 
@@ -463,7 +463,7 @@ def test_the_last_picture_of_the_race_shows_the_winner() -> None:
 @pytest.mark.parametrize(
     ("name", "step", "command"),
     [
-        ("why-logs", 4, Crash("n1")),
+        ("why-logs", 5, Crash("n1")),
         ("quorum-math", 4, Partition((("n1", "n2"), ("n3", "n4", "n5")))),
         ("odd-node-sizing", 3, Partition((("n1", "n2"), ("n3", "n4")))),
     ],
@@ -505,7 +505,7 @@ def test_each_node_shows_its_timer_in_its_own_row() -> None:
 
 
 def test_the_table_shows_a_request_as_soon_as_the_leader_stores_it() -> None:
-    show = at("why-logs", 3)
+    show = at("why-logs", 4)
     show.solve()
 
     assert "tea=4" in show.players[0].show.beats[0].sentence
@@ -539,7 +539,7 @@ def test_the_timer_of_a_new_candidate_is_at_zero_when_the_sentence_says_that_it_
     assert "n4: 0 ms" in show.tables()[0][1].text
 
 
-@pytest.mark.parametrize(("step", "indices"), [(6, (3, 4)), (8, (3, 4))])
+@pytest.mark.parametrize(("step", "indices"), [(7, (3, 4)), (11, (3, 4))])
 def test_deleted_entries_stay_in_their_columns(step: int, indices: tuple[int, ...]) -> None:
     show = at("log-replication", step)
     show.solve()
@@ -606,7 +606,7 @@ def test_both_halves_end_with_the_refusal() -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "step"), [("why-logs", 5), ("why-logs", 6), ("quorum-math", 1), ("quorum-math", 2), ("quorum-math", 3)]
+    ("name", "step"), [("why-logs", 6), ("why-logs", 7), ("quorum-math", 1), ("quorum-math", 2), ("quorum-math", 3)]
 )
 def test_an_early_step_ends_with_the_bar_that_counts_confirmations(name: str, step: int) -> None:
     assert [bar.label.split()[-1] for bar in last_scenes(name, step)[0].after.bars] == ["confirmed"]
@@ -675,7 +675,7 @@ def test_the_lonely_nodes_step_says_why_n3_asks() -> None:
     ("lesson", "fact", "before"),
     [
         ("01-why-logs", "**pale**", "## two-people"),
-        ("01-why-logs", "to its price: see the table", "## break-one"),
+        ("01-why-logs", "**applies** the entry", "## two-people"),
         ("02-quorum-math", "`x=2` sets the value `x` to 2", "Both entries are committed"),
         ("04-elections", "The candidate will get a ring", "## two-candidates"),
         ("04-elections", "restarts its timer only when", "When does n2 start its own election?"),
@@ -750,7 +750,7 @@ def test_a_node_with_a_running_timer_is_not_pale() -> None:
     assert [row.is_dim for row in show.scene_with_timers(0).after.rows if row.time_left] == [False] * 4
 
 
-@pytest.mark.parametrize(("name", "step"), [("why-logs", 5), ("odd-node-sizing", 2), ("elections", 6)])
+@pytest.mark.parametrize(("name", "step"), [("why-logs", 6), ("odd-node-sizing", 2), ("elections", 6)])
 def test_no_node_is_pale_beside_the_explanation_of_a_step(name: str, step: int) -> None:
     assert not any(row.is_dim for it in last_scenes(name, step) for row in it.after.rows)
 
@@ -766,7 +766,7 @@ def test_only_one_node_asks_for_votes_after_a_cut_that_makes_two_leaders(side: t
 
 
 def test_after_going_back_the_picture_still_has_the_deleted_entries() -> None:
-    controls = LessonControls(at("log-replication", 7).play, lambda: None)
+    controls = LessonControls(at("log-replication", 8).play, lambda: None)
 
     controls.back()
 
@@ -784,7 +784,7 @@ def test_a_task_that_needs_a_test_asks_for_an_entry() -> None:
 
 
 def test_one_refused_request_does_not_end_the_repair_of_a_log() -> None:
-    play = at("log-replication", 8).play
+    play = at("log-replication", 11).play
 
     for node in ("n3", "n2"):
         play.do(Propose("x=3", node))
@@ -1060,7 +1060,7 @@ def test_an_election_with_timers_keeps_an_empty_log_and_the_dots_to_the_winners_
 
 
 def test_a_conflict_is_marked_and_the_deleted_entries_keep_their_term() -> None:
-    show = at("log-replication", 6)
+    show = at("log-replication", 7)
     show.solve()
     show.finish()
     scene = show.players[0].scene()

@@ -319,7 +319,7 @@ def test_the_last_sentence_agrees_with_the_story(lesson: str, step: str, end: st
 
 
 def test_a_follower_with_a_longer_log_is_not_called_behind() -> None:
-    show = course_step("log-replication", "repair")
+    show = course_step("log-replication", "exam-repair")
 
     assert show.players[0].scene().sentence == "n2 leads, but the logs have different entries."
 
@@ -349,7 +349,7 @@ def test_a_lesson_can_skip_lost_elections() -> None:
 
 
 def test_an_early_lesson_explains_an_uncommitted_entry_on_a_majority_without_terms() -> None:
-    show = LessonShow(also_allowing("crash", "log-replication", "repair"))
+    show = LessonShow(also_allowing("crash", "log-replication", "exam-repair"))
     show.do(Crash("n2"))
 
     old = next(beat for beat in show.players[0].show.beats if beat.kind == "entry.old")
@@ -367,7 +367,7 @@ def test_the_table_of_a_solved_task_shows_the_result_of_the_last_beat() -> None:
 
 
 def test_the_last_picture_of_a_solved_task_dims_no_node() -> None:
-    show = course_step("log-replication", "repair")
+    show = course_step("log-replication", "exam-repair")
     show.do(Propose("x=3"))
     told(show)
 
@@ -554,7 +554,7 @@ def test_a_candidate_that_hears_of_a_higher_term_is_no_rival_in_this_term() -> N
 
 
 def test_a_deletion_names_the_conflict() -> None:
-    show = LessonShow(LessonPlay(*open_lesson("log-replication"), Progress(), "repair"))
+    show = LessonShow(LessonPlay(*open_lesson("log-replication"), Progress(), "exam-repair"))
     show.solve()
 
     (drop,) = (it for it in show.players[0].show.beats if it.kind == "log.drop")
@@ -576,7 +576,7 @@ def test_a_question_about_a_refusal_ends_with_the_refusal() -> None:
     told(show)
 
     picture = show.players[0].scene().after
-    assert (picture.check.index, picture.check.matches) == (3, False)
+    assert (picture.check.index, picture.check.matches) == (4, False)
     assert picture.row("n3").log[-1].command == "y=4"
 
 

@@ -23,7 +23,7 @@ from tests.tui.test_task_keys import screen_at
 
 
 async def test_p_offers_a_value_that_is_not_in_the_log() -> None:
-    async with showing(lambda: screen_at("why-logs", 4)) as (app, pilot):
+    async with showing(lambda: screen_at("why-logs", 5)) as (app, pilot):
         await pilot.press("p", "enter")
 
         assert given(app)[-1] == Propose("tea=6")
@@ -69,7 +69,7 @@ def test_a_vote_request_raises_no_term_before_it_arrives() -> None:
 
 
 async def test_after_a_refused_command_the_picture_shows_the_crash_before_it(monkeypatch: pytest.MonkeyPatch) -> None:
-    screen = screen_at("why-logs", 4)
+    screen = screen_at("why-logs", 5)
     monkeypatch.setattr(screen.show, "tick", lambda _: None)  # The learner is faster than the picture.
     async with showing(lambda: screen, size=SMALL) as (_, pilot):
         await pilot.press("c", "enter", "p", "enter")
@@ -81,12 +81,12 @@ async def test_after_a_refused_command_the_picture_shows_the_crash_before_it(mon
 
 
 async def test_the_first_question_fits_below_its_picture_on_a_small_screen() -> None:
-    async with showing(lambda: screen_at("why-logs", 3), size=SMALL) as (app, _):
+    async with showing(lambda: screen_at("why-logs", 4), size=SMALL) as (app, _):
         assert "n1 leads" in words_in(app, "#cluster0")
 
 
 async def test_after_the_answer_the_last_line_offers_no_hint() -> None:
-    async with showing(lambda: screen_at("why-logs", 3)) as (app, pilot):
+    async with showing(lambda: screen_at("why-logs", 4)) as (app, pilot):
         assert "h hint" in words_in(app, "#keys")
 
         await pilot.press("1", "enter")
@@ -138,7 +138,7 @@ def test_the_caption_says_that_a_leader_is_alone() -> None:
 
 
 def test_a_question_about_what_n3_knows_shows_its_commit_index() -> None:
-    show = screen_at("log-replication", 9).show
+    show = screen_at("log-replication", 10).show
     assert [show.tables()[0][0].text, show.tables()[0][1].text[-5:]] == ["commit index", "n3: 4"]
 
     show.solve()
@@ -147,7 +147,7 @@ def test_a_question_about_what_n3_knows_shows_its_commit_index() -> None:
 
 
 @pytest.mark.parametrize(
-    ("lesson", "step", "allowed"), [("elections", 4, {"partition", "heal"}), ("log-replication", 8, {"propose"})]
+    ("lesson", "step", "allowed"), [("elections", 4, {"partition", "heal"}), ("log-replication", 11, {"propose"})]
 )
 def test_an_early_task_offers_no_spare_commands(lesson: str, step: int, allowed: set[str]) -> None:
     assert screen_at(lesson, step).play.allowed == allowed
@@ -165,7 +165,7 @@ async def test_the_dialog_explains_how_a_pause_differs_from_a_crash() -> None:
     ("lesson", "step", "fault", "command", "reply"),
     [
         ("odd-node-sizing", 3, Partition((("n1", "n2"), ("n3", "n4"))), Propose("x=2", "n3"), "n3 refuses `x=2`"),
-        ("why-logs", 4, Crash("n2"), Propose("x=2", "n2"), "n2 isn't running"),
+        ("why-logs", 5, Crash("n2"), Propose("x=2", "n2"), "n2 isn't running"),
     ],
 )
 def test_a_command_that_no_leader_gets_does_not_vanish_silently(
@@ -196,7 +196,7 @@ async def test_when_the_text_names_the_space_key_a_narrow_last_line_has_it() -> 
 
 
 def test_a_chinese_command_that_fills_a_dashed_box_leaves_its_right_edge() -> None:
-    show = screen_at("why-logs", 4).show
+    show = screen_at("why-logs", 5).show
     show.do(Propose("茶=六"))
     show.skip()
 
@@ -216,7 +216,7 @@ async def test_a_hint_appears_below_a_text_that_fills_a_small_screen(lesson: str
 async def test_a_menu_has_its_size_from_the_first_moment(monkeypatch: pytest.MonkeyPatch) -> None:
     heights: list[int] = []
     monkeypatch.setattr(Box, "on_resize", lambda box: heights.append(box.size.height))
-    async with showing(lambda: screen_at("why-logs", 4)) as (_, pilot):
+    async with showing(lambda: screen_at("why-logs", 5)) as (_, pilot):
         await pilot.press("c")
         await pilot.pause()
 

@@ -352,7 +352,7 @@ def test_a_phone_gives_the_room_of_the_bars_to_the_explanation():
     assert area_of(learner)[1] == top
 
 
-@pytest.mark.parametrize(("step", "keys"), [(0, ["enter"]), (2, ["1", "enter"])])
+@pytest.mark.parametrize(("step", "keys"), [(0, ["enter"]), (3, ["1", "enter"])])
 def test_the_nodes_of_the_first_pictures_hardly_shrink_when_the_animation_begins(step, keys):
     learner = at("why-logs", Learner("why-logs").play.lesson.steps[step].id, width=1366)
     width = float(area_of(learner)[2])
@@ -390,11 +390,11 @@ def test_a_reload_keeps_the_last_step_of_a_lesson():
 
     learner.send({"open": learner.now["address"]})
 
-    assert "step 7 of 7" in learner.view.text
+    assert "step 8 of 8" in learner.view.text
 
 
 def test_a_link_to_the_last_step_skips_nothing_in_an_unfinished_lesson():
-    assert "step 1 of 7" in Reader("#/learn/why-logs?step=last").view.text
+    assert "step 1 of 8" in Reader("#/learn/why-logs?step=last").view.text
 
 
 def test_after_a_value_without_a_leader_it_is_enough_to_wait():
@@ -443,7 +443,7 @@ def test_enter_says_how_to_go_on_in_a_second_try():
 @pytest.mark.parametrize(
     ("name", "step"),
     [
-        *(("log-replication", it) for it in ("a-guess", "wrong-term", "wrong-entries", "exam-late-message")),
+        *(("log-replication", it) for it in ("a-guess", "wrong-term", "wrong-entries", "late-message")),
         ("disks", "too-far"),
     ],
 )

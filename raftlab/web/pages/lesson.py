@@ -293,16 +293,17 @@ class LessonPage(Page):
             stage, scene = self._stage(name), partial(self._scene, number)
             stage.was_crowded = needs_room
             stage.is_wide = are_flat
-            stage.has_message = bool(step.on_the_way) and not self._browser.is_phone
+            # A still picture with short logs is very large. Its nodes would shrink when the animation begins.
+            has_short_logs = all(len(row.log) < 3 for row in scene().after.rows)
+            shows_messages = any(it.message for it in step.beats) and not (has_short_logs or self.play.allowed)
+            stage.has_message = bool(step.on_the_way or shows_messages) and not self._browser.is_phone
             if self._browser.is_phone and not self.play.allowed:
                 stage.is_still = not show.telling  # After the animation, the explanation needs the room.
                 stage.has_rows_only = not show.players[number].show.has_bar_or_client()
-            elif stage.has_message:  # The question is about one message. Its answer needs no more room.
+            elif stage.has_message:  # The step is about single messages, so its animation needs no more room.
                 stage.is_still = not show.players[number].show.has_bar_or_client()
             else:
                 stage.has_rows_only = False
-                # A still picture with short logs is very large. Its nodes would shrink when the animation begins.
-                has_short_logs = all(len(row.log) < 3 for row in scene().after.rows)
                 stage.is_still &= self._lacks_room or step.goal is None or not has_short_logs
             view = partial(self._acting.picture, stage) if number == self.play.session.focus else stage.view
             is_told = show.telling and not show.board_tells and number == show.front
