@@ -584,7 +584,7 @@ class Painting:
         if self._has_times_at_nodes():
             x = self.x(row) + self._reach(row) + 48
         size = size_to_fit(text, 40, self.places.right - x, bold=row.runs_out_next)
-        colour = self.theme.gold if row.runs_out_next else self.theme.ink
+        colour = self.theme.muted if self._has_times_at_nodes() and not row.runs_out_next else self.theme.ink
         timer = Text(f"{row.name} time left", 1, x, y + size * 0.35, text, size, colour, bold=row.runs_out_next)
         is_empty = used and not row.log and row.name not in self.picture.marked
         return [timer, *(self._compared(row, y) if is_empty else ())]
@@ -891,7 +891,7 @@ class Painting:
         """Draw an election timer as a small clock. An arc around the node would look like a candidate's ring."""
         if not (row.timer or row.time_left) or row.is_dim or row.role in ("leader", "old"):
             return []
-        key, colour = f"{row.name} timer", self.theme.gold if row.runs_out_next else self.theme.muted  # not for people
+        key, colour = f"{row.name} timer", self.theme.ink if row.runs_out_next else self.theme.muted  # not for people
         angles = (radians(330 * row.timer * step / 24) for step in range(25))  # A full circle would look like a dot.
         edge = (it for angle in angles for it in (x - 21 * sin(angle), y - 21 * cos(angle)))
         return [

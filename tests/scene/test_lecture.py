@@ -156,7 +156,7 @@ def test_bob_does_not_come_back_while_his_entry_is_deleted() -> None:
 
 def test_a_timer_is_bright_only_if_it_really_runs_out_next() -> None:
     drawn = [Drawing(DARK).painting(scene(2).act(step).end).shapes() for step in (1, 6, 8)]
-    bright = [[it.key for it in shapes if it.key.endswith("timer") and it.line == DARK.gold] for shapes in drawn]
+    bright = [[it.key for it in shapes if it.key.endswith("timer") and it.line == DARK.ink] for shapes in drawn]
     assert bright == [["n3 timer"], [], ["n1 timer", "n5 timer"]]
 
 

@@ -138,9 +138,8 @@ def explain_surprises(timeline: Timeline, beats: list[Beat], action: int) -> Non
             beat.reason = _why_term_is_old(cluster, beat.facts["node"], beat.facts["term"]) or beat.reason
         elif beat.kind == "fault":
             _explain_unknown_commit(timeline, beat)
-    short = (
-        it for it in beats if len(re.findall(r"\. |。(?=.)", it.reason)) < 2
-    )  # These have room for a third sentence.
+    # These beats have room for a third sentence.
+    short = (it for it in beats if len(re.findall(r"\. |。(?=.)", it.reason)) < 2)
     if high := next((it for it in short if it.is_about("elect.") and it.facts["term"] > len(TERMS)), None):
         high.reason = sentences(high.reason, tr("After term {count}, our colours repeat.", count=len(TERMS)))
 
