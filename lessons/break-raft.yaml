@@ -6,12 +6,12 @@ tour:
   - In an **election**, a **candidate** adds 1 to its term, and votes for itself. It asks each node for a **vote**. A node that sees a higher term takes this term.
   - A **majority** is more than half of the nodes. A candidate with a majority becomes the **leader**, and gets a crown. The others are its **followers**.
   - A **client** sends **commands**, such as `x=1`, to the leader. Each node stores a command as an **entry** in its **log**, a numbered list.
-  - When a majority has a new entry, the leader **commits** it. Now it must never get lost. All its copies change from dashed to filled at the same time.
+  - When a majority has a new entry, the leader **commits** it. Now it must never get lost. Its copies change from dashed to filled. The followers hear of the commit later.
 words:
   - "Followers **confirm** an entry: “I have it”. To **apply** it means to run its command."
   - Nodes identify an entry only by its term and its **index** (its number). A log is **behind** if its last entry has a lower term. In a tie, the shorter log is behind.
   - A **heartbeat** is a leader's message without entries. If a follower hears no leader, its **timer** runs out, and it starts an election. The game has no timers.
-  - An **old leader** hasn't seen the higher term yet. Its crown has no colour. A ring alone marks a candidate.
+  - An **old leader** has missed a new leader's election. Its crown has no colour. A ring alone marks a candidate.
   - All nodes together are the **cluster**. A **run** is one order of events. A **guarantee** must hold in every run.
 
 symptoms:
@@ -84,7 +84,7 @@ rules:
     sentence: A node votes for only one candidate in a term.
     protects: Election Safety
     also_breaks: [Leader Completeness, Linearizable Read]
-    why: A winner needs votes from a majority. So two winners of one term would both need the same node's vote. This node refuses the second candidate.
+    why: A winner needs votes from a majority. Two majorities always share a node. This node refuses the second candidate.
     with_rule: n2 has already voted for n1, so it refuses to vote for n3. Term 1 has only one leader.
   forget-vote-at-restart:
     title: Remember the vote
@@ -247,7 +247,7 @@ definitions:
   entry: A node stores each command as an **entry** in its **log**, a numbered list.
   follower: The leader sends copies to the other nodes, its **followers**.
   commit: When a majority has a new entry, the leader **commits** it. From then on, the entry must never get lost.
-  dashed: A dashed entry isn't committed.
+  dashed: We then fill its dashed boxes. Followers hear of this later.
   apply: To **apply** a committed entry means to run its command.
   heartbeat: A **heartbeat** is a leader's message without entries.
   step_down: A leader that **steps down** becomes a follower.
@@ -285,7 +285,7 @@ experiments:
       - "{apply} n1 committed and applied `x=1`. But n1 can't bring this entry back. n3 leads a higher term, so all nodes must copy n3's log."
     hint: Look at the logs of n2 and n3. Should n2 vote for n3?
   - title: Two candidates
-    question: n2 votes for n1. Can n2 then vote for n3, too?
+    question: n2 votes for n1. What does n2 do when n3 asks, too?
     moves: [cut n3, elect n1, cut n1, elect n3]
     purposes:
       cut n3: "{term} The next step cuts off n3, so that n3 misses n1's election."
@@ -296,11 +296,11 @@ experiments:
       2: *election
     surprises:
       5: &second-vote "**This vote breaks a rule.** n2 has already voted in term 1."
-    predict: n3 is still in term 0. So its own election will have term 1, too. With all rules on, does n1 stay the only leader?
+    predict: n3 is still in term 0. So its own election will have term 1, too. With all rules on, does n2 refuse to vote for n3?
     is_yes: true
     answer: n2 has already voted in term 1, so only n1 wins. If n2 had voted again, n3 would have a majority, too. Then term 1 would have two leaders.
     finds: vote-twice
-    danger: Without the rule, the nodes can get different data.
+    danger: Without the rule, two leaders of a term can give the nodes different data.
     symptom: One term gets two leaders. A term is the number of an election.
     damage: [write n3, cut n3, write n1]
     damage_notes: &two-leaders

@@ -493,9 +493,8 @@ class Game:
                 number=number,
                 title=rule.title,
             )
-            return replace(
-                panel, text=text, note=self._with_definitions(experiment.damage_notes[-pictures_left], experiment)
-            )
+            note = self._with_definitions(experiment.damage_notes[-pictures_left], experiment)
+            return replace(panel, title=tr("What happens to the data"), text=text, note=note)
         if shows_experiment:
             picture = tr("The picture shows experiment {number}.", number=number)
         else:
