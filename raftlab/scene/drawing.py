@@ -40,6 +40,8 @@ if TYPE_CHECKING:
     from raftlab.scene.story import Question
 
 DIM: Final = 0.55
+_DIM_ENTRY: Final = 0.85
+"""A pale node's entries keep this opacity, so that the last row of a hall can read them."""
 _CROWN: Final = (-30, 0, -36, -34, -16, -18, 0, -42, 16, -18, 36, -34, 30, 0, -30, 0)
 _SMALLEST_CROWN: Final = 30
 _TILT: Final = radians(62)
@@ -234,9 +236,12 @@ class Drawing:
             (x, y), back = way[6:], 20 if way[4] > way[6] else -20
             x -= copysign(self.painting(picture).places.fan - 10, back)
             trail = _arrow_shapes(key, (*way[:6], x + back, y), (x, y), back, colour)
-        # A request stops near the middle, where its label is far from the answer's arrow.
-        progress = flying.progress * (0.6 if flight.is_paired and not flight.after_ms else 1)
-        return [*trail, *moved(self.flyer(flight), *_point(way, progress))]
+        # A follower's request stops near the middle, where its label is far from the answer's label.
+        is_short = flight.is_paired and not flight.after_ms and way[0] >= way[6]
+        label, (x, y) = self.flyer(flight), _point(way, flying.progress * (0.6 if is_short else 1))
+        if flight.is_paired and way[0] != way[6] and isinstance(box := label[0], Box):
+            x = self.painting(picture).label_x(flight, x, y, box.width / 2)
+        return [*trail, *moved(label, x, y)]
 
     def way(self, flight: Flight, picture: Picture) -> tuple[float, ...] | None:
         """Return a message's path as the four points of a Bézier curve, or None if its nodes aren't both visible."""
@@ -267,6 +272,8 @@ class Drawing:
         theme, colour = self.theme, self.way_colour(flight)
         if kind == "vote":
             return _ballot(key, theme, -42, -40, 84, 80, term, text)
+        if kind == "ask" and _tag_width(text) > 300:  # One line wouldn't fit between the leader and its followers.
+            return _tall_tag(key, theme, 0, 0, text, colour)
         if kind in ("ask", "no", "term"):
             return _tag(key, theme, 0, 0, 76, text, colour)
         width = max(124, width_of(text, 34, mono=True) + 32)
@@ -437,6 +444,7 @@ class Painting:
             found += self._snapshot(row, y)
         elif self.columns and self.columns[0] > 1 and (row.log or row.snapshot):
             found += self._older(row, y)
+        log, found = [faded(it, _DIM_ENTRY) for it in found] if row.is_dim else found, []
         if row.name in self.picture.marked:
             found += self._compared(row, y)
         # Far from its node, this label and its dotted line would look like a link to a missing node.
@@ -475,7 +483,7 @@ class Painting:
         found += self._remark(row, y)
         found += self._node(row, self.x(row), y, self.size(row))
         found = found if opacity == 1 else self._faded(found, opacity)
-        return found + self._time_left(row, y)
+        return log + found + self._time_left(row, y)
 
     def _broken_link(self, one: str, other: str) -> Path:
         """Draw a red dashed curve between two nodes. The farther apart they are, the wider it bends."""
@@ -752,7 +760,10 @@ class Painting:
         slope = height / 2 - 6
         strike = Path(f"{key} strike", 1, (x + 6, y + slope, x + width - 6, y - slope), theme.bad, 5)
         shown = replace(cell, text=str(cell.term)) if self.places.columns > COLUMNS else cell
-        return [box, *band, strike, *self._cell_text(key, shown, x, y, width, ink, min(36, height * 0.8))]
+        size = min(36, height * 0.8)
+        hole = min(width - 28, width_of(shown.text, size, mono=True) + 8)  # The line stops at the text.
+        gap = Box(f"{key} gap", 1, x + (width - hole) / 2, y - slope, hole, 2 * slope, 0, fill)
+        return [box, *band, strike, gap, *self._cell_text(key, shown, x, y, width, ink, size)]
 
     def _faded(self, shapes: list[Shape], part: float) -> list[Shape]:
         """Return the shapes with less opacity. Texts get the main text colour, so that they stay readable."""
@@ -1139,6 +1150,20 @@ class Painting:
         y1, y2, room = self.y[source], self.y[target], abs(x2 - x1) or 360
         early, late = 0.28, 0.95
         return x1, y1, x1 + out1 * room * early, y1, x2 + out2 * room * late, y2, x2, y2
+
+    def label_x(self, flight: Flight, x: float, y: float, half: float) -> float:
+        """Return the x of a request's or an answer's label, so that it covers no node and no arrow's head.
+
+        The message is at (x, y), and `half` is half the width of its label.
+        """
+        front, follower = sorted((self.rows[flight.source], self.rows[flight.target]), key=self.x)
+        right = self.x(follower) - self._reach(follower) - 14
+        if front.name == flight.source:  # The other arrow is at the right of this one.
+            right = min(right - 30, x + 44)
+        free = max(self.places.margin + half, min(x, right - half))
+        beside = max(free, self.x(front) + self._reach(front) + half + (20 if front.name == flight.source else 44))
+        away = min(1, max(0, abs(y - self.y[front.name]) - self._reach(front) - 40) / 40)
+        return beside + (free - beside) * away
 
     def _door(self, row: Row) -> tuple[float, int]:
         """Return the x at which messages leave and reach a node, and the side: -1 for left, 1 for right."""

@@ -454,6 +454,10 @@ class Show:
             if beat.facts.get("is_simple"):
                 return tr("{node} waits until a majority has a new entry.", node=leader.name)
             return tr("{node} waits until a majority has an entry of its own term.", node=leader.name)
+        stored = (it for row in self.shown_before(number).rows for it in row.log)
+        is_scripted = beat.facts.get("is_written") and not self.is_lecture  # An author can skip the entry's arrival.
+        if entry and is_scripted and "=" in entry_name(entry) and all(it.index != index for it in stored):
+            return tr("A client sends {what}. {node} waits for a majority.", node=leader.name, what=entry_name(entry))
         if entry and self.is_lecture and "=" in entry.text:  # A name alone would sound like a person.
             return tr("{node} waits until a majority has confirmed {what}.", node=leader.name, what=entry_name(entry))
         return tr("{node} waits until a majority has confirmed entry {index}.", node=leader.name, index=index)

@@ -8,13 +8,13 @@ from math import dist
 
 import pytest
 
-from raftlab.scene.colours import DARK, LIGHT, TERMS, Theme, contrast, rgb, term_colour, text_on_term
+from raftlab.scene.colours import DARK, LIGHT, TERMS, Theme, contrast, mix, rgb, term_colour, text_on_term
 from raftlab.scene.drawing import Drawing, Frame
 from raftlab.scene.measure import width_of
 from raftlab.scene.picture import Picture, Row
-from raftlab.scene.places import narrow, wide
+from raftlab.scene.places import fitted, narrow, wide
 from raftlab.scene.scene import Scene
-from raftlab.scene.shapes import Circle, Shape, Text
+from raftlab.scene.shapes import Box, Circle, Shape, Text
 from raftlab.session.opening import scenario_names
 from tests.scene.shows import show
 
@@ -128,3 +128,27 @@ def test_the_colour_of_a_snapshot_does_not_follow_the_term_of_its_node(snapshot_
     shapes = _all(Drawing(DARK).frame(Scene("", "", picture, picture, 1.0, (), (3,), 0, 0)))
 
     assert [it.fill for it in shapes if it.key == "n1 snapshot"] == [term_colour(snapshot_term)]
+
+
+@pytest.mark.parametrize("theme", [DARK, LIGHT], ids=["dark", "light"])
+def test_the_entries_of_a_pale_node_stay_readable(theme: Theme) -> None:
+    story = show("symmetric-partition")
+    for step in (9, 13):
+        shapes = {it.key: it for it in Drawing(theme).painting(story.act(step).end).shapes()}
+        for key, text in shapes.items():
+            if isinstance(text, Text) and " entry " in key and key.endswith(" text"):
+                box = shapes[key.removesuffix(" text")]
+                assert isinstance(box, Box)
+                fill = mix(theme.ground, box.fill, box.opacity)
+                assert contrast(mix(fill, text.colour, text.opacity), fill) >= 3.3, key
+
+
+def test_the_label_of_a_refused_message_covers_no_node() -> None:
+    story = show("symmetric-partition")
+    scene = story.scene(12, story.result_ms(12))
+    for places in (narrow, lambda _: fitted(scene.after, is_narrow=False, is_still=False)):
+        drawing = Drawing(DARK, places)
+        painting = drawing.painting(scene.after)
+        labels = [it for it in drawing.nodes(scene).moving if isinstance(it, Box)]
+        assert len(labels) == 2
+        assert max(it.x + it.width for it in labels) < painting.places.line_x - painting.radius

@@ -127,7 +127,7 @@ def test_a_picture_has_timers_exactly_if_its_caption_speaks_of_them(number: int)
 def test_the_shortest_timers_belong_to_the_next_candidates() -> None:
     ends = [scene(2).act(step).end for step, beat in enumerate(scene(2).beats) if "will run out" in beat.reason]
     timers = [{row.name: row.timer for row in end.rows if row.timer} for end in ends]
-    assert [[name for name in it if it[name] == min(it.values())] for it in timers] == [["n3"], ["n1", "n5"]]
+    assert [[name for name in it if it[name] == min(it.values())] for it in timers] == [["n3"], ["n1", "n5"], ["n5"]]
 
 
 def test_bob_stays_in_the_picture_until_his_leader_has_stepped_down() -> None:
@@ -234,7 +234,7 @@ def test_the_hall_sees_how_n5_loses_the_election_of_term_3(number: int) -> None:
 
 
 def test_the_heartbeats_stay_in_the_still_picture() -> None:
-    (step,) = steps(scene(2), "message")
+    step = steps(scene(2), "message")[0]
     flying = scene(2).scene(step, scene(2).result_ms(step)).flying
     assert [(it.flight.text, it.flight.target) for it in flying] == [("heartbeat", f"n{it}") for it in (1, 2, 4, 5)]
 

@@ -183,6 +183,17 @@ class Entries:
             if position >= walk.start or entry.term == max(done)[1]:
                 self._tell_commit(leader, entry, position)
 
+    def _older_commits(self, leader: Node) -> str:
+        """Say that the leader commits an entry of its own term. Name the older entries that this commits, too."""
+        walk, term = self.walk, leader.current_term
+        new = (it for it in leader.log if not walk.commits.has(it.index, it.term, walk.position - 1))
+        older = [it for it in new if it.term != term]
+        text = tr("{leader} commits an entry of term {term}.", leader=leader.name, term=term)
+        if not older:
+            return text
+        names = listed([entry_name(it) for it in older]) if len(older) < 3 else indices(older[0].index, older[-1].index)
+        return sentences(text, tr("This also commits the older {entries}.", entries=names))
+
     def _tell_commit(self, leader: Node, entry: Entry, stored_at: int) -> None:
         """Add the beats of a commit.
 
@@ -235,11 +246,7 @@ class Entries:
             with_older = not is_own or any(it.term != entry.term for it in older)
             if with_older:
                 # For an entry of an older term, a majority isn't enough for a commit (5.4.2).
-                because = tr(
-                    "{leader} commits an entry of term {current_term}, and all entries before it.",
-                    leader=leader.name,
-                    current_term=leader.current_term,
-                )
+                because = self._older_commits(leader)
             walk.note("entry.commit", **facts, because=because, with_older=with_older)
             self._told_in, self._more = walk.situation, None
         elif is_own and (self._told_in != walk.situation or self._is_users_first(entry, stored_at)):
