@@ -247,7 +247,7 @@ definitions:
   entry: A node stores each command as an **entry** in its **log**, a numbered list.
   follower: The leader sends copies to the other nodes, its **followers**.
   commit: When a majority has a new entry, the leader **commits** it. From then on, the entry must never get lost.
-  dashed: We then fill its dashed boxes. Followers hear of this later.
+  dashed: Committed entries are filled. Followers hear of a commit later.
   apply: To **apply** a committed entry means to run its command.
   heartbeat: A **heartbeat** is a leader's message without entries.
   step_down: A leader that **steps down** becomes a follower.
@@ -296,8 +296,7 @@ experiments:
       2: *election
     surprises:
       5: &second-vote "**This vote breaks a rule.** n2 has already voted in term 1."
-    predict: n3 is still in term 0. So its own election will have term 1, too. With all rules on, does n2 refuse to vote for n3?
-    is_yes: true
+    predict: n3 is still in term 0. So its own election will have term 1, too. With all rules on, does n2 vote for n3?
     answer: n2 has already voted in term 1, so only n1 wins. If n2 had voted again, n3 would have a majority, too. Then term 1 would have two leaders.
     finds: vote-twice
     danger: Without the rule, two leaders of a term can give the nodes different data.

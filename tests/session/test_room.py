@@ -1283,7 +1283,7 @@ def test_the_site_shows_no_bar_for_only_one_picture() -> None:
     assert counts == [0, 2]
 
 
-@pytest.mark.parametrize(("number", "right"), list(enumerate("212211", 1)))
+@pytest.mark.parametrize(("number", "right"), list(enumerate("222211", 1)))
 @pytest.mark.parametrize("key", "12")
 def test_the_player_predicts_the_last_move_of_an_experiment(number: int, right: str, key: str) -> None:
     room, experiment = game_with("vote-twice"), content().experiments[number - 1]
@@ -1901,7 +1901,7 @@ def test_the_site_shows_the_verdict_before_the_buttons() -> None:
     reader.use("Two candidates")
     while "Predict:" not in reader.view.text:
         reader.use(next(it for it in ("Cut off only", "Start an election on", "Next") if it in reader.view.text))
-    reader.use("Yes")
+    reader.use("No")
     assert reader.view.text.index("You are right") < reader.view.text.index("Start an election on n3")
 
 

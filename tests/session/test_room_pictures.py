@@ -65,8 +65,17 @@ async def test_a_faulty_vote_gets_a_comment_and_a_label_shows_why_it_is_wrong(
         assert all(it in words_on(app) for it in (label, "breaks a rule", "Raft words"))
 
 
-def test_half_of_the_predictions_have_the_answer_yes() -> None:
-    assert sum(it.is_yes for it in content().experiments) == 3
+def test_the_label_of_a_restarted_node_does_not_say_that_the_node_remembers_its_vote() -> None:
+    room = game_with("forget-vote-at-restart")
+    press(room, "3")
+    watched(room, "reconnects n3")
+
+    assert room.panel().player.scene().after.row("n2").remark == "voted for n1 before its crash"
+
+
+def test_the_questions_about_a_vote_have_the_same_form_and_other_answers_differ() -> None:
+    assert all(it.predict.endswith("does n2 vote for n3?") for it in content().experiments[:3])
+    assert sum(it.is_yes for it in content().experiments[3:]) == 2
 
 
 def test_the_site_marks_the_button_that_leaves_a_result() -> None:

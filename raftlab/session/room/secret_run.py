@@ -269,9 +269,14 @@ def _lacks(row: Row, picture: Picture) -> str:
 
 def _votes(row: Row, timeline: Timeline, position: int) -> str:
     """Name the other nodes that a node has voted for in its term. This stays true if the node forgets a vote."""
-    votes = (it for it in timeline.events(0, position + 1) if isinstance(it, VoteGranted))
-    names = [it.candidate for it in votes if it.node == row.name != it.candidate and it.term == row.term]
-    return tr("voted for {names}", names=listed(list(dict.fromkeys(names)))) if names else ""
+    names, text = list[str](), ""
+    for event in timeline.events(0, position + 1):
+        if isinstance(event, VoteGranted) and event.node == row.name != event.candidate and event.term == row.term:
+            names = list(dict.fromkeys([*names, event.candidate]))
+            text = tr("voted for {names}", names=listed(names))
+        elif isinstance(event, NodeCrashed) and event.node == row.name and names:
+            text = tr("voted for {names} before its crash", names=listed(names))
+    return text
 
 
 def _refusals(timeline: Timeline, beat: Beat) -> Iterator[tuple[str, str]]:
