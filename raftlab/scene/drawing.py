@@ -237,7 +237,9 @@ class Drawing:
             x -= copysign(self.painting(picture).places.fan - 10, back)
             trail = _arrow_shapes(key, (*way[:6], x + back, y), (x, y), back, colour)
         # A follower's request stops near the middle, where its label is far from the answer's label.
-        is_short = flight.is_paired and not flight.after_ms and way[0] >= way[6]
+        # But if a node's row is in the middle, the label would seem to belong to this node.
+        places = [place for place, row in enumerate(picture.rows) if row.name in (flight.source, flight.target)]
+        is_short = flight.is_paired and not flight.after_ms and way[0] >= way[6] and places[-1] - places[0] == 1
         label, (x, y) = self.flyer(flight), _point(way, flying.progress * (0.6 if is_short else 1))
         if flight.is_paired and way[0] != way[6] and isinstance(box := label[0], Box):
             x = self.painting(picture).label_x(flight, x, y, box.width / 2)

@@ -295,7 +295,8 @@ class LessonPage(Page):
             stage.is_wide = are_flat
             # A still picture with short logs is very large. Its nodes would shrink when the animation begins.
             has_short_logs = all(len(row.log) < 3 for row in scene().after.rows)
-            shows_messages = any(it.message for it in step.beats) and not (has_short_logs or self.play.allowed)
+            shows_messages = any(it.message or it.see == "down.term" for it in step.beats)
+            shows_messages &= not (has_short_logs or self.play.allowed)
             stage.has_message = bool(step.on_the_way or shows_messages) and not self._browser.is_phone
             if self._browser.is_phone and not self.play.allowed:
                 stage.is_still = not show.telling  # After the animation, the explanation needs the room.
