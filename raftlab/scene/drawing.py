@@ -693,6 +693,8 @@ class Painting:
         """Underline the entries of which a node knows that they are committed."""
         if not self.columns or row.commit_index < self.columns[0]:
             return []
+        if any(name == row.name for name, _ in self.picture.deleted):  # The deleted entries need this room.
+            return []
         end = self._entry_x(min(row.commit_index, self.columns[-1]) + 1) - 8
         key, ink, y = f"{row.name} commit", self.theme.ink, y + self.cell_height / 2 + 12  # not for people
         words = tr("{node} knows: committed up to {index}", node=row.name, index=row.commit_index)

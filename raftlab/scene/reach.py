@@ -158,7 +158,7 @@ def longer_logs(cluster: Cluster, *, in_conflict: bool = False) -> list[str]:
     """Return the followers that have the leader's last entry and later entries.
 
     They delete these later entries only when the leader sends a new entry.
-    With `in_conflict`, return instead the followers that have a longer log but lack the leader's last entry.
+    With `in_conflict`, return instead the followers that have another entry than the leader at some index.
     The leader repairs their logs without a new entry.
     """
     leader = cluster.leader()
@@ -166,9 +166,14 @@ def longer_logs(cluster: Cluster, *, in_conflict: bool = False) -> list[str]:
         return []
     near = [cluster.nodes[name] for name in reached(cluster, leader.name)]
     known = [it for it in near if it.log.last_index is not UNKNOWN and it.current_term == leader.current_term]
-    index, term = leader.log.last_index, leader.log.last_term
-    longer = [it for it in known if it.log.last_index > index]
-    return [it.name for it in longer if (it.log.term_at(index) not in (term, None)) == in_conflict]
+    conflicting = []
+    for node in known:
+        index = min(node.log.last_index, leader.log.last_index)  # If two logs agree here, they agree before, too.
+        if len({node.log.term_at(index), leader.log.term_at(index)} - {None}) == 2:
+            conflicting.append(node.name)
+    if in_conflict:
+        return conflicting
+    return [it.name for it in known if it.log.last_index > leader.log.last_index and it.name not in conflicting]
 
 
 def has_majority(cluster: Cluster) -> bool:

@@ -26,7 +26,7 @@ from raftlab.scene.log_details import (
     with_request_numbers,
     with_short_commands,
 )
-from raftlab.scene.reach import runs
+from raftlab.scene.reach import longer_logs, runs
 from raftlab.scene.scene import Flying, Show
 from raftlab.scene.sheet import Box
 from raftlab.scene.story import status
@@ -124,7 +124,7 @@ class LessonShow:
     def tables_of(self, cluster: int, *, headings: bool = False) -> Rows:
         """Return the rows of the step's tables for one cluster. The rows show the same state as the picture."""
         tables = self.play.step.tables
-        if not tables:
+        if not tables or self._hides_commits:
             return ()
         lane, player = self.play.session.lanes[cluster], self.players[cluster]
         timeline, position = lane.timeline, lane.position
@@ -146,6 +146,15 @@ class LessonShow:
             rows = tuple(row for it in own for row in it.rows(timeline, position, heading=headings))
             self._tables[cluster] = wanted, rows
         return self._tables[cluster][1]
+
+    @property
+    def _hides_commits(self) -> bool:
+        """Return whether the step's only table has commit indices, and would give away the answer of an `ask` step."""
+        return self._asks_about_commits and not (self.play.verdict and self.play.verdict.right)
+
+    @property
+    def _asks_about_commits(self) -> bool:
+        return self.play.step.kind == "ask" and [it.kind for it in self.play.step.tables] == ["commits"]
 
     def scene_with_timers(self, cluster: int) -> Scene:
         """Return a cluster's scene. If the step has a table of timers, each node shows its timer from this table."""
@@ -225,7 +234,7 @@ class LessonShow:
             show.add_detail(with_request_numbers)
         if any(it.kind in ("keys", "revisions") for step in self.play.lesson.steps for it in step.tables):
             show.add_detail(with_short_commands)
-        if any(it.kind == "commits" for it in self.play.step.tables):
+        if any(it.kind == "commits" for it in self.play.step.tables) and not self._hides_commits:
             show.add_detail(with_commit_indices)
         elif self.play.lesson.shows_checks:  # A check would distract from the commit indices.
             show.add_detail(with_check)
@@ -249,6 +258,8 @@ class LessonShow:
             self._tell(seen)
         elif len(self.play.boards) > seen + 1:
             self._tell_board(-1)
+        elif self._asks_about_commits:
+            self.rest()
 
     def replay(self) -> None:
         """Show again what has happened since the step began. The clusters and the verdict don't change."""
@@ -271,6 +282,8 @@ class LessonShow:
             self.rest()
         self.play.show_solution()
         self.play.conclude()
+        if self._asks_about_commits:
+            self.rest()
         self._tell(0)
 
     def hold(self) -> None:
@@ -413,6 +426,9 @@ class LessonShow:
                 if beat.kind == "fault" and self.play.step.tables:
                     # The tables would contradict the caption while people read it.
                     beat.facts["is_immediate"] = beat.facts["reason_waits"] = True
+                is_open_task = self.play.allowed and self.play.verdict is None
+                if is_open_task and beat.kind == "stays" and longer_logs(show.timeline.state(beat.position)):
+                    beat.reason = ""  # The reason says how to repair the logs, and this can be the task.
             if self.play.lesson.has_simple_commits:
                 show.simplify_commits()
             self._add_detail(show)

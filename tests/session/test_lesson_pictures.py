@@ -411,7 +411,7 @@ def test_a_follower_that_commits_too_far_ends_with_wrong_data() -> None:
     show.solve()
     show.finish()
 
-    assert show.tables()[0][1].text.split() == ["n1:", "2", "n2:", "3", "n3:", "3"]
+    assert show.tables()[0][1].text.split() == ["n1:", "20", "n2:", "30", "n3:", "30"]
 
 
 @pytest.mark.parametrize("name", lesson_names()[:6])
@@ -919,7 +919,7 @@ def test_a_wrong_commit_index_of_a_follower_does_not_fill_its_entry() -> None:
     timeline = show.play.session.timeline
     deletion = timeline.postings("LogTruncated")[0]
 
-    assert [(it.text, it.was_committed) for _, it in show.players[0].scene().after.deleted] == [("x=2", False)]
+    assert [(it.text, it.was_committed) for _, it in show.players[0].scene().after.deleted] == [("x=20", False)]
     assert "No leader has committed it." in [it.reason for it in tell(timeline, start=deletion).beats]
 
 
@@ -1097,3 +1097,36 @@ def captions_of(name: str, step: int) -> list[str]:
     show = at(name, step)
     show.solve()
     return [beat.sentence for beat in show.players[0].show.beats]
+
+
+def test_the_commit_index_does_not_cover_a_deleted_entry() -> None:
+    texts = texts_in(last_scenes("disks", 7)[0])[0]
+
+    assert {"deleted", "n2 knows: committed up to 2"} <= texts
+    assert "n1 knows: committed up to 2" not in texts
+
+
+def test_a_question_about_commit_indices_shows_them_only_after_the_answer() -> None:
+    show = at("commit", 2)
+    assert not [it for it in texts_in(show.players[0].scene())[0] if "knows" in it]
+
+    show.answer("only-n1")
+
+    assert [it for it in texts_in(show.players[0].scene())[0] if "knows" in it] == ["n1 knows: committed up to 1"]
+
+
+def test_the_caption_names_every_follower_with_entries_that_the_leader_lacks() -> None:
+    assert last_scenes("vote-rule", 6)[0].reason == "n1, n2 and n5 still have entries that n4 doesn't have."
+
+
+def test_the_caption_does_not_give_away_an_open_task() -> None:
+    show = at("log-replication", 11)
+
+    show.do(Propose("x=3", node="n3"))
+    show.finish()
+
+    assert "next write" not in show.players[0].scene().reason
+
+
+def test_the_last_picture_shows_the_committed_entry_that_is_lost() -> None:
+    assert [name for name, _ in last_scenes("figure-8", 5)[0].after.deleted] == ["n2", "n3", "n4"]

@@ -220,8 +220,12 @@ def _why_logs_differ(cluster: Cluster) -> str:
     """
     leader, longer = cluster.leader(), longer_logs(cluster)
     if leader is not None and (others := longer_logs(cluster, in_conflict=True)):
-        text = tr("{leader} has not yet replaced the conflicting entries of {nodes}.")
-        return text.format(leader=leader.name, nodes=list_or_count(others))
+        names = [name for name in cluster.nodes if name in (*others, *longer)]
+        return tr_count(
+            "{nodes} still has entries that {leader} doesn't have.",
+            "{nodes} still have entries that {leader} doesn't have.",
+            len(names), leader=leader.name, nodes=list_or_count(names),
+        )  # fmt: skip
     if leader is None or not longer:
         return ""
     text = tr("After the next write, {nodes} will delete the entries that {leader} doesn't have.")
